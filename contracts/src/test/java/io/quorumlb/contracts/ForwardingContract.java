@@ -35,6 +35,8 @@ import org.junit.jupiter.api.Test;
 abstract class ForwardingContract {
     private static final long FOREIGN = 0x7;
     private static final int TUPLES = 250;
+    private static final int ETH_TYPE_IPV4 = 0x0800;
+    private static final int TRACKED = 0x20;
 
     /** Returns the switch; the same one for all tests of a class. */
     abstract SwitchBench bench();
@@ -226,6 +228,32 @@ abstract class ForwardingContract {
         dropped(
                 PipelineTable.RETURN_EGRESS,
                 reply(ContractSite.member(1), good.source(), 4_000).with(Field.IP_TTL, 1));
+    }
+
+    /** A row that reads the mark after it has written to the tracker reads nothing. */
+    @Test
+    void aPacketThatGoesOnFromTheTrackerIsUntracked() throws Exception {
+        Match ip = Match.of().with(Field.ETH_TYPE, ETH_TYPE_IPV4);
+        Match tracked = ip.with(Field.CT_STATE, TRACKED, TRACKED);
+        Instruction ask = Instruction.ApplyActions.of(new Action.Track(1, 1));
+        Instruction remember = Instruction.ApplyActions.of(new Action.Track(1, Action.Track.ON, true, List.of()));
+        try (var datapath = bench().open()) {
+            install(
+                    datapath,
+                    List.of(
+                            row(0, 10, ip, ask),
+                            row(1, 10, tracked, remember, new Instruction.GotoTable(2)),
+                            row(2, 20, tracked, Instruction.ApplyActions.of(new Action.Output(ContractSite.P2))),
+                            row(2, 10, ip, Instruction.ApplyActions.of(new Action.Output(ContractSite.P3)))));
+        }
+        Verdict verdict = bench().trace(request(Ipv4Address.parse("10.50.0.1"), 4_000, ContractSite.VIP, 80));
+        assertEquals(
+                ContractSite.P3,
+                assertInstanceOf(Verdict.Sent.class, verdict).first().port());
+    }
+
+    private static Flow row(int table, int priority, Match match, Instruction... instructions) {
+        return new Flow(new FlowKey(table, priority, match), SwitchBench.OURS.value(), List.of(instructions));
     }
 
     @Test

@@ -36,8 +36,8 @@ final class LeavingRows {
                 priority,
                 packets.with(Field.CT_MARK, member | state, TrackerRows.MEMBER | COUNTED | OVER),
                 member,
-                rows.remember(new Action.SetField(Field.CT_MARK, next, COUNTED | OVER)),
-                TrackerRows.toRemembered());
+                TrackerRows.toRemembered(),
+                rows.remember(new Action.SetField(Field.CT_MARK, next, COUNTED | OVER)));
     }
 
     /** Returns what a row counts whose cookie names a member. */

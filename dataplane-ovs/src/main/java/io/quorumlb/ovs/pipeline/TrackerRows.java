@@ -153,7 +153,7 @@ final class TrackerRows {
         return new Action.SetField(Field.CT_MARK, bits, bits);
     }
 
-    /** Returns the action that takes the member from what is remembered. */
+    /** Returns the action that takes the member from what is remembered. It comes before any of the tracker's: they clear the packet's mark. */
     static Action toRemembered() {
         return new Action.Move(Field.CT_MARK, 0, Field.REG2, 0, MEMBER_BITS);
     }

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 public class HandoverPacketsTest {
     private static final int PORT = 9050;
+    private static final List<Integer> NETWORKS = List.of(20, 30);
 
     private static final String LINUX_SIZE = "net.netfilter.nf_conntrack_buckets";
     private static final String LINUX_MAX = "net.netfilter.nf_conntrack_max";
@@ -60,7 +61,7 @@ public class HandoverPacketsTest {
     @BeforeAll
     static void start() throws IOException {
         lab = new DualStackLab(directory);
-        for (int network : List.of(20, 30)) {
+        for (int network : NETWORKS) {
             var arguments = new ArrayList<Object>(List.of(PORT));
             DualStackSite.members().stream()
                     .filter(member -> member.network() == network && member.role() == Role.PORTS)
@@ -313,6 +314,44 @@ public class HandoverPacketsTest {
             }
             awaitLeft(node, first, connections -> connections == 0);
         }
+    }
+
+    /** Nobody sends a reset again: a member that misses it keeps the connection for good. */
+    @ParameterizedTest(name = "{0}")
+    @EnumSource(IpFamily.class)
+    void aDrainedMemberHearsThatItsClientsReset(IpFamily family) throws Exception {
+        ServedPool all = pool(family);
+        List<String> ofOtherTests = connectionsOfMembers();
+        List<String> open = new ArrayList<>();
+        try (var node = datapath()) {
+            install(node, SlotFunction.MULTIPATH, all);
+            try (var client = client(family)) {
+                assertEquals("0 " + name(all, 0) + " " + name(all, 1), client.open(40));
+                install(node, SlotFunction.MULTIPATH, drained(all).with(handover(all)));
+                for (int round = 0; round < 3; round++) {
+                    assertUnbroken(client.open(0));
+                }
+                open.addAll(connectionsOfMembers());
+                open.removeAll(ofOtherTests);
+                assertTrue(open.size() > 30, open::toString);
+            }
+            for (int i = 0; i < 150 && !open.isEmpty(); i++) {
+                lab.router().run("sleep", "0.2");
+                open.retainAll(connectionsOfMembers());
+            }
+            assertEquals(List.of(), open);
+        }
+    }
+
+    /** Returns both ends of each. */
+    private static List<String> connectionsOfMembers() {
+        return NETWORKS.stream()
+                .flatMap(network -> lab.host(network)
+                        .run("ss", "-Htn", "state", "established", "sport", ":" + PORT)
+                        .lines())
+                .map(line -> line.strip().split("\\s+", 4))
+                .map(columns -> columns[2] + " " + columns[3])
+                .toList();
     }
 
     private static long awaitLeft(OvsDatapath node, int member, LongPredicate wanted) throws Exception {

@@ -210,6 +210,11 @@ final class Classifier {
         fields[FieldIndex.of(Field.CT_STATE)] = reply ? TRACKED_REPLY : TRACKED_NEW;
     }
 
+    private static void forgetTracked(long[] fields) {
+        fields[FieldIndex.of(Field.CT_STATE)] = 0;
+        fields[FieldIndex.of(Field.CT_MARK)] = 0;
+    }
+
     private static Verdict ended(
             List<Verdict.Departure> departures, int table, Verdict.Cause cause, List<FlowKey> path) {
         return departures.isEmpty() ? new Verdict.Dropped(table, cause, path) : new Verdict.Sent(departures, path);
@@ -248,12 +253,13 @@ final class Classifier {
                 case Action.Controller _, Action.ToMeter _ -> {
                     // Nobody listens to the model, and it takes no time in which there could be too many.
                 }
-                case Action.ForgetTracked _ -> {
-                    fields[FieldIndex.of(Field.CT_STATE)] = 0;
-                    fields[FieldIndex.of(Field.CT_MARK)] = 0;
+                case Action.ForgetTracked _ -> forgetTracked(fields);
+                case Action.Track track
+                when track.next() == Action.Track.ON -> {
+                    track(track, fields, memory);
+                    // The packet goes on untracked, whatever was known of it before.
+                    forgetTracked(fields);
                 }
-                // What it knows of the packet is seen in another table only.
-                case Action.Track track when track.next() == Action.Track.ON -> track(track, fields.clone(), memory);
                 case Action.ToGroup _, Action.Resubmit _, Action.Track _ ->
                     throw new IllegalStateException("must be the last and only action: " + action);
                 case Action.Unrecognised unknown ->
