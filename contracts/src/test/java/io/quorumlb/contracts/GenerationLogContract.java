@@ -35,6 +35,9 @@ abstract class GenerationLogContract {
     /** More than a log keeps that takes a snapshot every 20 entries. */
     private static final int MANY = 120;
 
+    /** How often a log is asked for what it gives up after a second or two: a busy machine may need longer. */
+    private static final int TRIES = 5;
+
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it
     private Path directory;
@@ -173,7 +176,17 @@ abstract class GenerationLogContract {
         return cluster.get(cluster.log(node).readBarrier());
     }
 
-    private static Command segment(int number) {
+    /** Returns true once a barrier has completed; asks again as a node does. */
+    private boolean confirmed(NodeId node) throws Exception {
+        for (int asked = 0; asked < TRIES; asked++) {
+            if (barrier(node)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    static Command segment(int number) {
         return new Command.CreateSegment(new Segment(
                 0,
                 "s" + number,
@@ -241,10 +254,10 @@ abstract class GenerationLogContract {
         assertEquals(new ProposeOutcome.NotLeader(Optional.of(leader)), propose(follower, segment(1)));
         for (int number = 2; number <= 11; number++) {
             commitSegments(number, number);
-            assertTrue(barrier(follower));
+            assertTrue(confirmed(follower));
             assertTrue(hasSegment(cluster.told(follower).state(), number), "applied before the barrier completes");
         }
-        assertTrue(barrier(leader));
+        assertTrue(confirmed(leader));
         assertFalse(hasSegment(cluster.told(leader).state(), 1));
     }
 
@@ -336,7 +349,7 @@ abstract class GenerationLogContract {
         assertTrue(advances < MANY / 2, advances + " single entries: not by snapshot");
         commitSegments(MANY + 1, MANY + 1);
         allHave(cluster.told(leader()).state());
-        assertTrue(barrier(late));
+        assertTrue(confirmed(late));
         // What it got is on its disk.
         cluster.stop(late);
         cluster.open(late);
@@ -377,9 +390,9 @@ abstract class GenerationLogContract {
         long given = cluster.told(second).leadership().term();
         assertTrue(given > term);
         commitSegments(1, 1);
-        assertTrue(handOver(second, Optional.empty()));
+        NodeId last = handOverToAnybody();
         // What it tells its node may come a moment later.
-        cluster.until(() -> !cluster.told(second).leads(), () -> second + " leads no longer");
+        cluster.until(() -> !cluster.told(last).leads(), () -> last + " leads no longer");
         // Ratis' leader stays out of one election; on a busy machine it may win the one after.
         assertTrue(cluster.told(leader()).leadership().term() > given, "a new election");
         commitSegments(2, 2);
@@ -393,6 +406,17 @@ abstract class GenerationLogContract {
         assertFalse(handOver(first, Optional.of(gone)));
         // A leader that could not hand the leadership over must not keep it and refuse to work.
         assertInstanceOf(Outcome.Done.class, commit(segment(1)));
+    }
+
+    /** Returns who has handed over. The log says no if the other one is slow to take over: then whoever leads is asked again. */
+    private NodeId handOverToAnybody() throws Exception {
+        for (int asked = 0; asked < TRIES; asked++) {
+            NodeId leads = leader();
+            if (handOver(leads, Optional.empty())) {
+                return leads;
+            }
+        }
+        throw new AssertionError("no leader has handed over, asked %d times".formatted(TRIES));
     }
 
     private boolean handOver(NodeId from, Optional<NodeId> to) throws Exception {

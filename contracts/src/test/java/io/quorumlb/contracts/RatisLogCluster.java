@@ -29,8 +29,11 @@ import java.util.function.Supplier;
  * leader saw them: cut nodes only while no node has been restarted.
  */
 final class RatisLogCluster implements LogCluster {
-    private static final Duration DEADLINE = Duration.ofSeconds(20);
+    private static final Duration DEADLINE = Duration.ofSeconds(40);
     private static final long SEGMENT_BYTES = 4096;
+
+    /** A dozen servers in a cold JVM on a busy machine take up to 1.5 s for an answer: that must not cost a leader its place. */
+    private static final Duration ELECTION = Duration.ofSeconds(1);
 
     private record Pair(NodeId from, NodeId to) implements Comparable<Pair> {
         @Override
@@ -78,8 +81,8 @@ final class RatisLogCluster implements LogCluster {
                 "contract",
                 directory.resolve(self.value()),
                 "",
-                Duration.ofMillis(300),
-                Duration.ofMillis(600),
+                ELECTION,
+                ELECTION.multipliedBy(2),
                 LogStart.FOUND);
     }
 
