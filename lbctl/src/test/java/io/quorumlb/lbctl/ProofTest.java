@@ -24,6 +24,7 @@ import io.quorumlb.proto.v1.Ruling;
 import io.quorumlb.proto.v1.SetMemberWeightResponse;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -207,6 +208,34 @@ class ProofTest {
         Ran.at(node, "member drain web/be1 --wait serving --timeout 1h")
                 .endsWith(ExitCode.NO)
                 .says("an operator has drained it");
+    }
+
+    @Test
+    void aWaitThatRunsOutDuringAQuestionIsNoAndBlamesNoNode() {
+        replacing(member("be1", "10.20.0.2:8080"))
+                .answers("ExplainMember", DOWN)
+                .answersAfter(Duration.ofSeconds(1), "ExplainMember", DOWN);
+        Ran.at(node, "member replace web/be1 10.20.0.9 --timeout 1400ms")
+                .endsWith(ExitCode.NO)
+                .says("it may serve later: wait longer with --timeout");
+    }
+
+    @Test
+    void aLongWaitDoesNotStayWithANodeThatFreezes() {
+        node.answers(
+                        "EnableMember",
+                        EnableMemberResponse.newBuilder().setRevision(18).build())
+                .answers("WaitForGeneration", PROVEN)
+                .neverAnswers("ExplainMember");
+        try (var other = new FakeNode()) {
+            other.answers("WaitForGeneration", PROVEN)
+                    .answers("ExplainMember", explained(100, Ruling.RULING_MAJORITY_UP, ""));
+            Ran.line("member enable web/be1 --wait serving --timeout 1h --endpoints %s,%s"
+                            .formatted(node.endpoint(), other.endpoint()))
+                    .endsWith(ExitCode.YES)
+                    .says("asking the next node")
+                    .says("web/be1 serves");
+        }
     }
 
     private static MemberStatus member(String name, String address) {

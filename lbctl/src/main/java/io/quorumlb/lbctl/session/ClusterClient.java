@@ -29,6 +29,12 @@ final class ClusterClient implements AutoCloseable {
     /** Longest wait for one node's greeting while others are left to ask. */
     private static final Duration CONNECT_LIMIT = Duration.ofMillis(1500);
 
+    /** What each node has for a question of a wait, however little is left of that: it may itself wait 2 s for a peer. */
+    private static final Duration POLL_MIN = Duration.ofSeconds(3);
+
+    /** And at the most, while others are left to ask: a wait may take hours. */
+    private static final Duration POLL_MAX = Duration.ofSeconds(5);
+
     private final ClusterConnection connection;
     private final List<NodeClient> lines;
     private final TimeBudget budget;
@@ -75,6 +81,17 @@ final class ClusterClient implements AutoCloseable {
     }
 
     /**
+     * Reads for a wait that asks again and again. Its last question may outlast the budget: a wait that runs out is no fault of the nodes.
+     *
+     * @throws CommandFailure if the node refused, or none answered in time
+     */
+    <R> R poll(Function<ControlServiceBlockingStub, R> call) {
+        Duration least = POLL_MIN.multipliedBy(lines.size());
+        TimeBudget time = budget.remaining().compareTo(least) < 0 ? new TimeBudget(least) : budget;
+        return ask(call, Kind.POLL, time::remaining);
+    }
+
+    /**
      * Writes.
      *
      * @throws CommandFailure if it was refused, could not be handed to any node, or its outcome is unknown
@@ -86,6 +103,7 @@ final class ClusterClient implements AutoCloseable {
 
     private enum Kind {
         READ,
+        POLL,
         WRITE
     }
 
@@ -99,7 +117,8 @@ final class ClusterClient implements AutoCloseable {
             int left = lines.size() - i;
             Duration share = remaining.get().dividedBy(left);
             Duration connect = left > 1 && share.compareTo(CONNECT_LIMIT) > 0 ? CONNECT_LIMIT : share;
-            Supplier<Duration> answer = left == 1 ? remaining : () -> share;
+            Duration patience = kind == Kind.POLL && share.compareTo(POLL_MAX) > 0 ? POLL_MAX : share;
+            Supplier<Duration> answer = left == 1 ? remaining : () -> patience;
             switch (line.ask(call, connect, answer)) {
                 case Answered<R>(R response) -> {
                     first = index;
@@ -126,7 +145,7 @@ final class ClusterClient implements AutoCloseable {
 
     private static String outcome(Kind kind, boolean lost) {
         return switch (kind) {
-            case READ -> "";
+            case READ, POLL -> "";
             case WRITE ->
                 lost ? "the write may still be committed: look before you repeat it; " : "nothing was written; ";
         };

@@ -58,7 +58,7 @@ final class QuietWait {
         for (int period = 0; ; period++) {
             List<NodeCounters> nodes = pools.stream()
                     .map(one -> GetCountersRequest.newBuilder().setPool(one).build())
-                    .flatMap(request -> control.read(stub -> stub.getCounters(request)).getNodesList().stream())
+                    .flatMap(request -> control.poll(stub -> stub.getCounters(request)).getNodesList().stream())
                     .filter(node -> !node.getNode().isEmpty())
                     .toList();
             List<Count> sent = sent(nodes, member);
@@ -91,7 +91,7 @@ final class QuietWait {
                                 .setPageToken(token)
                                 .build()),
                         ListPoolsResponse::getNextPageToken)
-                .all(control::read);
+                .all(control::poll);
         return Stream.concat(
                         Stream.of(pool),
                         all.getPoolsList().stream()

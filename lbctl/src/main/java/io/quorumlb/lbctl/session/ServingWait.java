@@ -49,14 +49,11 @@ final class ServingWait {
                 .build();
         String told = "";
         while (true) {
-            Duration before = budget.remaining();
-            ExplainMemberResponse found = control.read(stub -> stub.explainMember(request));
-            Duration took = before.minus(budget.remaining());
+            ExplainMemberResponse found = control.poll(stub -> stub.explainMember(request));
             if (found.getEffectiveWeight() > 0) {
                 return proven(member, found.getGeneration());
             }
-            // Another question would end without an answer, which says less than the last one.
-            boolean last = budget.remaining().compareTo(PERIOD.plus(took.multipliedBy(2))) < 0;
+            boolean last = budget.remaining().compareTo(PERIOD) < 0;
             String reason = "%s does not serve%s: %s%s"
                     .formatted(member, staysOut(found) ? "" : " yet", found.getRulingDetail(), lastFailure(found));
             if (!reason.equals(told) && (last || !isNew(found))) {
