@@ -116,7 +116,7 @@ abstract class GenerationLogContract {
         return agreed(among).orElseGet(among::getFirst);
     }
 
-    private NodeId leader() throws Exception {
+    NodeId leader() throws Exception {
         return leader(cluster.nodes().stream().filter(cluster::running).toList());
     }
 
@@ -131,7 +131,7 @@ abstract class GenerationLogContract {
                 .findFirst();
     }
 
-    private NodeId follower() throws Exception {
+    NodeId follower() throws Exception {
         return others(leader()).getFirst();
     }
 
@@ -157,7 +157,7 @@ abstract class GenerationLogContract {
         return commit(cluster.nodes().stream().filter(cluster::running).toList(), command);
     }
 
-    private void commitSegments(int first, int last) throws Exception {
+    void commitSegments(int first, int last) throws Exception {
         for (int number = first; number <= last; number++) {
             assertInstanceOf(Outcome.Done.class, commit(segment(number)));
         }
@@ -390,9 +390,9 @@ abstract class GenerationLogContract {
         long given = cluster.told(second).leadership().term();
         assertTrue(given > term);
         commitSegments(1, 1);
-        NodeId last = handOverToAnybody();
+        assertTrue(handOver(second, Optional.empty()));
         // What it tells its node may come a moment later.
-        cluster.until(() -> !cluster.told(last).leads(), () -> last + " leads no longer");
+        cluster.until(() -> !cluster.told(second).leads(), () -> second + " leads no longer");
         // Ratis' leader stays out of one election; on a busy machine it may win the one after.
         assertTrue(cluster.told(leader()).leadership().term() > given, "a new election");
         commitSegments(2, 2);
@@ -406,17 +406,6 @@ abstract class GenerationLogContract {
         assertFalse(handOver(first, Optional.of(gone)));
         // A leader that could not hand the leadership over must not keep it and refuse to work.
         assertInstanceOf(Outcome.Done.class, commit(segment(1)));
-    }
-
-    /** Returns who has handed over. The log says no if the other one is slow to take over: then whoever leads is asked again. */
-    private NodeId handOverToAnybody() throws Exception {
-        for (int asked = 0; asked < TRIES; asked++) {
-            NodeId leads = leader();
-            if (handOver(leads, Optional.empty())) {
-                return leads;
-            }
-        }
-        throw new AssertionError("no leader has handed over, asked %d times".formatted(TRIES));
     }
 
     private boolean handOver(NodeId from, Optional<NodeId> to) throws Exception {

@@ -139,6 +139,11 @@ final class RatisLogCluster implements LogCluster {
         });
     }
 
+    /** Cuts the calls of one node to another; those the other way round are answered still. */
+    void cut(NodeId from, NodeId to) {
+        Optional.ofNullable(links.get(new Pair(from, to))).orElseThrow().cut();
+    }
+
     @Override
     public void heal() {
         links.values().forEach(CutLink::heal);

@@ -1,11 +1,18 @@
 package io.quorumlb.contracts;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.quorumlb.consensus.model.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -16,6 +23,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class RatisLogContractTest extends GenerationLogContract {
     private static final List<NodeId> NODES = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
     private static final int SNAPSHOT_ENTRIES = 20;
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private RatisLogCluster servers;
 
     /** On a busy machine the first write of a JVM loads classes for longer than a log waits for it: no test is to be that one. */
     @BeforeAll
@@ -34,6 +44,20 @@ class RatisLogContractTest extends GenerationLogContract {
 
     @Override
     LogCluster cluster(Path directory) throws IOException {
-        return new RatisLogCluster(directory, NODES, SNAPSHOT_ENTRIES);
+        servers = new RatisLogCluster(directory, NODES, SNAPSHOT_ENTRIES);
+        return servers;
+    }
+
+    /** Ratis gives a transfer up after a second, whatever becomes of it. */
+    @Test
+    void anHeirThatIsHeardOfLateHasTakenOverAllTheSame() throws Exception {
+        commitSegments(1, 3);
+        NodeId leader = leader();
+        NodeId heir = follower();
+        servers.cut(heir, leader);
+        var handedOver = servers.log(leader).handOver(Optional.of(heir));
+        CompletableFuture.delayedExecutor(1100, TimeUnit.MILLISECONDS).execute(servers::heal);
+        assertTrue(servers.get(handedOver));
+        assertEquals(heir, leader());
     }
 }

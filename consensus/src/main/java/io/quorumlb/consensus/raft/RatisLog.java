@@ -13,7 +13,6 @@ import io.quorumlb.consensus.wire.FeatureLevels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -24,12 +23,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -59,12 +56,6 @@ public final class RatisLog implements GenerationLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
     private static final Duration PROPOSE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
-    /** While a transfer is under way nothing can be proposed. */
-    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(1);
-
-    /** What Ratis says of a transfer that it has given up properly. */
-    private static final String TRANSFER_TIMED_OUT = "TIMED_OUT";
-
     private static final int CHECKS_PER_ELECTION = 4;
 
     private final RaftSettings settings;
@@ -75,6 +66,7 @@ public final class RatisLog implements GenerationLog {
     private final RatisStateMachine stateMachine;
     private final PeersOnly guard;
     private final RaftServer server;
+    private final RaftHandOver handOver;
     private final DiskWatch disk;
     private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-watch").factory());
@@ -103,6 +95,7 @@ public final class RatisLog implements GenerationLog {
                 submissions,
                 membership);
         server = RatisServers.start(settings, tuning, READ_TIMEOUT, stateMachine, tls, guard);
+        handOver = new RaftHandOver(settings, server, stateMachine, submissions, threads);
         Path log = settings.directory().resolve(settings.groupId().toString()).resolve("current");
         disk = new DiskWatch(settings.directory(), log, events);
     }
@@ -204,76 +197,7 @@ public final class RatisLog implements GenerationLog {
 
     @Override
     public CompletableFuture<Boolean> handOver(Optional<NodeId> to) {
-        // Without a name each of the others is asked in turn: Ratis would make this node step down, and it may well be
-        // elected again.
-        List<NodeId> others = otherVoters();
-        List<NodeId> candidates = to.map(node -> others.contains(node) ? List.of(node) : List.<NodeId>of())
-                .orElse(others);
-        CompletableFuture<Boolean> done = CompletableFuture.completedFuture(false);
-        for (NodeId candidate : candidates) {
-            done = done.thenCompose(yes -> yes ? CompletableFuture.completedFuture(true) : handOver(candidate));
-        }
-        return done;
-    }
-
-    private List<NodeId> otherVoters() {
-        try {
-            return server
-                    .getDivision(RatisServers.groupId(settings))
-                    .getRaftConf()
-                    .getAllPeers(RaftPeerRole.FOLLOWER)
-                    .stream()
-                    .map(peer -> new NodeId(peer.getId().toString()))
-                    .filter(node -> !node.equals(settings.self()))
-                    .toList();
-        } catch (IOException e) {
-            LOG.debug("no division, nobody to lead", e);
-            return List.of();
-        }
-    }
-
-    private CompletableFuture<Boolean> handOver(NodeId to) {
-        var request = new TransferLeadershipRequest(
-                submissions.client(),
-                RaftPeerId.valueOf(settings.self().value()),
-                RatisServers.groupId(settings),
-                submissions.nextCall(),
-                RaftPeerId.valueOf(to.value()),
-                HAND_OVER_TIMEOUT.toMillis());
-        return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(this::transfer, threads)
-                .orTimeout(HAND_OVER_TIMEOUT.toMillis() + READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .handleAsync((reply, failure) -> failure == null && done(reply), threads);
-    }
-
-    /**
-     * Returns whether a transfer has succeeded. One that has failed at once and not by its timeout leaves Ratis' leader
-     * refusing every proposal for the rest of its term: it has to leave it then.
-     */
-    private boolean done(RaftClientReply reply) {
-        boolean stuck = !reply.isSuccess()
-                && !String.valueOf(reply.getException()).contains(TRANSFER_TIMED_OUT)
-                && stateMachine.info().filter(DivisionInfo::isLeader).isPresent();
-        if (stuck) {
-            LOG.warn("leadership was not handed over, this node steps down: {}", String.valueOf(reply.getException()));
-            var stepDown = new TransferLeadershipRequest(
-                    submissions.client(),
-                    RaftPeerId.valueOf(settings.self().value()),
-                    RatisServers.groupId(settings),
-                    submissions.nextCall(),
-                    null,
-                    HAND_OVER_TIMEOUT.toMillis());
-            var _ = transfer(stepDown);
-        }
-        return reply.isSuccess();
-    }
-
-    private CompletableFuture<RaftClientReply> transfer(TransferLeadershipRequest request) {
-        try {
-            return server.transferLeadershipAsync(request);
-        } catch (IOException e) {
-            throw new CompletionException(e);
-        }
+        return handOver.to(to);
     }
 
     CompletableFuture<RaftClientReply> submit(long call, Message message, RaftClientRequest.Type type) {

@@ -1,0 +1,154 @@
+package io.quorumlb.consensus.raft;
+
+import io.quorumlb.consensus.model.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives this node's leadership to another voter, and says truly whether that one has it. */
+final class RaftHandOver {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftHandOver.class);
+
+    /** While a transfer is under way nothing can be proposed. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** How much longer its outcome is waited for; that holds up no proposal. */
+    private static final Duration LATE = Duration.ofSeconds(2);
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+
+    /** What Ratis says of a transfer that it has given up properly. */
+    private static final String TRANSFER_TIMED_OUT = "TIMED_OUT";
+
+    private final RaftSettings settings;
+    private final RaftServer server;
+    private final RatisStateMachine stateMachine;
+    private final Submissions submissions;
+    private final Executor threads;
+
+    RaftHandOver(
+            RaftSettings settings,
+            RaftServer server,
+            RatisStateMachine stateMachine,
+            Submissions submissions,
+            Executor threads) {
+        this.settings = settings;
+        this.server = server;
+        this.stateMachine = stateMachine;
+        this.submissions = submissions;
+        this.threads = threads;
+    }
+
+    /** Completes with true once the heir leads, or any other voter if none is named; never fails exceptionally. */
+    CompletableFuture<Boolean> to(Optional<NodeId> heir) {
+        // Without a name each is asked in turn: Ratis would make this node step down, and it may well be elected again.
+        List<NodeId> candidates = otherVoters().stream()
+                .filter(node -> heir.map(node::equals).orElse(true))
+                .toList();
+        CompletableFuture<Boolean> done = CompletableFuture.completedFuture(false);
+        if (candidates.isEmpty() || !leads()) {
+            return done;
+        }
+        for (NodeId candidate : candidates) {
+            done = done.thenCompose(yes -> yes ? CompletableFuture.completedFuture(true) : ask(candidate));
+        }
+        return done.thenApplyAsync(yes -> yes || takesOverLate(candidates), threads);
+    }
+
+    /**
+     * Returns true if one of them leads soon, although Ratis has given up: who was asked goes on with its election. On a busy machine that
+     * takes longer than the timeout, and the timer of a transfer that is long done ends the next one, too.
+     */
+    private boolean takesOverLate(List<NodeId> candidates) {
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < LATE.toNanos()) {
+            Optional<NodeId> other = stateMachine
+                    .info()
+                    .map(DivisionInfo::getLeaderId)
+                    .map(id -> new NodeId(id.toString()))
+                    .filter(node -> !node.equals(settings.self()));
+            if (other.isPresent()) {
+                return candidates.contains(other.get());
+            }
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+        }
+        return false;
+    }
+
+    private boolean leads() {
+        return stateMachine.info().filter(DivisionInfo::isLeader).isPresent();
+    }
+
+    private List<NodeId> otherVoters() {
+        try {
+            return server
+                    .getDivision(RatisServers.groupId(settings))
+                    .getRaftConf()
+                    .getAllPeers(RaftPeerRole.FOLLOWER)
+                    .stream()
+                    .map(peer -> new NodeId(peer.getId().toString()))
+                    .filter(node -> !node.equals(settings.self()))
+                    .toList();
+        } catch (IOException e) {
+            LOG.debug("no division, nobody to lead", e);
+            return List.of();
+        }
+    }
+
+    private CompletableFuture<Boolean> ask(NodeId to) {
+        var request = new TransferLeadershipRequest(
+                submissions.client(),
+                RaftPeerId.valueOf(settings.self().value()),
+                RatisServers.groupId(settings),
+                submissions.nextCall(),
+                RaftPeerId.valueOf(to.value()),
+                TIMEOUT.toMillis());
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(this::transfer, threads)
+                .orTimeout(TIMEOUT.toMillis() + LATE.toMillis(), TimeUnit.MILLISECONDS)
+                .handleAsync((reply, failure) -> failure == null && done(reply), threads);
+    }
+
+    /**
+     * Returns whether a transfer has succeeded. One that has failed at once and not by its timeout leaves Ratis' leader
+     * refusing every proposal for the rest of its term: it has to leave it then.
+     */
+    private boolean done(RaftClientReply reply) {
+        boolean stuck =
+                !reply.isSuccess() && !String.valueOf(reply.getException()).contains(TRANSFER_TIMED_OUT) && leads();
+        if (stuck) {
+            LOG.warn("leadership was not handed over, this node steps down: {}", String.valueOf(reply.getException()));
+            var stepDown = new TransferLeadershipRequest(
+                    submissions.client(),
+                    RaftPeerId.valueOf(settings.self().value()),
+                    RatisServers.groupId(settings),
+                    submissions.nextCall(),
+                    null,
+                    TIMEOUT.toMillis());
+            var _ = transfer(stepDown);
+        }
+        return reply.isSuccess();
+    }
+
+    private CompletableFuture<RaftClientReply> transfer(TransferLeadershipRequest request) {
+        try {
+            return server.transferLeadershipAsync(request);
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
+    }
+}
