@@ -11,6 +11,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.StandardOutput;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.ExplainMemberResponse;
 import io.quorumlb.proto.v1.ExportResponse;
 import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.Listener;
@@ -28,6 +29,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -203,6 +205,29 @@ class ApplyCommandsTest {
                         .build());
         Ran ran = Ran.at(node, "apply --wait installed -f " + file).endsWith(ExitCode.YES);
         assertTrue(ran.out().contains("2 changes, revision 7\nPROVEN: pool web, generation 5\n"), ran.out());
+    }
+
+    @Test
+    void aWaitForManyMembersEndsWithItsTimeout() throws IOException {
+        var site = new StringBuilder("members:\n");
+        ApplyResponse.Builder applied = NOTHING.toBuilder();
+        for (int i = 1; i <= 20; i++) {
+            site.append("- {pool: web, name: be%d}\n".formatted(i));
+            applied.addChanges(response().getChanges(1).toBuilder().setName("web/be" + i));
+        }
+        Files.writeString(Path.of(file), site);
+        node.answers("Apply", applied.build())
+                .answers(
+                        "WaitForGeneration",
+                        WaitForGenerationResponse.newBuilder().setProven(true).build())
+                .answersAfter(
+                        Duration.ofMillis(250),
+                        "ExplainMember",
+                        ExplainMemberResponse.newBuilder().setEffectiveWeight(1).build());
+        Ran.at(node, "apply --wait serving --timeout 2500ms -f " + file)
+                .endsWith(ExitCode.UNKNOWN)
+                .says("web/be1 serves")
+                .says("no time was left to see whether web/be");
     }
 
     @Test

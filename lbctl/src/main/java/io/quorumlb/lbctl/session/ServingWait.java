@@ -31,9 +31,15 @@ final class ServingWait {
         this.console = console;
     }
 
-    /** Returns yes once all serve, no if the budget has passed before or one of them will not by itself. */
+    /** Returns yes once all serve, no if one does not within the budget or will not by itself, unknown if no time is left to ask for all. */
     ExitCode await(List<MemberPath> members) {
         for (MemberPath member : members) {
+            if (!member.equals(members.getFirst()) && !budget.remaining().isPositive()) {
+                console.say(
+                        "no time was left to see whether %s and those after it serve: wait longer with --timeout, or look at 'lbctl member list'"
+                                .formatted(member));
+                return ExitCode.UNKNOWN;
+            }
             ExitCode found = await(member);
             if (found != ExitCode.YES) {
                 return found;
