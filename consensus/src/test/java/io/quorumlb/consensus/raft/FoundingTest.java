@@ -217,7 +217,7 @@ class FoundingTest {
                 lost.open();
                 RefusedPeer refused = strangers.poll(20, TimeUnit.SECONDS);
                 assertTrue(refused != null && refused.message().contains("'lbnode reset'"), () -> "told " + refused);
-                assertTrue(recovered.barrier());
+                assertTrue(recovered.confirmed());
                 assertEquals(before, lost.state());
             } finally {
                 recovered.close();

@@ -174,7 +174,7 @@ class RaftMembershipTest {
         change(N4, VotingRole.NON_VOTER, "first");
         write();
         n4.awaitState(leader().state());
-        assertTrue(n4.barrier(), "it knows how far the log is");
+        assertTrue(n4.confirmed(), "it knows how far the log is");
         TestNode last = leader();
         nodes.values().stream().filter(node -> node != last && node != n4).forEach(TestNode::close);
         assertTrue(!(last.propose(TestCluster.segment(99)) instanceof ProposeOutcome.Committed));

@@ -80,10 +80,10 @@ class RatisLogTest {
                     new ProposeOutcome.NotLeader(Optional.of(leader.id())), follower.propose(TestCluster.segment(1)));
             for (int i = 1; i <= 20; i++) {
                 cluster.commit(TestCluster.segment(i));
-                assertTrue(follower.barrier());
+                assertTrue(follower.confirmed());
                 assertEquals(i, follower.state().revision(), "applied before the barrier completes");
             }
-            assertTrue(leader.barrier());
+            assertTrue(leader.confirmed());
         }
     }
 

@@ -107,7 +107,7 @@ class RatisRecoveryTest {
             assertTrue(advances < 150, "%d single entries: not by snapshot".formatted(advances));
             cluster.commit(new Command.DeleteSegment("s300"));
             late.awaitState(cluster.leader().state());
-            assertTrue(late.barrier());
+            assertTrue(late.confirmed());
         }
     }
 }

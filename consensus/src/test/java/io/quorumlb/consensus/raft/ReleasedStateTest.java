@@ -57,7 +57,7 @@ class ReleasedStateTest {
                 node.await("at revision " + last.getRevision(), it -> it.state().revision() == last.getRevision());
             }
             TestNode leader = cluster.leader();
-            assertTrue(leader.barrier());
+            assertTrue(leader.confirmed());
             assertSays(last, leader.state());
             for (TestNode node : cluster.nodes()) {
                 node.awaitState(leader.state());

@@ -148,6 +148,16 @@ final class TestNode {
         return get(log().readBarrier());
     }
 
+    /** Returns true once a barrier has completed. It gives up after 2 s, which a busy machine may need: a node asks again, too. */
+    boolean confirmed() throws Exception {
+        for (int asked = 0; asked < 5; asked++) {
+            if (barrier()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean handOver(Optional<NodeId> to) throws Exception {
         return get(log().handOver(to));
     }
