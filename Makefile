@@ -50,7 +50,7 @@ test: ## all that decides: unit and property tests, architecture rules, simulate
 	@$(call TESTED)
 	@$(NAME_FLAKY)
 
-test-all: ## the same, and every long case and fault as well (about three times as long)
+test-all: ## the same, and every long case and fault as well (it takes hours on two cores)
 	@$(PREPARE)
 	@$(call TESTED,-Dtests.without=none)
 	@$(NAME_FLAKY)
