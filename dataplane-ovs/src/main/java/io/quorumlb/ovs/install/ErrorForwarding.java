@@ -80,15 +80,19 @@ final class ErrorForwarding {
     }
 
     private static Stream<ServedMember> members(SwitchIntent intent, PacketPath path) {
-        Optional<ServedPool> pool = intent.pool(path.pool().orElse(0));
-        OptionalInt elder = pool.flatMap(ServedPool::handover)
-                .filter(_ -> path.slot().isPresent() && !path.failsOpen())
-                .map(handover -> OptionalInt.of(handover.elder(path.slot().getAsInt())))
-                .orElse(OptionalInt.empty());
-        return pool.stream()
-                .flatMap(served -> served.members().stream())
-                .filter(member ->
-                        path.member().equals(OptionalInt.of(member.id())) || elder.equals(OptionalInt.of(member.id())));
+        return intent.pool(path.pool().orElse(0)).stream()
+                .flatMap(pool -> pool.members().stream().filter(member -> hasSlot(pool, member.id(), path)));
+    }
+
+    private static boolean hasSlot(ServedPool pool, int member, PacketPath path) {
+        if (path.slot().isEmpty() || path.failsOpen()) {
+            return path.member().equals(OptionalInt.of(member));
+        }
+        int slot = path.slot().getAsInt();
+        return pool.table().owner(slot) == member
+                || pool.handover()
+                        .filter(handover -> handover.elder(slot) == member)
+                        .isPresent();
     }
 
     private static Optional<OutgoingFrame> told(

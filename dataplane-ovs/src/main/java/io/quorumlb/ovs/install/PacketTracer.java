@@ -2,12 +2,9 @@ package io.quorumlb.ovs.install;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.flow.Action;
-import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.pipeline.PacketPath;
-import io.quorumlb.ovs.pipeline.PipelineTable;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.TraceReader;
 import io.quorumlb.ovs.unixctl.UnixControl;
@@ -17,7 +14,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Asks a switch what it does with a client's packet: by {@code ofproto/trace}; where the datapath's hash decides, which a
@@ -26,6 +22,9 @@ import java.util.stream.Collectors;
 public final class PacketTracer {
     /** The trace ends where the datapath's hash is asked. */
     private static final Pattern GROUP = Pattern.compile("(?m)^ *group:(\\d{1,9}|[1-3]\\d{9})\\s*$");
+
+    /** The slot is the lowest bits of the hash, and a hash of 0 means that there is none yet. */
+    private static final int HASHED = 1 << 30;
 
     private final OvsBridge bridge;
 
@@ -46,9 +45,8 @@ public final class PacketTracer {
         // Any sender will do: no hash reads it.
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(own);
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.limit())) {
-            String packet = packet(tuple, router, own);
-            String told = control.call(
-                    "ofproto/trace", bridge.name(), "in_port=" + intent.uplink().number() + "," + packet);
+            String packet = "in_port=" + intent.uplink().number() + "," + packet(tuple, router, own);
+            String told = control.call("ofproto/trace", bridge.name(), packet);
             PacketPath traced = TraceReader.read(told);
             Matcher group = GROUP.matcher(told);
             if (!group.find()) {
@@ -60,8 +58,9 @@ public final class PacketTracer {
                 return traced.lost("a packet sent to group %s did not come back".formatted(group.group(1)));
             }
             int slot = slots.getFirst();
-            PacketPath rest = TraceReader.read(control.call(
-                    "ofproto/trace-packet-out", bridge.name(), "in_port=CONTROLLER," + packet, rest(traced, slot)));
+            // Not as a packet-out from the slot on: the switch does not follow one of those through its tracker.
+            PacketPath rest = TraceReader.read(
+                    control.call("ofproto/trace", bridge.name(), "%s,dp_hash=%#x".formatted(packet, HASHED | slot)));
             return new PacketPath(
                     traced.listener(),
                     traced.slotSet(),
@@ -77,18 +76,6 @@ public final class PacketTracer {
                     "cannot trace on bridge " + bridge.name() + ": " + failed.getMessage(),
                     failed);
         }
-    }
-
-    /** Goes on behind the slot function, with what the tables before it have written. */
-    private static String rest(PacketPath before, int slot) {
-        return List.<Action>of(
-                        new Action.SetField(Field.REG0, before.slotSet().orElse(0)),
-                        new Action.SetField(Field.REG1, slot),
-                        new Action.SetField(Field.REG3, before.listener().orElse(0)),
-                        new Action.Resubmit(PipelineTable.SLOTS.id()))
-                .stream()
-                .map(Action::toString)
-                .collect(Collectors.joining(","));
     }
 
     /** Returns a packet in the words of {@code ovs-ofctl}. */

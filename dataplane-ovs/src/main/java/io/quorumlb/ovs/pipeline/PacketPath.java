@@ -11,7 +11,7 @@ import java.util.OptionalInt;
  * @param listener who takes it
  * @param slotSet the set of slots it gets one of: a pool id, or the number of the set over all enabled members of a pool
  * @param slot its slot
- * @param member who owns the slot
+ * @param member who gets it: the owner of the slot, unless a handover keeps it with the one before
  * @param port OpenFlow port it leaves by; empty if it is dropped
  * @param mac Ethernet destination it leaves with; empty if it is dropped
  * @param drop why it is dropped, for people; empty if it leaves

@@ -51,7 +51,7 @@ final class PathPrediction {
                 tuple,
                 pool.id(),
                 pool.table().slots());
-        int owner = table.owner(slot);
+        int owner = elder(pool, set, slot, tuple).orElse(table.owner(slot));
         Optional<ServedMember> member = pool.members().stream()
                 .filter(known -> known.id() == owner)
                 .filter(known -> intent.segments().containsKey(known.segment()))
@@ -66,6 +66,17 @@ final class PathPrediction {
                 reached.flatMap(ServedMember::mac),
                 reached.isPresent() ? "" : reason(owner, member),
                 PacketPath.Source.PREDICTED);
+    }
+
+    /** Just after a slot has changed hands, a flow of UDP that the switch does not know counts as an older one. */
+    private static Optional<Integer> elder(ServedPool pool, int set, int slot, Tuple tuple) {
+        if (tuple.protocol() != Tuple.UDP || set != pool.id() || pool.table().owner(slot) == SlotTable.NOBODY) {
+            return Optional.empty();
+        }
+        return pool.handover()
+                .filter(Handover::learning)
+                .map(handover -> handover.elder(slot))
+                .filter(elder -> elder != SlotTable.NOBODY);
     }
 
     private static OptionalInt port(SwitchIntent intent, ServedMember member) {

@@ -17,11 +17,12 @@ public final class TraceReader {
     private static final Pattern STEP =
             Pattern.compile("^ *(\\d{1,3})\\. .*priority \\d{1,5}(?:, cookie 0x([0-9a-f]{1,16}))?\\s*$");
     private static final Pattern OUTPUT = Pattern.compile("^ *output:(\\d{1,9})\\s*$");
-    private static final Pattern MAC = Pattern.compile("(?:^|,)dl_dst=((?:[0-9a-f]{2}:){5}[0-9a-f]{2})(?:,|$)");
+    /** Not from the trace's "Final flow": that has forgotten what was done behind a group. */
+    private static final Pattern MAC = Pattern.compile("^ *set_field:((?:[0-9a-f]{2}:){5}[0-9a-f]{2})->eth_dst\\s*$");
+
     private static final Pattern WRITTEN = Pattern.compile("^ *set_field:(0x[0-9a-f]{1,8}|0)->reg([0-3])\\s*$");
     private static final Pattern RECKONED =
             Pattern.compile("^ *-> NXM_NX_REG([0-3])\\[\\] is now (0x[0-9a-f]{1,8}|0)\\s*$");
-    private static final String FINAL = "Final flow: ";
     private static final int SLOT_SET = 0;
     private static final int SLOT = 1;
     private static final int MEMBER = 2;
@@ -60,6 +61,7 @@ public final class TraceReader {
         Matcher written = WRITTEN.matcher(line);
         Matcher reckoned = RECKONED.matcher(line);
         Matcher output = OUTPUT.matcher(line);
+        Matcher addressed = MAC.matcher(line);
         if (step.find()) {
             last = "dropped by table %s: %s".formatted(step.group(1), purpose(step.group(2)));
         } else if (written.find()) {
@@ -72,9 +74,8 @@ public final class TraceReader {
             registers.put(Integer.valueOf(reckoned.group(1)), number(reckoned.group(2)));
         } else if (output.find()) {
             port = OptionalInt.of(Integer.parseInt(output.group(1)));
-        } else if (line.startsWith(FINAL)) {
-            Matcher found = MAC.matcher(line.substring(FINAL.length()));
-            mac = found.find() ? Optional.of(MacAddress.parse(found.group(1))) : Optional.empty();
+        } else if (addressed.find()) {
+            mac = Optional.of(MacAddress.parse(addressed.group(1)));
         }
     }
 

@@ -59,18 +59,7 @@ class PacketTracerTest {
     @BeforeEach
     void start() {
         ovs = new PrivateSwitch(directory);
-        for (int port = 3; port <= 6; port++) {
-            ovs.vsctl(
-                    "add-port",
-                    PrivateSwitch.BRIDGE,
-                    "p" + port,
-                    "--",
-                    "set",
-                    "interface",
-                    "p" + port,
-                    "type=dummy",
-                    "ofport_request=" + port);
-        }
+        ovs.addDummyPorts(3, 6);
         bridge = new OvsBridge(directory, PrivateSwitch.BRIDGE, Duration.ofSeconds(30), Duration.ofSeconds(30));
     }
 

@@ -7,6 +7,7 @@ import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.install.OvsDatapath;
@@ -15,12 +16,14 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.testbed.DualStackSite;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /** What becomes of the pools of {@link DualStackSite} while connections go on. */
-final class PoolChanges {
+public final class PoolChanges {
     private PoolChanges() {}
 
     /** Returns the site with another state of one of its pools. */
@@ -48,6 +51,24 @@ final class PoolChanges {
         SwitchSnapshot held = node.readBack();
         return FlowDelta.between(held.ownFlows(), Pipeline.flows(intent))
                 .withGroups(held.groups(), SlotFunctions.groups(intent));
+    }
+
+    /** Returns the site while the first member of each pool is drained. */
+    public static SwitchIntent draining(SwitchIntent site, DatapathType datapath, boolean learning) {
+        return new SwitchIntent(
+                site.uplink(),
+                site.nextHops(),
+                site.segments(),
+                site.listeners(),
+                site.pools().stream().map(pool -> draining(pool, learning)).toList(),
+                site.routers(),
+                site.slotFunction(),
+                datapath);
+    }
+
+    private static ServedPool draining(ServedPool pool, boolean learning) {
+        ServedPool drained = drained(pool);
+        return drained.with(new Handover(Optional.of(elders(drained, pool.table())), new TreeSet<>(), learning));
     }
 
     /** Returns the pool without its first member. */

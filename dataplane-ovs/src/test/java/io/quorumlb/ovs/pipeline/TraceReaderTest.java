@@ -18,15 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Traces as Open vSwitch 3.1.0 wrote them. */
 class TraceReaderTest {
     private static final List<String> TRACES = List.of(
-            "forwarded",
-            "rest",
-            "datapath-hash",
-            "fail-open",
-            "fail-close",
-            "no-mac",
-            "unknown-port",
-            "not-ours",
-            "foreign");
+            "forwarded", "datapath-hash", "fail-open", "fail-close", "no-mac", "unknown-port", "not-ours", "foreign");
     private static final int MUTANTS = 2_000;
 
     private static String trace(String name) {
@@ -46,7 +38,6 @@ class TraceReaderTest {
             delimiter = '|',
             value = {
                 "forwarded     | 110 | 11    | 119 | 2 | 5 | 02:00:00:00:be:05 | ''",
-                "rest          | 110 | 11    | 119 | 2 | 5 | 02:00:00:00:be:05 | ''",
                 "datapath-hash | 110 | 11    | -   | - | - | -                 | table 10: a flow that leads no further",
                 "fail-open     | 217 | 65559 | 56  | 8 | 5 | 02:00:00:00:be:05 | ''",
                 "fail-close    | 217 | 23    | 150 | - | - | -                 | table 11: no member has the slot",

@@ -115,6 +115,14 @@ public final class PrivateSwitch implements AutoCloseable {
         return directory.start("ovs-vswitchd", command);
     }
 
+    /** Adds dummy ports with these OpenFlow numbers, both included. */
+    public void addDummyPorts(int first, int last) {
+        for (int number = first; number <= last; number++) {
+            String port = "p" + number;
+            vsctl("add-port", BRIDGE, port, "--", "set", "interface", port, "type=dummy", "ofport_request=" + number);
+        }
+    }
+
     @Override
     public void close() {
         SwitchDirectory.end(vswitchd);
