@@ -1,6 +1,7 @@
 package io.quorumlb.site;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.proto.v1.NodeReport;
@@ -20,6 +21,7 @@ final class ControllerIT {
     private static final Duration ABANDONED = Duration.ofSeconds(19);
 
     private static final Duration LEASE = Duration.ofSeconds(10);
+    private static final Duration TRAFFIC_BEHIND_KILL = Duration.ofSeconds(11);
 
     /** What a switch may seem to forward nothing for: TCP also sends again what a busy machine merely delays. */
     private static final Duration GAP_MAX = Duration.ofMillis(100);
@@ -40,12 +42,16 @@ final class ControllerIT {
         String old = container.controller();
         CompletableFuture<Traffic> established =
                 site.trafficMeanwhile("--count", "60", "--rate", "60", "--path", "/slow?seconds=12", "--timeout", "30");
-        CompletableFuture<Traffic> arriving =
-                site.trafficMeanwhile("--rate", "500", "--seconds", "12", "--timeout", "10");
-        awaitTraffic(site, node, before);
+        var arriving = new OpenEndedTraffic(site, 500);
+        try {
+            awaitTraffic(site, node, before);
+        } finally {
+            arriving.endAfter(TRAFFIC_BEHIND_KILL);
+        }
 
         var sinceKill = Waiting.start();
         container.run("kill", "-9", old);
+        assertFalse(established.isDone(), "the long-lived connections have ended before the kill");
         sinceKill.until("a new controller", RETURN, () -> {
             String now = container.controller();
             return now.equals(old) || now.isEmpty() ? Optional.of("pid " + now) : Optional.empty();
@@ -65,7 +71,7 @@ final class ControllerIT {
         if (swift) {
             assertEquals(before.rows(), after.rows());
         }
-        Traffic fresh = arriving.join();
+        Traffic fresh = arriving.outcome();
         Traffic longLived = established.join();
         NodeReport report = site.api(node).report();
         Figures.say(
@@ -117,7 +123,7 @@ final class ControllerIT {
     /** Waits until packets pass the node's slot table. */
     private static void awaitTraffic(Site site, String node, SwitchDump before) {
         long counted = slotPackets(before);
-        Waiting.start().until("traffic through " + node, Duration.ofSeconds(5), () -> {
+        Waiting.start().until("traffic through " + node, Duration.ofSeconds(30), () -> {
             long passed = slotPackets(site.dump(node)) - counted;
             return passed >= 200 ? Optional.empty() : Optional.of("only " + passed + " packets");
         });

@@ -31,7 +31,6 @@ final class FaultsIT {
     private static final Duration ONE_WAY = Duration.ofMillis(80);
 
     private static final int WRITES = 5;
-    private static final String OVER = "/run/faults-over";
 
     /** What somebody who looks at the site while the fault lasts would complain about, if it is not as expected. */
     private interface Expectation extends Supplier<Optional<String>> {}
@@ -39,10 +38,7 @@ final class FaultsIT {
     /** Runs the fault under new connections to pool web, waits until what is expected is seen, and until the site is whole again. */
     private static Traffic under(Site site, Expectation expected, String fault, String... arguments) {
         site.awaitGatewaysAtHome();
-        Container client = site.container("client");
-        client.run("rm", "-f", OVER);
-        CompletableFuture<Traffic> traffic =
-                site.trafficMeanwhile("--rate", "50", "--seconds", "600", "--timeout", "10", "--until", OVER);
+        var traffic = new OpenEndedTraffic(site, 50);
         try {
             var since = Waiting.start();
             var ended = CompletableFuture.runAsync(() -> SiteScript.run("chaos/" + fault, arguments));
@@ -54,9 +50,9 @@ final class FaultsIT {
             }
             site.awaitConverged(Site.ALL, Site.RECOVERY);
         } finally {
-            client.run("touch", OVER);
+            traffic.end();
         }
-        Traffic seen = traffic.join();
+        Traffic seen = traffic.outcome();
         Figures.say("%s: %s", fault, seen);
         return seen;
     }

@@ -54,6 +54,10 @@ final class SwitchIT {
         String node = Site.others(site.leader()).getFirst();
         List<String> others = Site.others(node);
         Container container = site.container(node);
+        // A handover that settles meanwhile, or a gateway that comes home, would be a change of its own.
+        site.settleHandovers(Site.ALL);
+        site.awaitGatewaysAtHome();
+        site.restingDump(node);
         String old = pid(container);
         var traffic = site.trafficMeanwhile(
                 "--rate",
