@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @ClusterTest
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Order(7)
+@Order(10)
 final class SteadyLeaderIT {
     private static final Duration BUSY = Duration.ofSeconds(Long.getLong("quorumlb.busy", 600));
     private static final int BUSY_PROGRAMS = 2;

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,6 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Real packets through Linux's own Open vSwitch module, on the kernels of two releases of Debian. */
 @Tag("slow")
 @Tag("long")
+// First of the long tests: later the site's have busy programs beside them, and the machine has half an hour.
+@Order(1)
 class KernelDatapathTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final List<Class<?>> TESTS =
