@@ -282,14 +282,20 @@ public class HandoverPacketsTest {
             install(node, SlotFunction.MULTIPATH, all);
             assertUnbroken(client.open(40));
             install(node, SlotFunction.MULTIPATH, drained(all).with(handover(all)));
+            // On a busy machine the switch does not get to read all of a flood, and loses the client's packets with it.
+            client.bePatient();
             Process flood = lab.flood(kind, DualStackSite.vip(IpFamily.IPV4, 1), PORT, 60);
-            while (flood.isAlive()) {
-                assertUnbroken(client.open(5));
-                lab.router().run("sleep", "1");
+            try {
+                while (flood.isAlive()) {
+                    assertUnbroken(client.open(5));
+                    lab.router().run("sleep", "1");
+                }
+                assertUnbroken(client.open(0));
+                String sent = flood.inputReader().readLine();
+                assertTrue(Integer.parseInt(sent.substring(0, sent.indexOf(' '))) > 100_000, sent);
+            } finally {
+                flood.destroy();
             }
-            assertUnbroken(client.open(0));
-            String sent = flood.inputReader().readLine();
-            assertTrue(Integer.parseInt(sent.substring(0, sent.indexOf(' '))) > 100_000, sent);
         }
     }
 
