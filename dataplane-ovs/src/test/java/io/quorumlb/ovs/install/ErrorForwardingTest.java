@@ -55,8 +55,8 @@ class ErrorForwardingTest {
                 flow.destination(),
                 flow.source(),
                 Tuple.UDP,
-                flow.destinationPort(),
-                flow.sourcePort());
+                /* sourcePort= */ flow.destinationPort(),
+                /* destinationPort= */ flow.sourcePort());
         return ErrorForwarding.passedOn(
                         intent.uplink().number(), Rejection.of(answer.bytes()).orElseThrow(), intent)
                 .size();
