@@ -65,6 +65,12 @@ class SimulationTest {
         return Stream.of(chunk(5, 1, FIVE_NODES_FIRST, _ -> {}));
     }
 
+    /** One of two members is down when the other fails too: panic moves slots of a member that stays in traffic. */
+    @TestFactory
+    Stream<DynamicTest> panicKeepsConnections() {
+        return Stream.of(chunk(3, 517, 1, _ -> {}));
+    }
+
     @Tag("long")
     @TestFactory
     Stream<DynamicTest> manyMore() {

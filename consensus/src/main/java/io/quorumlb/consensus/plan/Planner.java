@@ -228,6 +228,8 @@ public final class Planner {
         next.forEach(member -> weights.put(member.id(), member.effectiveWeight()));
         SortedSet<Integer> byHealth = byHealth(next);
         GenerationCause told = told(cause, next, byHealth);
+        // A member that panic keeps in traffic is not lost: it keeps its connections too.
+        long handoverFrom = handoverFrom(change, byHealth);
         byHealth.addAll(found.panicked());
         boolean overridden = found.overridden() || cause == GenerationCause.OVERRIDE;
         String reason = found.monitorTried() && isCurrent(next)
@@ -245,13 +247,13 @@ public final class Planner {
                 footing,
                 List.of(),
                 found.monitorTried(),
-                handoverFrom(change, byHealth),
+                handoverFrom,
                 Remembered.NOTHING,
                 0);
         return new Plan.Commit(command, change.movement(), byHealth, holds);
     }
 
-    /** Returns from where on connections are handed over: a change that takes slots from members that are well begins it. */
+    /** Returns from where on connections are handed over: a change that takes slots from members that are not lost begins it. */
     private long handoverFrom(TableChange change, SortedSet<Integer> byHealth) {
         boolean comparable = current.filter(
                         before -> before.slots() == change.after().slots())
