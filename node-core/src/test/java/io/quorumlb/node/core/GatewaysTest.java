@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -20,6 +21,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gateways of a node that is lost go to others and come home, in a cluster led by n1. */
 @Tag("slow")
@@ -44,6 +47,15 @@ class GatewaysTest {
     private void thaw(NodeId node) {
         cluster.node(node).frozen = false;
         cluster.nodes().forEach(other -> other.pathAnswers = _ -> true);
+    }
+
+    /** The node installs nothing while its fingerprint is muted. */
+    private void startWithEmptySwitch(NodeId node) {
+        cluster.node(node).ovs.flows.clear();
+        cluster.node(node).ovs.groups.clear();
+        cluster.restartControllers(node);
+        cluster.node(node).muted.add(NodeEffect.TakeFingerprint.class);
+        thaw(node);
     }
 
     private boolean away() {
@@ -230,6 +242,50 @@ class GatewaysTest {
         cluster.until(this::away, Duration.ofSeconds(4));
         cluster.node(N3).ovs.reachable = true;
         cluster.until(() -> !away(), Duration.ofSeconds(13));
+    }
+
+    /** Members would reply by a switch that has no rows for their replies. */
+    @ParameterizedTest(name = "it leads: {0}")
+    @ValueSource(booleans = {false, true})
+    void aMachineThatHasStartedGetsItsOwnBackOnlyAfterItsSwitchIsFilled(boolean leads) {
+        freeze(N3);
+        cluster.until(this::away, Duration.ofSeconds(3));
+        startWithEmptySwitch(N3);
+        if (leads) {
+            cluster.log.elect(N3);
+        }
+        cluster.run(Duration.ofSeconds(15));
+        assertEquals(InstallState.INSTALLING, cluster.node(N3).web().state());
+        assertTrue(away());
+        cluster.node(N3).muted.clear();
+        cluster.until(() -> cluster.proven(Site.FOUR_UP, N3), Duration.ofSeconds(30));
+        cluster.run(Duration.ofSeconds(9));
+        assertTrue(away());
+        cluster.until(() -> !away(), Duration.ofSeconds(2));
+    }
+
+    @Test
+    void anEmptySwitchTakesNothingOver() {
+        freeze(N3);
+        cluster.until(this::away, Duration.ofSeconds(3));
+        startWithEmptySwitch(N3);
+        cluster.run(Duration.ofSeconds(2));
+        freeze(N2);
+        cluster.until(() -> answersFor(N1).size() == 6, Duration.ofSeconds(3));
+    }
+
+    @Test
+    void aChangeOnItsWayToTheSwitchDoesNotPutOffTheReturn() {
+        freeze(N3);
+        cluster.until(this::away, Duration.ofSeconds(3));
+        thaw(N3);
+        cluster.run(Duration.ofSeconds(5));
+        cluster.node(N3).ovs.refuses = true;
+        cluster.admin("be1", AdminState.DRAINED);
+        cluster.run(SECOND);
+        assertEquals(InstallState.INSTALLING, cluster.node(N3).web().state());
+        cluster.node(N3).ovs.refuses = false;
+        cluster.until(() -> !away(), Duration.ofSeconds(6));
     }
 
     @Test

@@ -82,7 +82,8 @@ public final class GatewayAssignment {
         SortedMap<NodeId, NodeStability> standings = new TreeMap<>();
         for (NodeId node : step.settings.nodes()) {
             NodeStability before = step.gateways.standings().getOrDefault(node, NodeStability.NONE);
-            standings.put(node, before.next(withoutSwitch(step, node), steady(step, node), step.now));
+            boolean steady = steady(step, node) && (before.steadySince().isPresent() || proven(step, node));
+            standings.put(node, before.next(withoutSwitch(step, node), steady, step.now));
         }
         step.gateways = step.gateways.withStandings(standings, step.now.plus(PERIOD));
         boolean settled = step.gateways
@@ -185,6 +186,15 @@ public final class GatewayAssignment {
         }
         return PeerPathProbe.silence(step, node).compareTo(HEARD) < 0
                 && report(step, node).filter(GatewayAssignment::forwards).isPresent();
+    }
+
+    /** A node is well only from a proof on: until then "installing" may be a switch that is still empty. */
+    private static boolean proven(StepContext step, NodeId node) {
+        return node.equals(step.settings.self())
+                ? step.datapath.proven().isPresent()
+                : report(step, node).stream()
+                        .flatMap(said -> said.pools().stream())
+                        .allMatch(pool -> pool.state() == InstallState.CONVERGED);
     }
 
     /** A node that is on its way from one generation to the next forwards by one of them. */
