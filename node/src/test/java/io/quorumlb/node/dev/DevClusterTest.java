@@ -115,6 +115,18 @@ class DevClusterTest {
                 .getMembers(0);
     }
 
+    /** A node that was not asked for a change may not know of it yet. */
+    private boolean serves(int node, String pool, String name) {
+        try {
+            return member(node, pool, name).getSlots() > 0;
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.NOT_FOUND) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
     private Fault fail(int asked, FaultKind kind, String name, String... seenBy) {
         Fault.Builder fault = Fault.newBuilder().setKind(kind).setName(name);
         for (String node : seenBy) {
@@ -132,7 +144,7 @@ class DevClusterTest {
         fail(1, FaultKind.FAULT_KIND_UNSPECIFIED, "web/be1");
         eventually("be1 is out", () -> member(2, "web", "be1").getSlots() == 0);
         at(2, (_, dev) -> dev.heal(HealRequest.newBuilder().setName("web/be1").build()));
-        eventually("be1 is back", () -> member(3, "web", "be1").getSlots() > 0);
+        eventually("be1 is back", () -> serves(3, "web", "be1"));
     }
 
     @Test
@@ -152,7 +164,7 @@ class DevClusterTest {
                                         .setRise(2)
                                         .setFall(3)))
                         .build()));
-        eventually("all serve", () -> member(2, "web-tls", "be1").getSlots() > 0);
+        eventually("all serve", () -> serves(2, "web-tls", "be1"));
         long revision = at(
                         1,
                         (api, _) -> api.drainMember(DrainMemberRequest.newBuilder()
@@ -251,17 +263,7 @@ class DevClusterTest {
                                     .setAddress("127.0.0.1:" + server.getLocalPort())
                                     .setWeight(100))
                             .build()));
-            // The other node may not know it yet.
-            eventually(
-                    "it serves",
-                    () -> at(
-                                    2,
-                                    (api, _) -> api.listMembers(ListMembersRequest.newBuilder()
-                                            .setPool("mail")
-                                            .build()))
-                            .getMembersList()
-                            .stream()
-                            .anyMatch(member -> member.getMember().getName().equals("mine") && member.getSlots() > 0));
+            eventually("it serves", () -> serves(2, "mail", "mine"));
         }
         eventually("its port is closed", () -> member(2, "mail", "mine").getSlots() == 0);
         assertEquals(
