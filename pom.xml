@@ -68,7 +68,7 @@
     <!-- For JVMs that live for seconds: the optimizing compiler and a collector with threads of its own cost more than they bring. -->
     <jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jvm.short>
 
-    <!-- Tests that are left out, by their tags: "long" for make test, "long | slow | cluster" for make check; "none" runs all. -->
+    <!-- Tests that Maven leaves out, by their tags; "none" runs all. -->
     <tests.without>long</tests.without>
   </properties>
 
