@@ -149,6 +149,37 @@ class FlowRepairTest {
         assertEquals(1, n2.state().datapath().outage().losses());
     }
 
+    /** Sorting many flows takes longer than it takes to tell of the connection's end. */
+    @Test
+    void aReadingOfTheSwitchBeforeItsRestartProvesNothing() {
+        SortedMap<FlowKey, Flow> before = new TreeMap<>(n2.ovs.flows);
+        n2.forget();
+        n2.muted.add(NodeEffect.ReadSwitch.class);
+        cluster.until(() -> !n2.wanted(NodeEffect.ReadSwitch.class).isEmpty(), Duration.ofSeconds(3));
+        NodeEvent late = n2.ovs.readBack(0);
+        n2.muted.clear();
+        n2.ovs.flows.clear();
+        n2.ovs.reachable = false;
+        n2.deliver(new NodeEvent.SwitchLost("the switch closed the connection"));
+        n2.deliver(late);
+        cluster.run(Duration.ofMillis(200));
+        assertEquals(InstallState.NO_SWITCH, n2.web().state());
+        assertEquals(List.of(), n2.said("has kept its flows"));
+        n2.ovs.reachable = true;
+        cluster.until(() -> n2.ovs.flows.equals(before), Duration.ofMillis(200));
+        assertEquals(1, datapath().restarts());
+        assertEquals(RepairCounts.NONE, datapath().repaired());
+    }
+
+    @Test
+    void aRestartIsSeenAlthoughAChangeUnderWayHasReachedTheNewSwitch() {
+        SortedMap<FlowKey, Flow> before = new TreeMap<>(n2.ovs.flows);
+        n2.ovs.flows.keySet().retainAll(List.of(SLOT_17));
+        n2.deliver(new NodeEvent.SwitchLost("the switch closed the connection"));
+        cluster.until(() -> n2.ovs.flows.equals(before), Duration.ofSeconds(1));
+        assertEquals(1, datapath().restarts());
+    }
+
     @Test
     void aSwitchThatWasOnlySilentIsNoRestart() {
         n2.ovs.reachable = false;

@@ -4,6 +4,7 @@ import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.state.dataplane.SwitchOutage;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.SlotFunctions;
 
 /** Follows a switch that goes away and comes back, and says how long it did not forward. */
 final class SwitchOutages {
@@ -18,15 +19,21 @@ final class SwitchOutages {
 
     static void read(StepContext step, SwitchSnapshot snapshot) {
         SwitchOutage outage = step.datapath.outage();
-        if (outage.goneSince().isPresent() && !outage.empty() && snapshot.own().isEmpty()) {
+        if (outage.goneSince().isPresent() && !outage.empty() && isNew(snapshot)) {
             step.datapath = step.datapath.withOutage(outage.foundEmpty());
             step.say(
                     Severity.WARNING,
                     "switch-restarted",
-                    "switch has restarted and holds none of our flows: they are installed anew gone_ms=%d",
+                    "switch has restarted and has lost our flows: they are installed anew gone_ms=%d",
                     step.now.since(outage.goneSince().get()).toMillis());
             step.news = true;
         }
+    }
+
+    /** A change that was under way may have reached the new switch; the fingerprint's flows are in every one that was filled. */
+    private static boolean isNew(SwitchSnapshot snapshot) {
+        return SlotFunctions.fingerprint().stream()
+                .noneMatch(flow -> snapshot.own().containsKey(flow.key()));
     }
 
     /** The switch is proven to hold what it should. */

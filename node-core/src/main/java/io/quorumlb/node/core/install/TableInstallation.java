@@ -57,6 +57,10 @@ public final class TableInstallation {
     private TableInstallation() {}
 
     public static void read(StepContext step, SwitchSnapshot snapshot, long flowModsSent) {
+        if (step.datapath.phase() == Phase.READING_IN_DOUBT) {
+            ask(step);
+            return;
+        }
         if (step.datapath.snapshot().isEmpty()) {
             step.say(
                     Severity.INFO,
@@ -172,13 +176,16 @@ public final class TableInstallation {
         step.datapath = step.datapath.failed(reason, step.now.plus(RETRY));
     }
 
-    /** The connection ended. A call that is under way fails by itself, or has found the switch again. */
+    /** The connection ended. A call that is under way fails by itself, has found the switch again, or had its answer just before. */
     public static void lost(StepContext step, String reason) {
         if (step.datapath.phase() == Phase.IDLE) {
             failed(step, reason);
         } else {
             SwitchOutages.gone(step);
             step.datapath = step.datapath.forgotten();
+            if (step.datapath.phase() == Phase.READING) {
+                step.datapath = step.datapath.withPhase(Phase.READING_IN_DOUBT);
+            }
         }
     }
 

@@ -78,6 +78,8 @@ public record SwitchState(
     public enum Phase {
         IDLE,
         READING,
+        /** The connection ended during a reading: what comes may be of a switch that is gone. */
+        READING_IN_DOUBT,
         CHANGING
     }
 
