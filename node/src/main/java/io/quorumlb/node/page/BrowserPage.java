@@ -5,6 +5,10 @@ import io.quorumlb.node.http.Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -22,10 +26,15 @@ public final class BrowserPage implements Function<Request, Answer> {
     private static final String START = "index.html";
     private static final Pattern FILE = Pattern.compile("/page/([a-z]+(?:-[a-z]+)*\\.([a-z]+))");
 
-    /** Nothing from anywhere else, no script or style within the document, and no text that becomes markup. */
-    private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
-            + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
-            + " require-trusted-types-for 'script'; trusted-types 'none'";
+    /** It asks again for what has not come, so it comes within the document. */
+    private static final String START_SCRIPT = text("start.js").orElseThrow();
+
+    private static final String START_SCRIPT_REFERENCE = "<script src=\"/page/start.js\"></script>";
+
+    /** Nothing from anywhere else, no other script and no style within the document, and no text that becomes markup. */
+    private static final String POLICY = "default-src 'none'; script-src 'self' 'sha256-" + sha256(START_SCRIPT) + "';"
+            + " style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none';"
+            + " frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
     private static final SortedMap<String, String> TYPES = types();
 
@@ -65,10 +74,28 @@ public final class BrowserPage implements Function<Request, Answer> {
     }
 
     private static Optional<Answer> read(String name, String type) {
+        return text(name)
+                .map(text -> text.replace(START_SCRIPT_REFERENCE, "<script>" + START_SCRIPT + "</script>"))
+                .map(text -> guarded(Answer.of(OK, type, text.getBytes(StandardCharsets.UTF_8))));
+    }
+
+    /** With the line ends that a browser makes of a document's, before it compares a script with the policy. */
+    private static Optional<String> text(String name) {
         try (InputStream file = BrowserPage.class.getResourceAsStream(name)) {
-            return file == null ? Optional.empty() : Optional.of(guarded(Answer.of(OK, type, file.readAllBytes())));
+            return file == null
+                    ? Optional.empty()
+                    : Optional.of(new String(file.readAllBytes(), StandardCharsets.UTF_8).replace("\r\n", "\n"));
         } catch (IOException e) {
             throw new UncheckedIOException("the node's own jar cannot be read", e);
+        }
+    }
+
+    private static String sha256(String script) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(script.getBytes(StandardCharsets.UTF_8));
+            return Base64.getEncoder().encodeToString(digest);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 

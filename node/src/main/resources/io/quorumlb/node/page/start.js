@@ -1,4 +1,7 @@
-/** Loads the page anew when a part of it has not come, as happens on a thin line: without that part nothing else would notice. */
+/**
+ * Loads the page anew when a part of it has not come, as happens on a thin line: without that part nothing else would notice.
+ * The node sends this script within the document.
+ */
 {
   const REST_MILLIS = 2_000;
 

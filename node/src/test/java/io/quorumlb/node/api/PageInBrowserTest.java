@@ -263,6 +263,17 @@ class PageInBrowserTest {
         browser.await("#headline", "The one service is served");
     }
 
+    /** As when the network changes under the browser: it drops all that is under way. */
+    @Test
+    void soAreAllPartsIfOnlyTheDocumentHasCome() throws IOException {
+        var _ = browser.run("""
+                await page.route('**/page/*', (route) => route.abort());
+                await page.reload();
+                await page.unroute('**/page/*');
+                """);
+        browser.await("#headline", "The one service is served");
+    }
+
     @Test
     void theKeyboardIsEnough() throws IOException {
         browser.await("#headline", "The one service is served");

@@ -75,7 +75,7 @@ class BrowserPageTest {
                 .results()
                 .map(found -> found.group(1))
                 .toList();
-        assertEquals(4, references.size(), references::toString);
+        assertEquals(3, references.size(), references::toString);
         for (String reference : references) {
             HttpResponse<String> file = send("GET", reference);
             assertEquals(200, file.statusCode(), reference);
