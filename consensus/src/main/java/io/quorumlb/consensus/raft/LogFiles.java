@@ -90,7 +90,11 @@ final class LogFiles {
     private static void look(Path log) throws IOException {
         OptionalLong expected = OptionalLong.empty();
         for (Segment segment : segments(log)) {
-            if (expected.isPresent() && expected.getAsLong() != segment.first()) {
+            if (expected.isPresent() && expected.getAsLong() > segment.first()) {
+                throw new DamagedLogException("%s begins with entry %d, which another file has too"
+                        .formatted(segment.file(), segment.first()));
+            }
+            if (expected.isPresent() && expected.getAsLong() < segment.first()) {
                 throw new DamagedLogException("%s has no file with the entries %d to %d"
                         .formatted(log, expected.getAsLong(), segment.first() - 1));
             }

@@ -158,7 +158,7 @@ class StartFailureTest {
         // Ratis would go on without what the node has forgotten.
         log = copy("shorter");
         Path open = files(log, "log_inprogress_.*").getFirst();
-        long first = LogFiles.first(open.resolveSibling(".")).orElseThrow();
+        long first = Long.parseLong(open.getFileName().toString().replace("log_inprogress_", ""));
         int entries =
                 SegmentContent.read(ByteBuffer.wrap(Files.readAllBytes(open))).entries();
         Path closed = Files.move(open, open.resolveSibling("log_%d-%d".formatted(first, first + entries - 1)));

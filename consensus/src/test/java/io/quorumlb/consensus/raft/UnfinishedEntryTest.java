@@ -87,6 +87,28 @@ class UnfinishedEntryTest {
     }
 
     @Test
+    void filesThatDoNotFollowEachOtherAreNamed() throws Exception {
+        commitSome();
+        byte[] entries = Files.readAllBytes(logs().getFirst());
+        int next = SegmentContent.read(ByteBuffer.wrap(entries)).entries();
+        Path node = directory.resolve("apart");
+        Path log = Files.createDirectories(node.resolve("group/current"));
+        Files.write(log.resolve("log_0-" + (next - 1)), entries);
+
+        Path late = Files.write(log.resolve("log_inprogress_" + (next + 2)), entries);
+        assertEquals(
+                "%s has no file with the entries %d to %d".formatted(log, next, next + 1),
+                assertThrows(DamagedLogException.class, () -> LogFiles.prepare(node))
+                        .getMessage());
+
+        Path early = Files.move(late, log.resolve("log_inprogress_1"));
+        assertEquals(
+                early + " begins with entry 1, which another file has too",
+                assertThrows(DamagedLogException.class, () -> LogFiles.prepare(node))
+                        .getMessage());
+    }
+
+    @Test
     void aSiteWithoutPowerStartsAgain() throws Exception {
         try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
             for (int i = 1; i <= COMMITS; i++) {
