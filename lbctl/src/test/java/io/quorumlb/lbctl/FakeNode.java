@@ -124,7 +124,8 @@ final class FakeNode implements AutoCloseable {
                 observer.onCompleted();
             }
             case Answer.Late(var after, var message) ->
-                CompletableFuture.delayedExecutor(after.toMillis(), TimeUnit.MILLISECONDS)
+                // Not by the common pool: 'maglev simulate' of another test keeps that busy for seconds.
+                CompletableFuture.delayedExecutor(after.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
                         .execute(() -> {
                             observer.onNext(message);
                             observer.onCompleted();
