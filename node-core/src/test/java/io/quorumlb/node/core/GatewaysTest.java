@@ -151,6 +151,20 @@ class GatewaysTest {
         assertEquals(List.of(), cluster.node(N3).wanted(NodeEffect.ChangeSwitch.class));
     }
 
+    /** A kernel that sends the looks to an old MAC address makes a dead node of a dead controller. */
+    @Test
+    void whereASilentNodeIsIsAskedAnewOnce() {
+        cluster.node(N3).frozen = true;
+        cluster.run(Duration.ofSeconds(3));
+        assertEquals(
+                List.of("10.20.0.13", "10.30.0.13"),
+                cluster.node(N1).wanted(NodeEffect.AskNeighbours.class).stream()
+                        .flatMap(ask -> ask.questions().stream())
+                        .map(question -> question.target().toString())
+                        .filter(target -> target.endsWith(".13"))
+                        .toList());
+    }
+
     @Test
     void oneAnswerAnywhereCountsMoreThanTheLeadersSilence() {
         cluster.node(N3).frozen = true;

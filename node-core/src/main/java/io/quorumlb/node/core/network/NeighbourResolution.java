@@ -172,7 +172,7 @@ public final class NeighbourResolution {
     }
 
     /** Returns the question for an address; empty while the node has no address of that version of IP there. */
-    private static Optional<NeighbourQuestion> question(StepContext step, NeighbourKey key) {
+    static Optional<NeighbourQuestion> question(StepContext step, NeighbourKey key) {
         return step.network
                 .view()
                 .flatMap(view -> Optional.ofNullable(view.interfaces().get(key.interfaceName())))

@@ -7,6 +7,8 @@ import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.PeerPathState;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.network.Attachment;
+import io.quorumlb.node.core.state.network.NeighbourKey;
 import io.quorumlb.node.core.state.network.NetworkView;
 import io.quorumlb.node.core.state.record.PeerRecord;
 import java.time.Duration;
@@ -32,7 +34,7 @@ public final class PeerPathProbe {
     private PeerPathProbe() {}
 
     /** From where to where. */
-    private record Line(IpAddress source, IpAddress target) {}
+    private record Line(IpAddress source, NeighbourKey target) {}
 
     public static void looked(StepContext step, NodeId node, boolean answers) {
         PeerPathState track = step.gateways.paths().get(node);
@@ -108,12 +110,26 @@ public final class PeerPathProbe {
         PeerPathState track = step.gateways.paths().getOrDefault(node, PeerPathState.first(step.now));
         List<Line> lines = lines(step, node);
         if (step.now.reached(track.nextLook()) && !lines.isEmpty()) {
+            if (track.looks() == 0) {
+                askWhere(step, lines);
+            }
             // Another segment each time: a cable that is out is not a dead node.
             Line line = lines.get(track.looks() % lines.size());
             track = track.lookedAt(step.now.plus(PERIOD));
-            step.want(new NodeEffect.LookAtPath(node, line.source(), line.target()));
+            step.want(
+                    new NodeEffect.LookAtPath(node, line.source(), line.target().address()));
         }
         put(step, node, track);
+    }
+
+    /**
+     * The kernel may have a MAC address from when the node's machine started, before its switch took the interface over, and would
+     * find that out only after seconds. The answer corrects it.
+     */
+    private static void askWhere(StepContext step, List<Line> lines) {
+        step.want(new NodeEffect.AskNeighbours(lines.stream()
+                .flatMap(line -> NeighbourResolution.question(step, line.target()).stream())
+                .toList()));
     }
 
     private static List<Line> lines(StepContext step, NodeId node) {
@@ -123,8 +139,9 @@ public final class PeerPathProbe {
                 .flatMap(PeerRecord::report)
                 .ifPresent(report -> report.gateways().addresses().forEach((segment, target) -> {
                     IpAddress source = own.get(segment);
-                    if (source != null) {
-                        lines.add(new Line(source, target));
+                    Attachment attachment = step.settings.segments().get(segment);
+                    if (source != null && attachment != null) {
+                        lines.add(new Line(source, new NeighbourKey(attachment.interfaceName(), target)));
                     }
                 }));
         return lines;
