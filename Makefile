@@ -50,7 +50,7 @@ test: ## all that decides: unit and property tests, architecture rules, simulate
 	@$(TESTED)
 	@$(NAME_FLAKY)
 
-test-all: test ## the same, then every long case and fault, the packages and the client (it takes hours on two cores)
+test-all: test ## the same, then every long case and fault, the packages and the client (about two hours on two cores)
 	@$(MAKE) --no-print-directory --keep-going -j1 test-long test-package test-client
 
 test-long: ## only the long cases and faults; TESTS="TraceIT FaultsIT": only those of these classes
