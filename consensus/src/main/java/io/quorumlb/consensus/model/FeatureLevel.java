@@ -6,7 +6,7 @@ package io.quorumlb.consensus.model;
  */
 public final class FeatureLevel {
     /** One more with the first new field or value of a release. */
-    private static final int KNOWN = 1;
+    private static final int KNOWN = 2;
 
     private FeatureLevel() {}
 
