@@ -77,6 +77,9 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, WRITE_BUFFER);
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
+        // Ratis 3.3 takes a batch for a duplicate of a pending one by its first index alone, and acknowledges all of
+        // it.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setPurgeGap(properties, PURGE_GAP);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, APPEND_BATCH);
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SNAPSHOT_CHUNK);

@@ -53,7 +53,9 @@ final class RatisServers {
         requireDirectory(settings);
         requirePort(settings);
         Parameters parameters = new Parameters();
-        GrpcConfigKeys.Server.setServicesCustomizer(parameters, guard);
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters,
+                (builder, types) -> guard.customize(builder.intercept(new DurableReplies(stateMachine)), types));
         tls.filter(secured -> secured.stage().spoken())
                 .ifPresent(secured -> GrpcConfigKeys.TLS.setConf(parameters, calling(secured)));
         RaftServer server;
