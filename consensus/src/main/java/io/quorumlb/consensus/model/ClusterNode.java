@@ -9,15 +9,42 @@ import io.quorumlb.net.IpAddress;
  * @param address by which the others reach it
  * @param role whether it votes
  * @param disk tells the folder of its log from any other that it may come with; empty until the cluster has seen one
+ * @param enrollment identifies the {@code node add} or {@code node replace} that admitted it
  */
-public record ClusterNode(NodeId id, IpAddress address, VotingRole role, String disk) {
+public record ClusterNode(NodeId id, IpAddress address, VotingRole role, String disk, Enrollment enrollment) {
+    /** Creates a node without an enrollment. */
+    public ClusterNode(NodeId id, IpAddress address, VotingRole role, String disk) {
+        this(id, address, role, disk, Enrollment.NONE);
+    }
+
     /** Returns the same node with another role. */
     public ClusterNode with(VotingRole other) {
-        return new ClusterNode(id, address, other, disk);
+        return new ClusterNode(id, address, other, disk, enrollment);
     }
 
     /** Returns the same node with another folder. */
     public ClusterNode withDisk(String other) {
-        return new ClusterNode(id, address, role, other);
+        return new ClusterNode(id, address, role, other, enrollment);
+    }
+
+    /** Returns true if the node was added or replaced and the cluster has not yet committed its data directory. */
+    public boolean isAwaited() {
+        return disk.isEmpty() && role != VotingRole.VOTER;
+    }
+
+    /** Returns true if the node is awaited or has not yet earned the vote that it is to have. */
+    public boolean isJoining() {
+        return isAwaited() || role == VotingRole.JOINING;
+    }
+
+    /**
+     * Returns true if a process with the given data directory may be this node. Once a directory is committed only that one is
+     * accepted; before that, any directory that carries the node's enrollment.
+     */
+    public boolean accepts(String otherDisk) {
+        if (!disk.isEmpty()) {
+            return disk.equals(otherDisk);
+        }
+        return enrollment.isNone() || enrollment.equals(Enrollment.ofDisk(otherDisk));
     }
 }

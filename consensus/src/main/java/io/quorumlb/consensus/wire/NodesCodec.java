@@ -3,6 +3,7 @@ package io.quorumlb.consensus.wire;
 import io.quorumlb.consensus.machine.ClusterNodes;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
@@ -71,6 +72,7 @@ public final class NodesCodec {
                 .setAddress(node.address().toString())
                 .setRole(WireEnums.VOTING_ROLE.toWire(node.role()))
                 .setDisk(node.disk())
+                .setEnrollment(node.enrollment().value())
                 .build();
     }
 
@@ -84,7 +86,8 @@ public final class NodesCodec {
                 WireField.parse(field + ".id", message.getId(), NodeId::new),
                 WireField.parse(field + ".address", message.getAddress(), IpAddress::parse),
                 WireEnums.VOTING_ROLE.fromWire(field + ".role", message.getRole()),
-                message.getDisk());
+                message.getDisk(),
+                WireField.parse(field + ".enrollment", message.getEnrollment(), Enrollment::new));
     }
 
     /** Returns an operator's word on a node as a message. */

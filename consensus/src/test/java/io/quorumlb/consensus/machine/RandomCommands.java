@@ -3,6 +3,7 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
@@ -189,7 +190,8 @@ public final class RandomCommands {
                 new NodeId("n" + number),
                 IpAddress.parse("10.40.0." + (number - labelling.nextInt(8) / 7)),
                 RandomObjects.pick(labelling, VotingRole.values()),
-                labelling.nextBoolean() ? "" : "disk " + labelling.nextInt(3));
+                labelling.nextBoolean() ? "" : "disk " + labelling.nextInt(3),
+                number > 3 ? Enrollment.of(number) : Enrollment.NONE);
     }
 
     private Command upgrade() {
