@@ -189,6 +189,7 @@ public final class ControlEndpoint implements BindableService {
         read(
                 ControlServiceGrpc.getListGenerationsMethod(),
                 request -> GuardAnswers.generations(watch.current(), request, now()));
+        answer(ControlServiceGrpc.getListGuardHoldsMethod(), new GuardHolds(watch, computing, this::now)::list);
         compute(
                 ControlServiceGrpc.getGetPoolPlanMethod(),
                 request -> GuardAnswers.plan(watch.current(), Commands.named("pool", request.getPool()), now()));
