@@ -3,6 +3,7 @@ package io.quorumlb.consensus.raft;
 import io.quorumlb.consensus.log.DiskPace;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
+import io.quorumlb.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,7 +76,7 @@ final class DiskWatch implements AutoCloseable {
     private Optional<String> tryToWrite() {
         try {
             MetaFiles.keep(log);
-            SnapshotStore.writeDurably(directory.resolve(FILE), new byte[] {'\n'});
+            DurableFiles.write(directory.resolve(FILE), new byte[] {'\n'});
             return Optional.empty();
         } catch (IOException e) {
             return LogDisk.isFull(e) ? Optional.empty() : Optional.of(LogDisk.sentence(directory, e));

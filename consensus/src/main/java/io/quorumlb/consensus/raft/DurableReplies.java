@@ -5,6 +5,8 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -48,6 +50,12 @@ final class DurableReplies implements ServerInterceptor {
                 && append.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
                 && !append.getIsHearbeat()) {
             awaitFlush(append.getMatchIndex(), call);
+        } else if (reply instanceof RequestVoteReplyProto vote
+                && vote.getServerReply().getSuccess()) {
+            stateMachine.sync().forceMetadata();
+        } else if (reply instanceof InstallSnapshotReplyProto install
+                && install.getServerReply().getSuccess()) {
+            stateMachine.sync().forceDirectories();
         }
     }
 

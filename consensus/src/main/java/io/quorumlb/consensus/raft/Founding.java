@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.VotingRole;
 import java.io.IOException;
@@ -142,7 +143,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
                     .setRole(VotingRole.VOTING_ROLE_VOTER)));
         }
         BackupFile beginning = BackupFile.of(state.header(), snapshot.build().toByteArray());
-        Files.createDirectories(directory);
+        DurableFiles.createDirectories(directory);
         write(beginningFile(directory, identity), beginning.write(Optional.empty()));
         var text = new StringBuilder("# Which cluster this log belongs to. Written by lbnode, not to be edited.\n");
         text.append(IDENTITY).append(identity).append('\n');
@@ -159,15 +160,14 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
 
     private static void write(Path file, byte[] content) throws IOException {
         Path written = file.resolveSibling(file.getFileName() + ".new");
-        SnapshotStore.writeDurably(written, content);
+        DurableFiles.write(written, content);
         Path data = file.toAbsolutePath().getParent();
         if (data != null && data.getParent() != null) {
             // An administrator writes it, the node's own user reads it.
             Files.setOwner(written, Files.getOwner(data.getParent(), LinkOption.NOFOLLOW_LINKS));
             Files.setOwner(data, Files.getOwner(data.getParent(), LinkOption.NOFOLLOW_LINKS));
         }
-        Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        SnapshotStore.syncFolder(file);
+        DurableFiles.move(written, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static Path beginningFile(Path directory, String identity) {

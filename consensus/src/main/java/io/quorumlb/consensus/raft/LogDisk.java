@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.raft;
 
+import io.quorumlb.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -25,7 +26,7 @@ public final class LogDisk {
     /** Returns why a log could not be written into a directory, which is made if it does not exist; empty if it could. */
     public static Optional<String> trouble(Path directory) {
         try {
-            Files.createDirectories(directory);
+            DurableFiles.createDirectories(directory);
             Path probe = Files.createTempFile(directory, "write-", ".probe");
             try {
                 if (Files.getFileStore(directory).getUsableSpace() < PLENTY) {

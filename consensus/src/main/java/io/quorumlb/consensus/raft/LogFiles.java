@@ -50,6 +50,7 @@ final class LogFiles {
             for (Path group : groups) {
                 Path log = group.resolve("current");
                 if (Files.isDirectory(log)) {
+                    StorageSync.undoInterruptedInstall(group);
                     MetaFiles.mend(log);
                     look(log);
                 }

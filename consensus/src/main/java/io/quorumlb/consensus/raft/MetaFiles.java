@@ -1,12 +1,12 @@
 package io.quorumlb.consensus.raft;
 
+import io.quorumlb.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.regex.Matcher;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.slf4j.Logger;
@@ -34,26 +34,19 @@ final class MetaFiles {
         if (isEmpty(vote)) {
             // The node must not vote twice in one term. In this one nobody has voted yet.
             long term = lastTerm(log) + TERMS_UNKNOWN;
-            write(vote, "term=%d%nvotedFor=%n".formatted(term).getBytes(StandardCharsets.UTF_8));
+            DurableFiles.replace(vote, "term=%d%nvotedFor=%n".formatted(term).getBytes(StandardCharsets.UTF_8));
             LOG.warn(
                     "{} was lost when the disk was full: the node goes on in term {}, which ends the present one",
                     vote,
                     term);
         }
         if (isEmpty(log.resolve(VOTERS)) && Files.exists(log.resolve(VOTERS_KEPT))) {
-            write(log.resolve(VOTERS), Files.readAllBytes(log.resolve(VOTERS_KEPT)));
+            DurableFiles.replace(log.resolve(VOTERS), Files.readAllBytes(log.resolve(VOTERS_KEPT)));
         }
     }
 
     private static boolean isEmpty(Path file) throws IOException {
         return Files.exists(file) && Files.size(file) == 0;
-    }
-
-    private static void write(Path file, byte[] content) throws IOException {
-        Path written = file.resolveSibling(file.getFileName() + ".new");
-        SnapshotStore.writeDurably(written, content);
-        Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        SnapshotStore.syncFolder(file);
     }
 
     private static long lastTerm(Path log) throws IOException {
@@ -82,6 +75,7 @@ final class MetaFiles {
         if (Files.exists(voters) && !isEmpty(voters) && !(Files.exists(kept) && Files.isSameFile(voters, kept))) {
             Files.deleteIfExists(kept);
             Files.createLink(kept, voters);
+            DurableFiles.forceName(kept);
         }
     }
 }

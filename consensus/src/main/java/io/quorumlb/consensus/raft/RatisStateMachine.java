@@ -9,6 +9,8 @@ import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.OutcomeCodec;
 import io.quorumlb.consensus.wire.UnreadableEntryException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,6 +51,8 @@ final class RatisStateMachine extends BaseStateMachine {
     private final Submissions submissions;
     private final RaftMembership membership;
     private final SnapshotStore snapshots;
+    /** Set by {@link #initialize}, before Ratis starts its threads. */
+    private volatile @Nullable StorageSync sync;
     /** When the last snapshot could not be stored; for the thread that applies. */
     private OptionalLong snapshotFailed = OptionalLong.empty();
     /** Written by the thread that applies. */
@@ -87,19 +91,43 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
+        sync = new StorageSync(storage.getStorageDir().getRoot().toPath());
         super.initialize(server, group, storage);
         getLifeCycle()
                 .startAndTransition(
                         () -> {
                             snapshots.init(storage);
+                            sync().forceDirectories();
                             load();
                         },
                         IOException.class);
     }
 
-    /** Called before an installed snapshot replaces the state. */
+    /** Returns the fsync helper for this server's storage; valid once the server has started. */
+    StorageSync sync() {
+        return Objects.requireNonNull(sync, "the state machine is not initialized");
+    }
+
+    /** Called before each flush of the Raft log, on the log writer's thread. */
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        try {
+            sync().forceNewSegments();
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Called when a snapshot has been received: the last callback before Ratis publishes it and purges the Raft log. */
     @Override
     public void pause() {
+        try {
+            sync().forceReceivedSnapshot();
+        } catch (IOException e) {
+            notifyLogFailed(e, null);
+            throw new UncheckedIOException(e);
+        }
         LifeCycle cycle = getLifeCycle();
         if (cycle.compareAndTransition(LifeCycle.State.RUNNING, LifeCycle.State.PAUSING)) {
             cycle.transition(LifeCycle.State.PAUSED);
@@ -137,6 +165,8 @@ final class RatisStateMachine extends BaseStateMachine {
         TermIndex at = getLastAppliedTermIndex();
         try {
             snapshots.save(new SnapshotStore.Snapshot(at, state));
+            // The purge that follows may delete the entry with the voters.
+            sync().forceMetadata();
             snapshotFailed = OptionalLong.empty();
             return at.getIndex();
         } catch (IOException e) {
@@ -201,6 +231,16 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
+        if (leader != null) {
+            try {
+                // Makes the term durable, and a new leader's vote for itself.
+                sync().forceMetadata();
+            } catch (ClosedByInterruptException e) {
+                LOG.debug("interrupted by a change of role or a shutdown", e);
+            } catch (IOException e) {
+                notifyLogFailed(e, null);
+            }
+        }
         info().ifPresent(server -> {
             if (leader == null) {
                 leadership.lost(server.getCurrentTerm());

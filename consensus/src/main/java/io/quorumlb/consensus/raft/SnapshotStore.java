@@ -4,15 +4,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import java.io.File;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.ratis.io.MD5Hash;
@@ -139,31 +137,12 @@ final class SnapshotStore {
         File file =
                 storage.getSnapshotFile(snapshot.at().getTerm(), snapshot.at().getIndex());
         Path temporary = file.toPath().resolveSibling(file.getName() + ".tmp");
-        writeDurably(temporary, bytes);
+        DurableFiles.write(temporary, bytes);
         // The checksum first: a snapshot that has its name has its checksum too.
         MD5Hash digest = digest(bytes);
         MD5FileUtil.saveMD5File(file, digest);
-        Files.move(temporary, file.toPath(), StandardCopyOption.ATOMIC_MOVE);
-        syncFolder(file.toPath());
+        DurableFiles.move(temporary, file.toPath(), StandardCopyOption.ATOMIC_MOVE);
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), snapshot.at()));
-    }
-
-    /** Writes a file that is on the disk when this returns; its name is only after {@link #syncFolder}. */
-    static void writeDurably(Path file, byte[] content) throws IOException {
-        try (FileChannel channel = FileChannel.open(
-                file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer buffer = ByteBuffer.wrap(content);
-            while (buffer.hasRemaining()) {
-                channel.write(buffer);
-            }
-            channel.force(true);
-        }
-    }
-
-    static void syncFolder(Path file) throws IOException {
-        try (FileChannel folder = FileChannel.open(file.resolveSibling("."), StandardOpenOption.READ)) {
-            folder.force(true);
-        }
     }
 
     private static MD5Hash digest(byte[] bytes) {

@@ -3,6 +3,7 @@ package io.quorumlb.consensus.raft;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.wire.EntryCodec;
+import io.quorumlb.disk.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -166,7 +167,7 @@ public final class StoppedLog {
             return Optional.empty();
         }
         Path aside = free(directory);
-        Files.move(directory, aside);
+        DurableFiles.move(directory, aside);
         return Optional.of(aside);
     }
 
@@ -174,8 +175,8 @@ public final class StoppedLog {
     static void setAside(Path directory, Path group, String name) throws IOException {
         if (Files.isDirectory(group)) {
             Path aside = free(directory);
-            Files.createDirectory(aside);
-            Files.move(group, aside.resolve(UUID.fromString(name).toString()));
+            DurableFiles.createDirectories(aside);
+            DurableFiles.move(group, aside.resolve(UUID.fromString(name).toString()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.file;
 
 import com.google.protobuf.ByteString;
+import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import java.io.IOException;
@@ -135,7 +136,7 @@ public final class WholeFiles {
         Path target = file.file().toAbsolutePath();
         Path folder = Objects.requireNonNull(target.getParent(), "a file is in a folder");
         if (!Files.isDirectory(folder)) {
-            Files.createDirectories(folder, OWN_FOLDER);
+            DurableFiles.createDirectories(folder, OWN_FOLDER);
         }
         Path written = Files.createTempFile(
                 folder,
@@ -147,8 +148,8 @@ public final class WholeFiles {
             while (content.hasRemaining()) {
                 channel.write(content);
             }
-            channel.force(true);
             permit(written, target, file.readers());
+            channel.force(true);
         } catch (IOException e) {
             Files.deleteIfExists(written);
             throw e;
@@ -178,9 +179,9 @@ public final class WholeFiles {
 
     private static void move(Path written, Path target, Existing existing) throws IOException {
         if (existing == Existing.REPLACED) {
-            Files.move(written, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.move(written, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } else {
-            Files.move(written, target);
+            DurableFiles.move(written, target);
         }
     }
 

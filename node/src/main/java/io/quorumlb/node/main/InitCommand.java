@@ -1,5 +1,6 @@
 package io.quorumlb.node.main;
 
+import io.quorumlb.disk.DurableFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -224,16 +225,17 @@ final class InitCommand {
 
     private static void write(Path file, String text) throws IOException {
         Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file is in a folder");
-        Files.createDirectories(folder);
+        DurableFiles.createDirectories(folder);
         Path whole = Files.createTempFile(folder, ".node", ".new");
         try {
             Files.writeString(whole, text, StandardCharsets.UTF_8);
             // There is no secret in it, and the controller is another user than root.
             Files.setPosixFilePermissions(whole, PosixFilePermissions.fromString("rw-r--r--"));
+            DurableFiles.force(whole);
             if (isUsed(file)) {
                 throw new FileAlreadyExistsException(file.toString());
             }
-            Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileAlreadyExistsException _) {
             throw new IOException("%s is there already and stays as it is".formatted(file));
         } finally {

@@ -1,6 +1,7 @@
 package io.quorumlb.node.main;
 
 import io.quorumlb.consensus.raft.LogStart;
+import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.text.JoinToken;
 import java.io.IOException;
@@ -90,8 +91,8 @@ final class JoinCommand {
         LogFolder.begin(log, LogStart.JOIN);
         ownAsParent(log);
         if (!offer.getCertificate().isEmpty()) {
-            Files.createDirectories(access);
-            Files.writeString(unfinished, "");
+            DurableFiles.createDirectories(access);
+            DurableFiles.replace(unfinished, new byte[0]);
             keep(access, "node.crt", offer.getCertificate(), "rw-r--r--");
             keep(access, "node.key", offer.getKey(), "rw-r-----");
             keep(access, "ca.crt", offer.getAuthority(), "rw-r--r--");
@@ -133,6 +134,8 @@ final class JoinCommand {
             }
         }
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+        DurableFiles.force(file);
+        DurableFiles.forceName(file);
     }
 
     private static void ownAsParent(Path folder) throws IOException {

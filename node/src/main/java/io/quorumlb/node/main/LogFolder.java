@@ -2,12 +2,12 @@ package io.quorumlb.node.main;
 
 import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.raft.LogStart;
+import io.quorumlb.disk.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -65,9 +65,9 @@ record LogFolder(String id, LogStart start) {
     static LogFolder begin(Path log, LogStart start) throws IOException {
         if (hasLog(log)) {
             Path aside = log.resolveSibling("%s-removed-%d".formatted(log.getFileName(), System.currentTimeMillis()));
-            Files.move(log, aside);
+            DurableFiles.move(log, aside);
         }
-        Files.createDirectories(log);
+        DurableFiles.createDirectories(log);
         String id = prepared(log)
                 .map(LogFolder::id)
                 .orElseGet(() -> UUID.randomUUID().toString());
@@ -81,19 +81,13 @@ record LogFolder(String id, LogStart start) {
 
     /** Notes that the node was removed from its cluster: its log must not be used again. */
     static void leave(Path log) throws IOException {
-        Files.writeString(log.resolve(REMOVED), "");
+        DurableFiles.replace(log.resolve(REMOVED), new byte[0]);
     }
 
     private static LogFolder write(Path log, LogFolder folder) throws IOException {
-        Path half = log.resolve(FILE + ".new");
-        Files.writeString(
-                half,
-                "%s %s%n".formatted(folder.id(), folder.start()),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.SYNC);
-        Files.move(half, log.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(
+                log.resolve(FILE),
+                "%s %s%n".formatted(folder.id(), folder.start()).getBytes(StandardCharsets.UTF_8));
         return folder;
     }
 }
