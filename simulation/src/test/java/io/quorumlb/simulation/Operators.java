@@ -73,10 +73,10 @@ final class Operators {
         busy = false;
     }
 
-    /** Asks a new node for what the old ones do not know. */
+    /** Sends a new node an entry that needs feature level 1: it must not reach the log beside a node of level 0. */
     void writeWhatIsNew(SimNode node) {
         if (node.acting() && node.featureLevel() == FeatureLevel.known()) {
-            write(node, new Command.SetFeatureLevel(FeatureLevel.known()), _ -> {});
+            write(node, new Command.SetFeatureLevel(1), _ -> {});
         }
     }
 

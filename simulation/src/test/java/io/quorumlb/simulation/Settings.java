@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.HttpAnswer;
@@ -33,7 +34,8 @@ import java.util.OptionalInt;
  * @param kind what happens in this world
  * @param whenEmpty what the listener does while no member is left
  * @param minEligible how many members end that
- * @param old how many nodes are of a version before feature levels until they are upgraded, one by one, while there are faults
+ * @param old how many nodes are of an earlier release until they are upgraded, one by one, while there are faults
+ * @param oldLevel the feature level of that release
  */
 record Settings(
         long seed,
@@ -50,7 +52,8 @@ record Settings(
         Kind kind,
         EmptyPolicy whenEmpty,
         int minEligible,
-        int old) {
+        int old,
+        int oldLevel) {
     static final int HOSTS_MAX = 8;
 
     private static final List<Kind> KINDS = kinds();
@@ -121,7 +124,8 @@ record Settings(
                 kind,
                 empty.pick(POLICIES),
                 (int) empty.between(1, 3),
-                kind == Kind.ANYTHING && versions.percent(30) ? (int) versions.between(1, nodes) : 0);
+                kind == Kind.ANYTHING && versions.percent(30) ? (int) versions.between(1, nodes) : 0,
+                versions.percent(35) ? 0 : FeatureLevel.known() - 1);
     }
 
     private static PoolGuards.Flapping flapping(int limit, Duration halfLife) {

@@ -44,7 +44,7 @@ final class World {
         this.log = new SimLog(this, dice.fork("log"));
         this.checks = new Checks(this);
         for (NodeId id : SimSite.nodes(settings.nodes())) {
-            int level = nodes.size() < settings.old() ? 0 : FeatureLevel.known();
+            int level = nodes.size() < settings.old() ? settings.oldLevel() : FeatureLevel.known();
             nodes.put(id, new SimNode(this, id, level, dice.fork("node " + id)));
         }
     }

@@ -252,7 +252,7 @@ public sealed interface Command {
      *
      * @param poolId pool
      * @param number the current number plus one; another number is refused
-     * @param revision the configuration it was planned from; refused if that has changed
+     * @param revision the configuration it was planned from; {@link ConcurrentWrites} decides whether later writes reject it
      * @param effectiveWeights by member id; a member not named has 0
      * @param expected digest of the table that follows
      * @param reason why, for people

@@ -12,7 +12,14 @@ import java.util.TreeMap;
 final class Gateways {
     private Gateways() {}
 
-    static Applied assign(ClusterState state, Command.AssignGateways assign) {
+    static Applied assign(ClusterState state, Command.AssignGateways proposed) {
+        // A segment that was deleted or changed after the plan must not hold up the failover of the others.
+        Command.AssignGateways assign = ConcurrentWrites.tolerated(state)
+                ? new Command.AssignGateways(
+                        kept(proposed.before(), state.model().segments()),
+                        kept(proposed.moved(), state.model().segments()),
+                        proposed.reason())
+                : proposed;
         if (!assign.before().equals(state.movedGateways())) {
             return Reply.refused(
                     state,

@@ -3,6 +3,7 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.pool.PoolGeneration;
@@ -33,12 +34,19 @@ final class Generations {
                     "generation %d of pool %d: %d is the next"
                             .formatted(commit.number(), commit.poolId(), current + 1));
         }
-        if (commit.revision() != state.revision()) {
+        Optional<Model> planned = ConcurrentWrites.modelAt(state, commit.revision());
+        Optional<String> conflict =
+                planned.flatMap(model -> ConcurrentWrites.conflict(state, model, pool.get(), commit));
+        if (planned.isEmpty() || conflict.isPresent()) {
             return Reply.refused(
                     state,
                     Cause.STALE,
                     "generation.revision",
-                    "planned from revision %d, now %d".formatted(commit.revision(), state.revision()));
+                    "planned from revision %d, now %d%s"
+                            .formatted(
+                                    commit.revision(),
+                                    state.revision(),
+                                    conflict.map(": %s since"::formatted).orElse("")));
         }
         Optional<Map.Entry<Integer, Integer>> negative = commit.effectiveWeights().entrySet().stream()
                 .filter(weight -> weight.getValue() < 0)
@@ -55,21 +63,23 @@ final class Generations {
             case CONFIGURED ->
                 committed(
                         state,
+                        planned.get(),
                         commit,
                         pool.get(),
                         pool.get().algorithm(),
                         pool.get().slots(),
-                        configured(state, commit));
-            case UPGRADE -> upgrade(state, commit, pool.get());
+                        configured(planned.get(), commit));
+            case UPGRADE -> upgrade(state, planned.get(), commit, pool.get());
             case PREVIOUS ->
                 state.generation(commit.poolId())
                         .map(before -> committed(
                                 state,
+                                planned.get(),
                                 commit,
                                 pool.get(),
                                 before.algorithm(),
                                 before.slots(),
-                                previous(state, before, commit)))
+                                previous(planned.get(), before, commit)))
                         .orElseGet(() -> Reply.refused(
                                 state,
                                 Cause.INVALID,
@@ -80,7 +90,7 @@ final class Generations {
     }
 
     /** The pool gets the table that was asked for, by the same entry that brings it into use. */
-    private static Applied upgrade(ClusterState state, Command.CommitGeneration commit, Pool pool) {
+    private static Applied upgrade(ClusterState state, Model planned, Command.CommitGeneration commit, Pool pool) {
         Optional<PoolGeneration> before = state.generation(commit.poolId());
         Optional<PoolUpgrade> upgrade = pool.upgrade();
         if (before.isEmpty() || upgrade.isEmpty()) {
@@ -91,15 +101,17 @@ final class Generations {
         int slots = upgrade.get().slots();
         return committed(
                 state.configured(state.model().with(pool.withTable(algorithm, slots)), state.lastIds()),
+                planned,
                 commit,
                 pool.withTable(algorithm, slots),
                 algorithm,
                 slots,
-                previous(state, before.get(), commit));
+                previous(planned, before.get(), commit));
     }
 
     private static Applied committed(
             ClusterState state,
+            Model planned,
             Command.CommitGeneration commit,
             Pool pool,
             HashAlgoVersion algorithm,
@@ -116,12 +128,15 @@ final class Generations {
                 commit.reason(),
                 commit.cause(),
                 commit.evidence(),
-                settings(state, commit.poolId()),
+                settings(state, planned, commit.poolId()),
                 // What lies ahead hands nothing over.
                 commit.handoverFrom() < 0 || commit.handoverFrom() >= commit.number() ? 0 : commit.handoverFrom(),
                 commit.remembered(),
                 commit.atMillis());
+        // A monitor that was set after the plan has not been tried.
+        boolean sameMonitor = planned.pools().find(pool.id()).map(Pool::monitor).equals(Optional.of(pool.monitor()));
         ClusterState configured = pool.monitorUntried()
+                        && sameMonitor
                         && commit.monitorTried()
                         && commit.footing() != Command.CommitGeneration.Footing.UPGRADE
                 ? state.configured(state.model().with(pool.withMonitorUntried(false)), state.lastIds())
@@ -130,10 +145,9 @@ final class Generations {
     }
 
     /** Generations that only health asks for share what is known of the configuration. */
-    private static PoolSettings settings(ClusterState state, int poolId) {
+    private static PoolSettings settings(ClusterState state, Model planned, int poolId) {
         SortedMap<Integer, PoolSettings.OfMember> members = new TreeMap<>();
-        state.model()
-                .membersOf(poolId)
+        planned.membersOf(poolId)
                 .forEach(member -> members.put(
                         member.id(), new PoolSettings.OfMember(member.weight(), member.admin(), member.ceiling())));
         PoolSettings now = new PoolSettings(members);
@@ -143,20 +157,19 @@ final class Generations {
                 .orElse(now);
     }
 
-    private static List<TableMember> configured(ClusterState state, Command.CommitGeneration commit) {
-        return state.model().membersOf(commit.poolId()).stream()
+    private static List<TableMember> configured(Model planned, Command.CommitGeneration commit) {
+        return planned.membersOf(commit.poolId()).stream()
                 .map(member -> new TableMember(
                         member.id(), member.key(), member.weight(), effective(commit, member.id(), member.weight())))
                 .toList();
     }
 
     /** A member that is deleted or retired takes nothing, whatever stands. */
-    private static List<TableMember> previous(
-            ClusterState state, PoolGeneration before, Command.CommitGeneration commit) {
+    private static List<TableMember> previous(Model planned, PoolGeneration before, Command.CommitGeneration commit) {
         return before.members().stream()
                 .map(member -> {
                     Optional<Member> present =
-                            state.model().members().find(member.id()).filter(it -> !it.retired());
+                            planned.members().find(member.id()).filter(it -> !it.retired());
                     int effective = present.isPresent() ? effective(commit, member.id(), member.weight()) : 0;
                     return new TableMember(member.id(), member.key(), member.weight(), effective);
                 })

@@ -58,6 +58,26 @@ public final class Planner {
         return plan(state, pool.withOverride(Optional.of(override)), view);
     }
 
+    /**
+     * Plans only the changes of health and the deletions among the members of the current generation. The result does not
+     * depend on weights or members that concurrent writes may change.
+     */
+    public static Plan healthOnly(ClusterState state, Pool pool, PoolView view) {
+        return new Planner(state, pool, view).healthOnly();
+    }
+
+    private Plan healthOnly() {
+        if (current.isEmpty()) {
+            return new Plan.Keep();
+        }
+        Eligibility.Found found = Eligibility.of(state, pool, current, configured, view);
+        SortedSet<Integer> staying = inBefore();
+        staying.retainAll(found.in());
+        // Removals go alone: a concurrent drain of a returning member would get the whole generation rejected.
+        Plan removals = overPrevious(found, staying, found.holds(), false);
+        return removals instanceof Plan.Commit ? removals : overPrevious(found, found.in(), found.holds(), false);
+    }
+
     private Plan plan() {
         if (current.isEmpty() && configured.isEmpty()) {
             return new Plan.Keep();
@@ -99,9 +119,19 @@ public final class Planner {
                         ("the configuration would move %d of %d slots of members that are not down, more than %d %%:"
                                         + " held until it asks for less or it is overridden")
                                 .formatted(needless, pool.slots(), pool.guards().movedMax())));
+        return overPrevious(found, found.in(), holds, said);
+    }
+
+    /**
+     * Plans a generation over the members of the current one.
+     *
+     * @param in members that may take traffic
+     * @param said true if a generation is due even if the table stays the same
+     */
+    private Plan overPrevious(Eligibility.Found found, SortedSet<Integer> in, List<Hold> holds, boolean said) {
         PoolGeneration before = current.orElseThrow();
         List<TableMember> next = before.members().stream()
-                .map(member -> overPrevious(member, found.in()))
+                .map(member -> overPrevious(member, in))
                 .toList();
         if (next.equals(before.members()) && !said) {
             return new Plan.Held(holds);

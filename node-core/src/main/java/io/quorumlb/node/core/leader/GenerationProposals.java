@@ -3,6 +3,7 @@ package io.quorumlb.node.core.leader;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.ConcurrentWrites;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.Pool;
@@ -41,6 +42,9 @@ public final class GenerationProposals {
     /** After a look at thousands of members: then a tenth or so of a processor at most is spent on looks. */
     private static final Duration PAUSE_A_THOUSAND = Duration.ofMillis(100);
 
+    /** After this many stale proposals in a row, changes of health are proposed without the configuration's changes. */
+    private static final int STALE_MAX = 2;
+
     private GenerationProposals() {}
 
     public static void proposalFinished(StepContext step, Command.CommitGeneration command, ProposeOutcome outcome) {
@@ -56,6 +60,9 @@ public final class GenerationProposals {
             case ProposeOutcome.Committed(Outcome.Refused refused) -> {
                 if (refused.cause() == Outcome.Cause.STALE) {
                     step.proposals.remove(poolId);
+                    PoolHistory track = step.lead.pool(poolId);
+                    step.lead = step.lead.withPool(
+                            poolId, track.withStaleProposals(Math.min(STALE_MAX, track.staleProposals() + 1)));
                 } else {
                     step.say(
                             Severity.WARNING,
@@ -131,7 +138,7 @@ public final class GenerationProposals {
     private static void lead(StepContext step, Pool pool, Observations observations) {
         var planned = planned(step.state(), pool, observations, step.now);
         holding(step, pool, Optional.of(planned), planned.plan().holds());
-        if (planned.plan() instanceof Plan.Commit commit && !isFirstAndEarly(step, commit)) {
+        if (proposable(step, pool, planned) instanceof Plan.Commit commit && !isFirstAndEarly(step, commit)) {
             var command = commit.command()
                     .withEvidence(Evidences.of(
                             commit.byHealth(),
@@ -147,6 +154,16 @@ public final class GenerationProposals {
                     commit.movement().moved(),
                     commit.movement().collateral());
         }
+    }
+
+    /** Returns the plan, or only its changes of health if writes to the pool keep invalidating the whole of it. */
+    private static Plan proposable(StepContext step, Pool pool, PoolHistory.Planned planned) {
+        boolean starved = planned.plan() instanceof Plan.Commit
+                && step.lead.pool(pool.id()).staleProposals() >= STALE_MAX
+                && ConcurrentWrites.tolerated(step.log.cluster());
+        return starved && Planner.healthOnly(step.log.cluster(), pool, planned.view()) instanceof Plan.Commit health
+                ? health
+                : planned.plan();
     }
 
     private static boolean isFirstAndEarly(StepContext step, Plan.Commit commit) {

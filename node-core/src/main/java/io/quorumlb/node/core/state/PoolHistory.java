@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param planned the last plan and what it was made from
  * @param monitorKnownAt when every voter has asked the members what the last changed monitor asks; empty if none has changed
  * @param appliedAt when it applied which generation, as far as it was there; as many as are kept
+ * @param staleProposals how many of this node's proposals since the last generation were rejected because of concurrent writes
  */
 @RecordBuilder
 public record PoolHistory(
@@ -34,7 +35,8 @@ public record PoolHistory(
         List<Hold> holds,
         Optional<Planned> planned,
         Optional<MonotonicTime> monitorKnownAt,
-        SortedMap<Long, MonotonicTime> appliedAt)
+        SortedMap<Long, MonotonicTime> appliedAt,
+        int staleProposals)
         implements PoolHistoryBuilder.With {
     /** Remembers nothing. */
     static final PoolHistory NONE = new PoolHistory(
@@ -45,7 +47,8 @@ public record PoolHistory(
             List.of(),
             Optional.empty(),
             Optional.empty(),
-            new TreeMap<>());
+            new TreeMap<>(),
+            0);
 
     /**
      * A member that went down.
@@ -106,6 +109,6 @@ public record PoolHistory(
         if (applied.size() > ClusterState.HISTORY_MAX) {
             applied.remove(applied.firstKey());
         }
-        return withAppliedAt(applied);
+        return with().appliedAt(applied).staleProposals(0).build();
     }
 }

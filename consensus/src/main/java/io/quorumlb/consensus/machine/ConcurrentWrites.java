@@ -1,0 +1,101 @@
+package io.quorumlb.consensus.machine;
+
+import io.quorumlb.consensus.machine.Command.CommitGeneration;
+import io.quorumlb.consensus.machine.Command.CommitGeneration.Footing;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.revision.Configuration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Decides whether a leader's proposal is still valid after writes that were committed while it was in flight.
+ *
+ * <p>From feature level {@value #TOLERATED_SINCE} on, a generation is built from the revision that it was planned from, as if
+ * it had been committed just before those writes; the next generation reflects them. It is rejected only if that would defeat
+ * one of the writes. A generation on {@link Footing#PREVIOUS} that only takes members out defeats none, so no write load can
+ * keep a dead member in the table.
+ */
+public final class ConcurrentWrites {
+    /** The first feature level at which proposals survive concurrent writes. */
+    private static final int TOLERATED_SINCE = 2;
+
+    private ConcurrentWrites() {}
+
+    /** Returns true if the cluster's feature level lets proposals survive concurrent writes. */
+    public static boolean tolerated(ClusterState state) {
+        return state.featureLevel() >= TOLERATED_SINCE;
+    }
+
+    /** Returns the objects as of a revision; empty if a generation cannot be built from that revision. */
+    static Optional<Model> modelAt(ClusterState state, long revision) {
+        if (revision == state.revision()) {
+            return Optional.of(state.model());
+        }
+        return tolerated(state)
+                ? Optional.ofNullable(state.revisions()
+                                .configurations(state.configuration(), revision)
+                                .get(revision))
+                        .map(Configuration::model)
+                : Optional.empty();
+    }
+
+    /**
+     * Returns the write that the generation would defeat, as text; empty if there is none.
+     *
+     * @param planned the objects as of the generation's revision
+     * @param pool the generation's pool in the current state
+     */
+    static Optional<String> conflict(ClusterState state, Model planned, Pool pool, CommitGeneration commit) {
+        if (commit.revision() == state.revision()) {
+            return Optional.empty();
+        }
+        Pool then = planned.pools().get(pool.id());
+        if (then == null) {
+            return Optional.of("the pool was created");
+        }
+        if (then.algorithm() != pool.algorithm() || then.slots() != pool.slots()) {
+            return Optional.of("the pool's algorithm or slot count changed");
+        }
+        if (commit.footing() == Footing.UPGRADE && !then.upgrade().equals(pool.upgrade())) {
+            return Optional.of("the pool's upgrade changed");
+        }
+        SortedSet<Integer> serving = new TreeSet<>();
+        state.generation(pool.id())
+                .map(PoolGeneration::eligible)
+                .orElse(List.of())
+                .forEach(member -> serving.add(member.id()));
+        SortedSet<Integer> proposed = new TreeSet<>(commit.effectiveWeights().keySet());
+        proposed.removeIf(member -> commit.effectiveWeights().getOrDefault(member, 0) <= 0);
+        boolean healthOnly = commit.footing() == Footing.PREVIOUS && !proposed.equals(serving);
+        if (!healthOnly && !then.override().equals(pool.override())) {
+            // The generation would use up an override that its plan did not see.
+            return Optional.of("the pool's guards were overridden");
+        }
+        return proposed.stream()
+                .flatMap(id -> planned.members().find(id).stream())
+                .flatMap(member -> conflict(state, member, serving, commit.footing()).stream())
+                .findFirst();
+    }
+
+    /** Checks one member that takes traffic in the proposed generation. */
+    private static Optional<String> conflict(
+            ClusterState state, Member planned, SortedSet<Integer> serving, Footing footing) {
+        Optional<Member> current = state.model().members().find(planned.id()).filter(member -> !member.retired());
+        boolean enters = !serving.contains(planned.id());
+        if (current.isEmpty()) {
+            // The deletion guard checked the current table, not one with other weights or members.
+            return enters || footing == Footing.CONFIGURED
+                    ? Optional.of("member '%s' was deleted".formatted(planned.name()))
+                    : Optional.empty();
+        }
+        boolean withdrawn = !state.wants(current.get()) || current.get().ceiling() == 0;
+        return enters && withdrawn
+                ? Optional.of("member '%s' was taken out of traffic".formatted(planned.name()))
+                : Optional.empty();
+    }
+}
