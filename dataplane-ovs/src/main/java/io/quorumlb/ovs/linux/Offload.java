@@ -1,47 +1,86 @@
 package io.quorumlb.ovs.linux;
 
-/** What an interface may do in place of the kernel, and must not where a switch in user space takes its frames. */
+import java.util.Collection;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The offloads that must be off where a userspace datapath handles an interface's frames. The receive offloads coalesce TCP
+ * segments into frames longer than the MTU, which Open vSwitch drops.
+ */
 public enum Offload {
-    /** It computes the checksums of what it sends. */
-    TX_CHECKSUMS(0x16, 0x17),
-    /** The kernel hands on segments received one after the other as one frame, longer than any that the network carries. */
-    GRO(0x2b, 0x2c),
-    /** The interface itself does that. */
-    LRO(0x25, 0x26);
+    /** The interface computes the checksums of outgoing packets. */
+    TX_CHECKSUMS("tx-checksumming"),
+    /** Generic receive offload, done by the kernel. */
+    GRO("rx-gro"),
+    /** Large receive offload, done by the NIC. */
+    LRO("rx-lro"),
+    /** GRO done by the NIC, or by the hypervisor for virtio-net. Turning off {@link #GRO} does not turn this off. */
+    GRO_HW("rx-gro-hw");
 
-    private static final int ETH_FLAG_LRO = 1 << 15;
+    /** The state of an offload on one interface. */
+    public enum State {
+        OFF,
+        ON,
+        /** On, and the driver does not offer or did not follow a request to turn it off. */
+        FIXED_ON
+    }
 
-    private final int read;
-    private final int write;
+    private final String feature;
 
-    Offload(int read, int write) {
-        this.read = read;
-        this.write = write;
+    Offload(String feature) {
+        this.feature = feature;
     }
 
     /**
-     * Returns true if it is on.
+     * Returns the receive offloads that are active on an interface; empty if all are off.
      *
-     * @param name interface name
-     * @throws LinuxException if there is no such interface, or it cannot tell
+     * @throws LinuxException if there is no such interface
+     */
+    public static SortedMap<Offload, State> activeOnReceive(String name) throws LinuxException {
+        return activeOnReceive(Ethtool.features(name));
+    }
+
+    /** Selects the active receive offloads from an interface's features. */
+    static SortedMap<Offload, State> activeOnReceive(SortedMap<String, State> features) {
+        SortedMap<Offload, State> active = new TreeMap<>();
+        for (Offload offload : values()) {
+            State state = features.getOrDefault(offload.feature, State.OFF);
+            if (offload != TX_CHECKSUMS && state != State.OFF) {
+                active.put(offload, state);
+            }
+        }
+        return Collections.unmodifiableSortedMap(active);
+    }
+
+    /** Returns the names that {@code ethtool -K} takes for the offloads, separated by commas. */
+    public static String names(Collection<Offload> offloads) {
+        return offloads.stream().map(offload -> offload.feature).collect(Collectors.joining(", "));
+    }
+
+    /**
+     * Returns true if this offload is active.
+     *
+     * @throws LinuxException if there is no such interface
      */
     public boolean on(String name) throws LinuxException {
-        int value = Ethtool.get(name, read);
-        return this == LRO ? (value & ETH_FLAG_LRO) != 0 : value != 0;
+        return this == TX_CHECKSUMS
+                ? Ethtool.txChecksums(name)
+                : activeOnReceive(name).containsKey(this);
     }
 
     /**
-     * Switches it.
+     * Turns this offload on or off. A receive offload that is fixed keeps its state without an error.
      *
-     * @param name interface name
-     * @throws LinuxException if there is no such interface, it cannot do that, or this process may not administer the network
+     * @throws LinuxException if there is no such interface, or the process lacks {@code CAP_NET_ADMIN}
      */
     public void set(String name, boolean on) throws LinuxException {
-        if (this == LRO) {
-            int others = Ethtool.get(name, read) & ~ETH_FLAG_LRO;
-            Ethtool.set(name, write, on ? others | ETH_FLAG_LRO : others);
+        if (this == TX_CHECKSUMS) {
+            Ethtool.setTxChecksums(name, on);
         } else {
-            Ethtool.set(name, write, on ? 1 : 0);
+            Ethtool.setFeature(name, feature, on);
         }
     }
 }

@@ -24,7 +24,7 @@ class SurroundingsTest {
         public static void main(String[] interfaces) throws LinuxException {
             System.out.println(IngressGuards.read());
             for (String name : interfaces) {
-                System.out.println(name + " " + TransmitChecksums.offloaded(name));
+                System.out.println(name + " " + Offload.TX_CHECKSUMS.on(name));
             }
         }
     }
@@ -89,7 +89,7 @@ class SurroundingsTest {
     @Test
     void anInterfaceThatIsNotThereIsNamedSo() {
         for (String name : List.of("qlb-none", "a-name-that-no-interface-can-have")) {
-            var failure = assertThrows(LinuxException.class, () -> TransmitChecksums.offloaded(name));
+            var failure = assertThrows(LinuxException.class, () -> Offload.TX_CHECKSUMS.on(name));
             assertEquals(19, failure.errno());
         }
     }

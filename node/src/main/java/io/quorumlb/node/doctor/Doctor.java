@@ -5,6 +5,7 @@ import io.quorumlb.node.core.report.UnservedListeners;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.record.CertificateReport;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.linux.ConntrackSysctl;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.Examination;
 import java.nio.file.Path;
@@ -46,6 +47,7 @@ public final class Doctor implements AutoCloseable {
      * @param birdSocket BIRD's control socket
      * @param lease file by which the watchdog sees that the announcement is confirmed
      * @param sysctl the kernel's settings, {@code /proc/sys}
+     * @param conntrackSysctls the sysctls that the datapath depends on; none for the userspace datapath
      * @param unheard asks the kernel whether it has nobody to hand new packets to
      * @param differences asks the switch how the bridge is made otherwise than configured; throws if it does not answer
      * @param certificates says until when the node's certificates are good
@@ -61,6 +63,7 @@ public final class Doctor implements AutoCloseable {
             Path birdSocket,
             Path lease,
             Path sysctl,
+            List<ConntrackSysctl> conntrackSysctls,
             Callable<Boolean> unheard,
             Callable<List<String>> differences,
             Supplier<CertificateReport> certificates,
@@ -70,6 +73,7 @@ public final class Doctor implements AutoCloseable {
         /** Copies the sets. */
         public Places {
             interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
+            conntrackSysctls = List.copyOf(conntrackSysctls);
             ports = Collections.unmodifiableSortedSet(new TreeSet<>(ports));
             packetPorts = Collections.unmodifiableSortedSet(new TreeSet<>(packetPorts));
         }

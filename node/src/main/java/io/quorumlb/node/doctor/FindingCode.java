@@ -67,8 +67,13 @@ enum FindingCode {
     RECEIVE_OFFLOAD_ON(
             "receive-offload-on",
             Severity.ERROR,
-            "Run ethtool -K PORT gro off lro off: the switch drops merged segments, and bulk transfers stand still. The"
+            "Run ethtool -K PORT gro off lro off rx-gro-hw off: the switch drops merged segments, and bulk transfers stand still. The"
                     + " controller does it by itself unless it is refused: its log says why."),
+    RECEIVE_OFFLOAD_FIXED(
+            "receive-offload-fixed",
+            Severity.ERROR,
+            "Turn it off outside the node, for virtio-net in the hypervisor (guest_tso4=off,guest_tso6=off), or use"
+                    + " the kernel datapath: the switch drops coalesced segments, and bulk TCP stalls."),
     GUARD_MISSING(
             "guard-missing",
             Severity.ERROR,
@@ -136,6 +141,11 @@ enum FindingCode {
             "switch-setting",
             Severity.WARNING,
             "Run lbnode setup on the node, or ovs-vsctl set Open_vSwitch . other_config:NAME=1."),
+    CONNTRACK_SYSCTL(
+            "conntrack-sysctl",
+            Severity.WARNING,
+            "Run sysctl -w NAME=VALUE: otherwise connections break during a handover or on a shared member port. The"
+                    + " controller sets it unless /proc/sys is read-only, as in a container: its log gives the reason."),
     WATCHDOG_MISSING(
             "watchdog-missing",
             Severity.WARNING,

@@ -2,6 +2,8 @@ package io.quorumlb.node.doctor;
 
 import io.quorumlb.node.core.query.Symptom;
 import io.quorumlb.node.core.state.record.CertificateReport;
+import io.quorumlb.ovs.linux.ConntrackSysctl;
+import io.quorumlb.ovs.linux.Offload;
 import io.quorumlb.proto.v1.AuditRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +12,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 
 /** Says what is wrong with a node, from what was read. */
@@ -34,12 +38,10 @@ final class LocalJudge {
                 .offloads()
                 .forEach((name, on) ->
                         judge.offload(FindingCode.OFFLOAD_ON, "TX checksum offload of interface " + name, on));
-        surroundings
-                .merging()
-                .forEach((name, on) -> judge.offload(
-                        FindingCode.RECEIVE_OFFLOAD_ON, "receive offload (GRO, LRO) of port " + name, on));
+        surroundings.merging().forEach(judge::receiveOffloads);
         judge.guards(surroundings);
         surroundings.forwarding().forEach(judge::forwarding);
+        surroundings.conntrackSysctls().forEach(judge::conntrackSysctl);
         judge.space(surroundings.space());
         surroundings.bird().ifPresent(trouble -> judge.add(FindingCode.BIRD_DOWN, trouble));
         surroundings.watchdog().ifPresent(trouble -> judge.add(FindingCode.WATCHDOG_MISSING, trouble));
@@ -123,6 +125,29 @@ final class LocalJudge {
         }
     }
 
+    private void receiveOffloads(String port, Read<SortedMap<Offload, Offload.State>> offloads) {
+        String subject = "receive offload (GRO, LRO) of port " + port;
+        switch (offloads) {
+            case Read.Known<SortedMap<Offload, Offload.State>>(var active) -> {
+                names(active, Offload.State.ON)
+                        .ifPresent(names -> add(FindingCode.RECEIVE_OFFLOAD_ON, subject + " is on: " + names));
+                names(active, Offload.State.FIXED_ON)
+                        .ifPresent(names -> add(
+                                FindingCode.RECEIVE_OFFLOAD_FIXED,
+                                subject + " is on, and the driver cannot turn it off: " + names));
+            }
+            case Read.Unknown<SortedMap<Offload, Offload.State>>(String reason) ->
+                unknown("whether %s is on".formatted(subject), reason);
+        }
+    }
+
+    private static Optional<String> names(SortedMap<Offload, Offload.State> active, Offload.State state) {
+        List<Offload> matching = active.keySet().stream()
+                .filter(offload -> active.get(offload) == state)
+                .toList();
+        return matching.isEmpty() ? Optional.empty() : Optional.of(Offload.names(matching));
+    }
+
     private void unheard(Read<Boolean> unheard) {
         switch (unheard) {
             case Read.Known<Boolean>(var so) -> {
@@ -158,6 +183,19 @@ final class LocalJudge {
                 }
             }
             case Read.Unknown<String>(String reason) -> unknown(name, reason);
+        }
+    }
+
+    private void conntrackSysctl(ConntrackSysctl sysctl, Read<Long> setting) {
+        switch (setting) {
+            case Read.Known<Long>(Long value) -> {
+                if (value < sysctl.minimum()) {
+                    add(
+                            FindingCode.CONNTRACK_SYSCTL,
+                            "%s is %d, must be at least %d".formatted(sysctl.key(), value, sysctl.minimum()));
+                }
+            }
+            case Read.Unknown<Long>(String reason) -> unknown(sysctl.key(), reason);
         }
     }
 

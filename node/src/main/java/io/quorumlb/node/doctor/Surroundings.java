@@ -1,6 +1,8 @@
 package io.quorumlb.node.doctor;
 
 import io.quorumlb.node.core.state.record.CertificateReport;
+import io.quorumlb.ovs.linux.ConntrackSysctl;
+import io.quorumlb.ovs.linux.Offload;
 import io.quorumlb.proto.v1.AuditRecord;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,10 +19,11 @@ import java.util.TreeSet;
  * What was read around a node.
  *
  * @param offloads by own interface: true if the interface is to compute checksums
- * @param merging by port whose frames the switch takes by a packet socket: true if received segments are merged
+ * @param merging by port whose frames the switch takes by a packet socket: its active receive offloads
  * @param ports those of the switch that the machine's own network stack must not hear
  * @param guarded interfaces whose packets the kernel's own stack does not see
  * @param forwarding by name of the setting: its text
+ * @param conntrackSysctls values of the sysctls that the datapath depends on
  * @param space room of the file system with the data directory
  * @param bird why BIRD cannot be spoken to; empty if it can
  * @param watchdog why nobody would take the routes back if the controller died; empty if somebody would
@@ -34,10 +37,11 @@ import java.util.TreeSet;
  */
 record Surroundings(
         SortedMap<String, Read<Boolean>> offloads,
-        SortedMap<String, Read<Boolean>> merging,
+        SortedMap<String, Read<SortedMap<Offload, Offload.State>>> merging,
         SortedSet<String> ports,
         Read<SortedSet<String>> guarded,
         SortedMap<String, Read<String>> forwarding,
+        SortedMap<ConntrackSysctl, Read<Long>> conntrackSysctls,
         Read<Space> space,
         Optional<String> bird,
         Optional<String> watchdog,
@@ -53,6 +57,7 @@ record Surroundings(
         merging = Collections.unmodifiableSortedMap(new TreeMap<>(merging));
         ports = Collections.unmodifiableSortedSet(new TreeSet<>(ports));
         readableSecrets = List.copyOf(readableSecrets);
+        conntrackSysctls = Collections.unmodifiableSortedMap(new TreeMap<>(conntrackSysctls));
         strangers = List.copyOf(strangers);
         forwarding = Collections.unmodifiableSortedMap(new TreeMap<>(forwarding));
     }

@@ -2,10 +2,10 @@ package io.quorumlb.node.doctor;
 
 import io.quorumlb.node.announce.BirdLook;
 import io.quorumlb.node.doctor.Surroundings.Space;
+import io.quorumlb.ovs.linux.ConntrackSysctl;
 import io.quorumlb.ovs.linux.IngressGuards;
 import io.quorumlb.ovs.linux.LinuxException;
-import io.quorumlb.ovs.linux.ReceiveMerging;
-import io.quorumlb.ovs.linux.TransmitChecksums;
+import io.quorumlb.ovs.linux.Offload;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -36,17 +36,20 @@ final class SurroundingsReader {
     /** Returns what there is now. */
     Surroundings read(Optional<Surroundings.Step> step, Instant now) {
         SortedMap<String, Read<Boolean>> offloads = new TreeMap<>();
-        places.interfaces().forEach(name -> offloads.put(name, setting(name, TransmitChecksums::offloaded)));
-        SortedMap<String, Read<Boolean>> merging = new TreeMap<>();
-        places.packetPorts().forEach(name -> merging.put(name, setting(name, ReceiveMerging::on)));
+        places.interfaces().forEach(name -> offloads.put(name, asked(() -> Offload.TX_CHECKSUMS.on(name))));
+        SortedMap<String, Read<SortedMap<Offload, Offload.State>>> merging = new TreeMap<>();
+        places.packetPorts().forEach(name -> merging.put(name, asked(() -> Offload.activeOnReceive(name))));
         SortedMap<String, Read<String>> forwarding = new TreeMap<>();
         FORWARDING.forEach(name -> forwarding(name).ifPresent(setting -> forwarding.put(name, setting)));
+        SortedMap<ConntrackSysctl, Read<Long>> conntrack = new TreeMap<>();
+        places.conntrackSysctls().forEach(sysctl -> conntrack.put(sysctl, value(sysctl)));
         return new Surroundings(
                 offloads,
                 merging,
                 places.ports(),
                 guards(),
                 forwarding,
+                conntrack,
                 space(places.data()),
                 BirdLook.trouble(places.birdSocket(), BIRD_LIMIT),
                 watchdog(places.lease(), now),
@@ -57,20 +60,6 @@ final class SurroundingsReader {
                 places.readableSecrets().get(),
                 step,
                 now);
-    }
-
-    /** A setting of an interface. */
-    @FunctionalInterface
-    private interface Setting {
-        boolean of(String name) throws LinuxException;
-    }
-
-    private static Read<Boolean> setting(String name, Setting setting) {
-        try {
-            return new Read.Known<>(setting.of(name));
-        } catch (LinuxException e) {
-            return new Read.Unknown<>(e.getMessage());
-        }
     }
 
     private static Read<SortedSet<String>> guards() {
@@ -91,6 +80,14 @@ final class SurroundingsReader {
             return Optional.of(new Read.Known<>(Files.readString(file).strip()));
         } catch (IOException e) {
             return Optional.of(new Read.Unknown<>(reason(e)));
+        }
+    }
+
+    private Read<Long> value(ConntrackSysctl sysctl) {
+        try {
+            return new Read.Known<>(sysctl.read(places.sysctl()));
+        } catch (IOException e) {
+            return new Read.Unknown<>(reason(e));
         }
     }
 

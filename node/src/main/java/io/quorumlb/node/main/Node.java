@@ -59,6 +59,7 @@ import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.install.PacketTracer;
 import io.quorumlb.ovs.linux.BootTime;
+import io.quorumlb.ovs.linux.ConntrackSysctl;
 import io.quorumlb.ovs.linux.KernelDatapath;
 import io.quorumlb.ovs.linux.LinuxException;
 import io.quorumlb.ovs.neighbour.NeighbourWatch;
@@ -71,7 +72,6 @@ import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.TracedPacket;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -334,7 +334,10 @@ final class Node {
                 configuration.data(),
                 configuration.announce().birdSocket(),
                 configuration.announce().lease(),
-                Path.of("/proc/sys"),
+                ConntrackSysctl.ROOT,
+                configuration.dataplane().datapathType() == DatapathType.SYSTEM
+                        ? List.of(ConntrackSysctl.values())
+                        : List.of(),
                 () -> configuration.dataplane().datapathType() == DatapathType.SYSTEM && KernelDatapath.unheard(),
                 () -> DataplaneCheck.differences(configuration, DatapathForm.read(bridge)),
                 certificates::get,

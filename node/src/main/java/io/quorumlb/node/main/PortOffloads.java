@@ -4,20 +4,23 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.DatapathForm;
 import io.quorumlb.ovs.install.PortType;
 import io.quorumlb.ovs.linux.LinuxException;
-import io.quorumlb.ovs.linux.ReceiveMerging;
+import io.quorumlb.ovs.linux.Offload;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the merging of received segments off where the switch takes frames by packet sockets: bulk transfers stand still
- * with it. Drivers and network daemons turn it on whenever they set an interface up, so it is looked at again and again.
+ * Keeps receive offloads off on the ports that the switch reads through packet sockets: bulk TCP stalls with them. Drivers and
+ * network daemons turn them on whenever they configure an interface, so the ports are polled.
  */
 final class PortOffloads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortOffloads.class);
@@ -25,7 +28,7 @@ final class PortOffloads implements AutoCloseable {
 
     private final List<String> ports;
     private final Callable<DatapathForm> form;
-    /** What was said last of each port that it cannot be turned off for. */
+    /** The last warning for each port whose offloads could not be turned off. */
     private final SortedMap<String, String> troubles = new TreeMap<>();
 
     private final Thread thread;
@@ -55,9 +58,9 @@ final class PortOffloads implements AutoCloseable {
         }
     }
 
-    /** Turns it off where it is on and does harm. The switch is asked only if it is on anywhere. */
+    /** Turns the offloads off where they do harm. Queries the switch only if a port has one that may be changeable. */
     void look() {
-        List<String> merging = ports.stream().filter(PortOffloads::merges).toList();
+        List<String> merging = ports.stream().filter(this::needsAttempt).toList();
         if (merging.isEmpty()) {
             return;
         }
@@ -72,9 +75,15 @@ final class PortOffloads implements AutoCloseable {
         merging.stream().filter(port -> takesByPacketSocket(found, port)).forEach(this::turnOff);
     }
 
-    private static boolean merges(String port) {
+    /** Offloads that are fixed on get one attempt, which reports them. */
+    private boolean needsAttempt(String port) {
         try {
-            return ReceiveMerging.on(port);
+            SortedMap<Offload, Offload.State> active = Offload.activeOnReceive(port);
+            if (active.isEmpty()) {
+                troubles.remove(port);
+                return false;
+            }
+            return active.containsValue(Offload.State.ON) || !troubles.containsKey(port);
         } catch (LinuxException _) {
             // A port that is not there yet, or no network interface at all.
             return false;
@@ -87,15 +96,28 @@ final class PortOffloads implements AutoCloseable {
     }
 
     private void turnOff(String port) {
-        String trouble = "";
         try {
-            ReceiveMerging.turnOff(port);
-            LOG.info("event=receive-offload-off port {}: GRO and LRO turned off", port);
+            SortedSet<Offload> cleared =
+                    new TreeSet<>(Offload.activeOnReceive(port).keySet());
+            for (Offload offload : cleared) {
+                offload.set(port, false);
+            }
+            Set<Offload> fixed = Offload.activeOnReceive(port).keySet();
+            cleared.removeAll(fixed);
+            if (!cleared.isEmpty()) {
+                LOG.info("event=receive-offload-off port {}: {} turned off", port, Offload.names(cleared));
+            }
+            if (!fixed.isEmpty()) {
+                warnOnce(port, "the driver keeps %s on".formatted(Offload.names(fixed)));
+            }
         } catch (LinuxException refused) {
-            trouble = refused.getMessage();
+            warnOnce(port, refused.getMessage());
         }
-        if (!trouble.equals(troubles.put(port, trouble)) && !trouble.isEmpty()) {
-            LOG.warn("event=receive-offload-on port {}: GRO and LRO cannot be turned off: {}", port, trouble);
+    }
+
+    private void warnOnce(String port, String reason) {
+        if (!reason.equals(troubles.put(port, reason))) {
+            LOG.warn("event=receive-offload-on port {}: receive offloads cannot be turned off: {}", port, reason);
         }
     }
 

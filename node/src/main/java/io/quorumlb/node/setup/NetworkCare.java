@@ -1,5 +1,7 @@
 package io.quorumlb.node.setup;
 
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.linux.ConntrackSysctl;
 import io.quorumlb.ovs.linux.LinuxException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the machine's network as setup has made it, while the node runs. Each start of the switch spoils some of it, and a
- * reload of the machine's own packet filter takes the guard away. Where setup never was, nothing is touched.
+ * reload of the machine's own packet filter takes the guard away. Where setup never was, no interface is touched. On the kernel
+ * datapath it also reconciles the conntrack sysctls, with or without setup.
  */
 public final class NetworkCare implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkCare.class);
@@ -44,7 +47,7 @@ public final class NetworkCare implements AutoCloseable {
     /** Begins to look, every two seconds. */
     public static NetworkCare start(NetworkSettings settings) {
         var care = new NetworkCare(settings);
-        if (!settings.links().isEmpty()) {
+        if (!settings.links().isEmpty() || settings.datapathType() == DatapathType.SYSTEM) {
             care.thread.start();
         }
         return care;
@@ -65,6 +68,11 @@ public final class NetworkCare implements AutoCloseable {
     }
 
     private void look() {
+        if (settings.datapathType() == DatapathType.SYSTEM) {
+            for (ConntrackSysctl sysctl : ConntrackSysctl.values()) {
+                ensure(sysctl.key(), () -> belowMinimum(sysctl), () -> sysctl.setToMinimum(ConntrackSysctl.ROOT));
+            }
+        }
         boolean made = false;
         for (NetworkLink link : settings.links()) {
             var own = new OwnInterface(link);
@@ -77,6 +85,12 @@ public final class NetworkCare implements AutoCloseable {
             ensure("ingress guard", () -> guard.loaded() ? "" : "was gone", guard::load);
             ensure("version of the switch", this::unknownVersion, this::noteVersion);
         }
+    }
+
+    /** A higher value is the operator's choice and stays. */
+    private static String belowMinimum(ConntrackSysctl sysctl) throws IOException {
+        long value = sysctl.read(ConntrackSysctl.ROOT);
+        return value < sysctl.minimum() ? "was %d, below %d".formatted(value, sysctl.minimum()) : "";
     }
 
     private interface Trouble {

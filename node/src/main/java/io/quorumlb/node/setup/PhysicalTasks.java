@@ -75,14 +75,17 @@ final class PhysicalTasks {
         LinkSettings.setUp(name, true);
     }
 
-    /** Returns what an interface does in place of the kernel. */
+    /** Returns the active offloads, except those that are fixed on: the node can start with these, and doctor reports them. */
     static List<Offload> on(String name) throws LinuxException {
         List<Offload> found = new ArrayList<>();
-        for (Offload offload : Offload.values()) {
-            if (offload.on(name)) {
+        if (Offload.TX_CHECKSUMS.on(name)) {
+            found.add(Offload.TX_CHECKSUMS);
+        }
+        Offload.activeOnReceive(name).forEach((offload, state) -> {
+            if (state == Offload.State.ON) {
                 found.add(offload);
             }
-        }
+        });
         return found;
     }
 

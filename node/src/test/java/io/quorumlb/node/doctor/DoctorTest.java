@@ -49,6 +49,7 @@ class DoctorTest {
                 directory.resolve("bird.ctl"),
                 directory.resolve("lease"),
                 directory,
+                List.of(),
                 () -> false,
                 differences,
                 () -> CertificateReport.NONE,

@@ -8,6 +8,8 @@ import io.quorumlb.node.core.query.Symptom;
 import io.quorumlb.node.core.state.record.CertificateReport;
 import io.quorumlb.node.doctor.Surroundings.Space;
 import io.quorumlb.node.doctor.Surroundings.Step;
+import io.quorumlb.ovs.linux.ConntrackSysctl;
+import io.quorumlb.ovs.linux.Offload;
 import io.quorumlb.proto.v1.AuditRecord;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -30,9 +33,10 @@ class LocalJudgeTest {
     private static final long MIB = 1L << 20;
 
     private final SortedMap<String, Read<Boolean>> offloads = new TreeMap<>();
-    private final SortedMap<String, Read<Boolean>> merging = new TreeMap<>();
+    private final SortedMap<String, Read<SortedMap<Offload, Offload.State>>> merging = new TreeMap<>();
     private final SortedSet<String> guarded = new TreeSet<>(List.of("x-uplink", "x-p2", "docker0"));
     private final SortedMap<String, Read<String>> forwarding = new TreeMap<>();
+    private final SortedMap<ConntrackSysctl, Read<Long>> sysctls = new TreeMap<>();
     private Read<Space> space = new Read.Known<>(new Space("/data", 500 * MIB, 4096 * MIB));
     private Optional<String> bird = Optional.empty();
     private Optional<String> watchdog = Optional.empty();
@@ -45,7 +49,7 @@ class LocalJudgeTest {
 
     LocalJudgeTest() {
         offloads.put("uplink", new Read.Known<>(false));
-        merging.put("x-uplink", new Read.Known<>(false));
+        merging.put("x-uplink", new Read.Known<>(new TreeMap<>()));
         forwarding.put("net.ipv4.ip_forward", new Read.Known<>("0"));
     }
 
@@ -60,6 +64,7 @@ class LocalJudgeTest {
                 new TreeSet<>(List.of("x-uplink", "x-p2")),
                 guards,
                 forwarding,
+                sysctls,
                 space,
                 bird,
                 watchdog,
@@ -85,8 +90,38 @@ class LocalJudgeTest {
         offloads.put("p2", new Read.Known<>(true));
         assertEquals(List.of("n1 offload-on: TX checksum offload of interface p2 is on"), found());
         offloads.clear();
-        merging.put("x-p2", new Read.Known<>(true));
-        assertEquals(List.of("n1 receive-offload-on: receive offload (GRO, LRO) of port x-p2 is on"), found());
+        merging.put("x-p2", new Read.Known<>(new TreeMap<>(Map.of(Offload.GRO_HW, Offload.State.ON))));
+        assertEquals(
+                List.of("n1 receive-offload-on: receive offload (GRO, LRO) of port x-p2 is on: rx-gro-hw"), found());
+    }
+
+    @Test
+    void receiveOffloadThatIsFixedOnHasItsOwnFinding() {
+        merging.put(
+                "x-p2",
+                new Read.Known<>(
+                        new TreeMap<>(Map.of(Offload.GRO, Offload.State.ON, Offload.GRO_HW, Offload.State.FIXED_ON))));
+        assertEquals(
+                List.of(
+                        "n1 receive-offload-on: receive offload (GRO, LRO) of port x-p2 is on: rx-gro",
+                        "n1 receive-offload-fixed: receive offload (GRO, LRO) of port x-p2 is on, and the driver cannot"
+                                + " turn it off: rx-gro-hw"),
+                found());
+    }
+
+    @Test
+    void conntrackSysctlBelowItsMinimumIsReported() {
+        sysctls.put(ConntrackSysctl.TCP_LOOSE, new Read.Known<>(1L));
+        sysctls.put(ConntrackSysctl.TCP_TIMEOUT_UNACKNOWLEDGED, new Read.Known<>(432_000L));
+        assertEquals(List.of(), found());
+        sysctls.put(ConntrackSysctl.TCP_LOOSE, new Read.Known<>(0L));
+        sysctls.put(ConntrackSysctl.TCP_TIMEOUT_UNACKNOWLEDGED, new Read.Known<>(300L));
+        assertEquals(
+                List.of(
+                        "n1 conntrack-sysctl: net.netfilter.nf_conntrack_tcp_loose is 0, must be at least 1",
+                        "n1 conntrack-sysctl: net.netfilter.nf_conntrack_tcp_timeout_unacknowledged is 300, must be at"
+                                + " least 86400"),
+                found());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.node.core.state.record.CertificateReport;
 import io.quorumlb.node.doctor.Surroundings.Space;
+import io.quorumlb.ovs.linux.ConntrackSysctl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ class SurroundingsReaderTest {
                 directory.resolve("bird.ctl"),
                 directory.resolve("lease"),
                 directory,
+                List.of(ConntrackSysctl.values()),
                 () -> false,
                 differences,
                 () -> CertificateReport.NONE,
@@ -60,6 +62,14 @@ class SurroundingsReaderTest {
         assertEquals(
                 "{net.ipv4.ip_forward=Known[value=1], net.ipv6.conf.all.forwarding=Known[value=0]}",
                 read(List.of()).forwarding().toString());
+    }
+
+    @Test
+    void conntrackSysctlsAreReadAndMissingOnesAreUnknown() throws IOException {
+        write("net/netfilter/nf_conntrack_tcp_loose", "0\n");
+        var sysctls = read(List.of()).conntrackSysctls();
+        assertEquals(new Read.Known<>(0L), sysctls.get(ConntrackSysctl.TCP_LOOSE));
+        assertInstanceOf(Read.Unknown.class, sysctls.get(ConntrackSysctl.TCP_TIMEOUT_UNACKNOWLEDGED));
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.ovs.install.DatapathForm;
 import io.quorumlb.ovs.linux.LinuxException;
-import io.quorumlb.ovs.linux.ReceiveMerging;
+import io.quorumlb.ovs.linux.Offload;
 import io.quorumlb.ovs.testbed.OvsTools;
 import java.io.IOException;
 import java.util.List;
@@ -52,25 +52,25 @@ class PortOffloadsTest {
     @Test
     void isTurnedOffWhereTheSwitchTakesFramesByPacketSocketsAndKeptSo() throws LinuxException {
         offloads.look();
-        assertFalse(ReceiveMerging.on(PORT));
-        assertTrue(ReceiveMerging.on(OTHER), "AF_XDP takes frames before they are merged");
+        assertFalse(Offload.GRO.on(PORT));
+        assertTrue(Offload.GRO.on(OTHER), "AF_XDP takes frames before they are merged");
         merge(PORT);
         offloads.look();
-        assertFalse(ReceiveMerging.on(PORT));
+        assertFalse(Offload.GRO.on(PORT));
     }
 
     @Test
     void otherPortsAreLeftAlone() throws LinuxException {
         form.set(form("system", "system"));
         offloads.look();
-        assertTrue(ReceiveMerging.on(PORT), "the kernel's datapath takes merged segments");
+        assertTrue(Offload.GRO.on(PORT), "the kernel's datapath takes merged segments");
         form.set(new DatapathForm("netdev", new TreeMap<>()));
         offloads.look();
-        assertTrue(ReceiveMerging.on(PORT), "no port of the bridge");
+        assertTrue(Offload.GRO.on(PORT), "no port of the bridge");
         var silent = new PortOffloads(List.of(PORT), () -> {
             throw new IOException("silent");
         });
         silent.look();
-        assertTrue(ReceiveMerging.on(PORT));
+        assertTrue(Offload.GRO.on(PORT));
     }
 }
