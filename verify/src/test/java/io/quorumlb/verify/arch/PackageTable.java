@@ -86,6 +86,7 @@ final class PackageTable {
 
         shell("text");
         shell("backup");
+        shell("disk");
         shell("consensus.log", "consensus.machine", "consensus.model", "consensus.pool");
         shell(
                         "consensus.wire",
@@ -101,6 +102,7 @@ final class PackageTable {
         shell(
                         "consensus.raft",
                         "backup",
+                        "disk",
                         "consensus.log",
                         "consensus.machine",
                         "consensus.model",
@@ -308,7 +310,7 @@ final class PackageTable {
     /** A package of the command line client; the names are of others there. */
     private static void lbctl(String name, String... uses) {
         String[] packages = Arrays.stream(uses).map(used -> "lbctl." + used).toArray(String[]::new);
-        shell("lbctl." + name, with(packages, new String[] {"text", "backup", "maglev", "net", "proto.v1"}))
+        shell("lbctl." + name, with(packages, new String[] {"text", "backup", "disk", "maglev", "net", "proto.v1"}))
                 .with(PROTOBUF, "com.google.rpc", GRPC, "picocli", "org.snakeyaml.engine");
     }
 
