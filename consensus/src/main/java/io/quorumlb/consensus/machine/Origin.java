@@ -15,6 +15,7 @@ import java.util.OptionalLong;
  * @param expectedObjectRevision the object that it is about must have been changed last by this revision; empty if it does
  *     not matter
  * @param author who asked for it; empty if nobody knows, then there is no record of it
+ * @param response returned to retries of the write; empty if only its outcome is kept
  */
 @RecordBuilder
 public record Origin(
@@ -23,8 +24,20 @@ public record Origin(
         long stampMillis,
         OptionalLong expectedRevision,
         OptionalLong expectedObjectRevision,
-        Optional<Authorship> author)
+        Optional<Authorship> author,
+        Optional<StoredResponse> response)
         implements OriginBuilder.With {
+    /** Creates an origin without a stored response. */
+    public Origin(
+            RequestId request,
+            String content,
+            long stampMillis,
+            OptionalLong expectedRevision,
+            OptionalLong expectedObjectRevision,
+            Optional<Authorship> author) {
+        this(request, content, stampMillis, expectedRevision, expectedObjectRevision, author, Optional.empty());
+    }
+
     /** Returns the same on a configuration that must be this one. */
     public Origin expecting(long revision) {
         return withExpectedRevision(OptionalLong.of(revision));

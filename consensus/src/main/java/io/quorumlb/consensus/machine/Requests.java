@@ -20,6 +20,9 @@ public record Requests(long clockMillis, SortedMap<Long, SortedMap<RequestId, An
     /** Most writes that are remembered; one more is refused until the oldest minute is over. */
     public static final int COUNT_MAX = 65_536;
 
+    /** Size limit of all stored responses together. A write beyond it succeeds, and only its outcome is kept. */
+    static final int RESPONSE_BYTES_MAX = 4 << 20;
+
     /** The minute under way and so many before it: ten minutes at the least. */
     private static final long MINUTES_KEPT = 10;
 
@@ -39,8 +42,14 @@ public record Requests(long clockMillis, SortedMap<Long, SortedMap<RequestId, An
      *
      * @param content digest of what it asked for
      * @param done the outcome
+     * @param response the first response; empty if the write brought none or there was no room for it
      */
-    public record Answer(String content, Outcome.Done done) {}
+    public record Answer(String content, Outcome.Done done, Optional<StoredResponse> response) {
+        /** Creates a result without a stored response. */
+        public Answer(String content, Outcome.Done done) {
+            this(content, done, Optional.empty());
+        }
+    }
 
     /** Copies the map of minutes; what belongs to one minute is shared. */
     public Requests {
@@ -120,6 +129,16 @@ public record Requests(long clockMillis, SortedMap<Long, SortedMap<RequestId, An
         return new Requests(millis, minutes.tailMap(minute(millis) - MINUTES_KEPT), audit);
     }
 
+    private boolean hasRoomFor(StoredResponse response) {
+        long bytes = response.size();
+        for (SortedMap<RequestId, Answer> minute : minutes.values()) {
+            for (Answer answer : minute.values()) {
+                bytes += answer.response().isPresent() ? answer.response().get().size() : 0;
+            }
+        }
+        return bytes <= RESPONSE_BYTES_MAX;
+    }
+
     Requests with(Origin origin, Outcome.Done done) {
         AuditTrail trail = origin.author()
                 .map(author -> audit.with(clockMillis, author, origin.request(), done.revision()))
@@ -127,7 +146,9 @@ public record Requests(long clockMillis, SortedMap<Long, SortedMap<RequestId, An
         SortedMap<Long, SortedMap<RequestId, Answer>> next = new TreeMap<>(minutes);
         SortedMap<RequestId, Answer> present =
                 new TreeMap<>(minutes.getOrDefault(minute(clockMillis), new TreeMap<>()));
-        present.put(origin.request(), new Answer(origin.content(), done));
+        present.put(
+                origin.request(),
+                new Answer(origin.content(), done, origin.response().filter(this::hasRoomFor)));
         next.put(minute(clockMillis), Collections.unmodifiableSortedMap(present));
         return new Requests(clockMillis, next, trail);
     }

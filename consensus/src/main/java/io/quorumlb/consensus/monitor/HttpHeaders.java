@@ -52,7 +52,7 @@ public record HttpHeaders(SortedMap<String, String> values) {
         if (name.isEmpty() || !name.chars().allMatch(HttpHeaders::ofName)) {
             throw new IllegalArgumentException(
                     "monitor header '%s' is no name: letters, digits and - expected, for example Host"
-                            .formatted(shown));
+                            .formatted(withoutValue(shown)));
         }
         if (isOwn(name)) {
             throw new IllegalArgumentException("monitor header %s: the probe says that itself".formatted(shown));
@@ -62,6 +62,18 @@ public record HttpHeaders(SortedMap<String, String> values) {
                     "monitor header %s: printable ASCII characters without blanks around them expected"
                             .formatted(shown));
         }
+    }
+
+    /** An invalid name may be a whole header line, and viewers read the errors of writes in the audit. */
+    private static String withoutValue(String name) {
+        int colon = name.indexOf(':');
+        return colon < 0 || colon == name.length() - 1 ? name : name.substring(0, colon + 1) + "...";
+    }
+
+    /** Returns the names only: values must not reach logs or error messages. */
+    @Override
+    public String toString() {
+        return "HttpHeaders" + values.keySet();
     }
 
     private static boolean isOwn(String name) {

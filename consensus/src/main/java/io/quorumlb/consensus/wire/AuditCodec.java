@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.wire;
 
+import io.quorumlb.consensus.machine.AuditChange;
 import io.quorumlb.consensus.machine.Authorship;
 import io.quorumlb.consensus.machine.WriteRecord;
 import io.quorumlb.consensus.model.Caller;
@@ -7,6 +8,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.Origin;
+import java.util.List;
 import java.util.Optional;
 
 /** Converts who asked for writes, and the records of those that were done. */
@@ -27,7 +29,27 @@ public final class AuditCodec {
                 .setRequestId(record.request().value())
                 .setNode(author.node().value())
                 .setRevision(record.revision())
+                .addAllChanges(toWire(author.changes()))
                 .build();
+    }
+
+    /** Returns changed fields as messages. */
+    public static List<io.quorumlb.proto.v1.AuditChange> toWire(List<AuditChange> changes) {
+        return changes.stream()
+                .map(change -> io.quorumlb.proto.v1.AuditChange.newBuilder()
+                        .setObject(change.object())
+                        .setField(change.field())
+                        .setBefore(change.before())
+                        .setAfter(change.after())
+                        .build())
+                .toList();
+    }
+
+    private static List<AuditChange> changes(List<io.quorumlb.proto.v1.AuditChange> messages) {
+        return messages.stream()
+                .map(change ->
+                        new AuditChange(change.getObject(), change.getField(), change.getBefore(), change.getAfter()))
+                .toList();
     }
 
     static WriteRecord fromWire(AuditRecord message) {
@@ -41,7 +63,8 @@ public final class AuditCodec {
                                 message.getAddress()),
                         message.getMethod(),
                         message.getObject(),
-                        WireField.parse("snapshot.audit.node", message.getNode(), NodeId::new)),
+                        WireField.parse("snapshot.audit.node", message.getNode(), NodeId::new),
+                        changes(message.getChangesList())),
                 WireField.parse("snapshot.audit.request_id", message.getRequestId(), RequestId::new),
                 WireField.number("snapshot.audit.revision", message.getRevision()));
     }
@@ -52,7 +75,8 @@ public final class AuditCodec {
                 .setCallerAddress(author.caller().address())
                 .setMethod(author.method())
                 .setObject(author.object())
-                .setNode(author.node().value());
+                .setNode(author.node().value())
+                .addAllChanges(toWire(author.changes()));
     }
 
     static Optional<Authorship> author(Origin message) {
@@ -66,6 +90,7 @@ public final class AuditCodec {
                         message.getCallerAddress()),
                 message.getMethod(),
                 message.getObject(),
-                WireField.parse("origin.node", message.getNode(), NodeId::new)));
+                WireField.parse("origin.node", message.getNode(), NodeId::new),
+                changes(message.getChangesList())));
     }
 }

@@ -1,11 +1,13 @@
 package io.quorumlb.consensus.wire;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.quorumlb.consensus.machine.AuditTrail;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Requests;
+import io.quorumlb.consensus.machine.StoredResponse;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.SnapshotRequest;
@@ -14,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -58,6 +61,7 @@ public final class OriginCodec {
                 .setStampMillis(origin.stampMillis());
         origin.expectedRevision().ifPresent(message::setExpectedRevision);
         origin.expectedObjectRevision().ifPresent(message::setExpectedObjectRevision);
+        origin.response().ifPresent(response -> message.setResponse(ByteString.copyFrom(response.bytes())));
         origin.author().ifPresent(author -> AuditCodec.toWire(author, message));
         return message.build();
     }
@@ -74,25 +78,36 @@ public final class OriginCodec {
                         ? OptionalLong.of(WireField.number(
                                 "origin.expected_object_revision", message.getExpectedObjectRevision()))
                         : OptionalLong.empty(),
-                AuditCodec.author(message));
+                AuditCodec.author(message),
+                message.hasResponse() ? response(message.getResponse()) : Optional.empty());
+    }
+
+    private static Optional<StoredResponse> response(ByteString bytes) {
+        return Optional.of(new StoredResponse(bytes.toByteArray()));
     }
 
     static void toWire(Requests requests, ClusterSnapshot.Builder message) {
         message.setClockMillis(requests.clockMillis());
         requests.minutes()
-                .forEach((minute, done) ->
-                        done.forEach((request, answer) -> message.addRequests(SnapshotRequest.newBuilder()
-                                .setRequestId(request.value())
-                                .setContent(answer.content())
-                                .setMinute(minute)
-                                .setDone(OutcomeCodec.toWire(answer.done())))));
+                .forEach((minute, done) -> done.forEach((request, answer) -> {
+                    var stored = SnapshotRequest.newBuilder()
+                            .setRequestId(request.value())
+                            .setContent(answer.content())
+                            .setMinute(minute)
+                            .setDone(OutcomeCodec.toWire(answer.done()));
+                    answer.response().ifPresent(response -> stored.setResponse(ByteString.copyFrom(response.bytes())));
+                    message.addRequests(stored);
+                }));
         requests.audit().records().forEach(record -> message.addAudit(AuditCodec.toWire(record)));
     }
 
     static Requests fromWire(ClusterSnapshot message) {
         SortedMap<Long, SortedMap<RequestId, Requests.Answer>> minutes = new TreeMap<>();
         for (SnapshotRequest request : message.getRequestsList()) {
-            var answer = new Requests.Answer(request.getContent(), OutcomeCodec.fromWire(request.getDone()));
+            var answer = new Requests.Answer(
+                    request.getContent(),
+                    OutcomeCodec.fromWire(request.getDone()),
+                    request.hasResponse() ? response(request.getResponse()) : Optional.empty());
             var id = WireField.parse("snapshot.requests.request_id", request.getRequestId(), RequestId::new);
             minutes.computeIfAbsent(
                             WireField.number("snapshot.requests.minute", request.getMinute()), _ -> new TreeMap<>())
