@@ -14,7 +14,6 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
@@ -154,7 +153,10 @@ public final class HttpEndpoint implements AutoCloseable {
                 context,
                 false,
                 null,
-                IdentityCipherSuiteFilter.INSTANCE,
+                // Probes enable RSA key exchange for the whole process. It has no forward secrecy.
+                (_, defaults, _) -> defaults.stream()
+                        .filter(suite -> !suite.contains("_RSA_WITH_") || suite.contains("DHE_"))
+                        .toArray(String[]::new),
                 ApplicationProtocolConfig.DISABLED,
                 ClientAuth.OPTIONAL,
                 TLS_VERSIONS.clone(),

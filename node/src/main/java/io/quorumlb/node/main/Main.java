@@ -2,6 +2,7 @@ package io.quorumlb.node.main;
 
 import ch.qos.logback.classic.Level;
 import io.quorumlb.node.dev.DevProgram;
+import io.quorumlb.node.probe.ProbeTlsPolicy;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
@@ -40,6 +41,7 @@ final class Main {
     }
 
     public static void main(String[] arguments) {
+        ProbeTlsPolicy.install();
         int exit = run(
                 List.of(arguments),
                 System.out,

@@ -1,29 +1,14 @@
 package io.quorumlb.node.probe;
 
-import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpObject;
-import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpResponseDecoder;
-import io.netty.handler.codec.http.HttpStatusClass;
-import io.netty.handler.codec.http.LastHttpContent;
 import io.quorumlb.net.PlainText;
+import io.quorumlb.node.core.state.probe.ProbeResult;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 
 /** Looks for a text in the body of an HTTP answer, of which it keeps no more than the text is long. Not thread-safe. */
 final class BodySearch {
-    /** Bytes that are worth reading at once. */
-    static final int PART = 8 * 1024;
-
     private static final int BODY_MAX = 64 * 1024;
-    private static final int HEADERS_MAX = 16 * 1024;
     private static final int SHOWN_MAX = 60;
 
-    private final InlineCodec codec = new InlineCodec(new HttpResponseDecoder(new HttpDecoderConfig()
-            .setMaxInitialLineLength(StatusLine.LENGTH_MAX)
-            .setMaxHeaderSize(HEADERS_MAX)
-            .setMaxChunkSize(PART)));
     private final String wanted;
     private final String text;
     /** The end of what has come, in which the text may have begun; one character for each byte. */
@@ -31,14 +16,12 @@ final class BodySearch {
 
     private String beginning = "";
     private int length;
-    private boolean interim;
-    private boolean open = true;
     private boolean found;
 
     /**
      * Makes one.
      *
-     * @param text not empty; sought as UTF-8
+     * @param text sought as UTF-8
      */
     BodySearch(String text) {
         this.text = text;
@@ -49,32 +32,12 @@ final class BodySearch {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
-    /** Adds the answer's next bytes, from its first on. */
-    void add(byte[] bytes, int count) {
-        if (!open) {
+    /** Adds the next part of the body. */
+    void add(byte[] bytes) {
+        if (!isOpen()) {
             return;
         }
-        codec.receive(bytes, count);
-        for (Optional<Object> next = codec.next(); next.isPresent() && open; next = codec.next()) {
-            take((HttpObject) next.get());
-        }
-    }
-
-    private void take(HttpObject part) {
-        if (part.decoderResult().isFailure()) {
-            open = false;
-            return;
-        }
-        if (part instanceof HttpResponse response) {
-            interim = response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
-        }
-        if (part instanceof HttpContent content && !interim) {
-            search(content.content().toString(StandardCharsets.ISO_8859_1));
-            open = open && !found && length < BODY_MAX && !(part instanceof LastHttpContent);
-        }
-    }
-
-    private void search(String more) {
+        String more = new String(bytes, StandardCharsets.ISO_8859_1);
         String within = more.substring(0, Math.min(more.length(), BODY_MAX - length));
         length += within.length();
         beginning += within.substring(0, Math.min(within.length(), 4 * SHOWN_MAX - beginning.length()));
@@ -85,16 +48,15 @@ final class BodySearch {
 
     /** Returns true if more of the body can still decide. */
     boolean isOpen() {
-        return open;
+        return !found && length < BODY_MAX;
     }
 
-    /** Returns true if the text is in what has come. */
-    boolean isFound() {
-        return found;
+    /** Returns the result of a probe whose status was an expected one. */
+    ProbeResult result(String detail) {
+        return found ? new ProbeResult(true, detail) : Prober.failed(detail + ", but " + instead());
     }
 
-    /** Returns what there is instead, in words. */
-    String instead() {
+    private String instead() {
         if (length == 0) {
             return "the body is empty, '%s' expected".formatted(text);
         }

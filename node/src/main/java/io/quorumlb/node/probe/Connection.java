@@ -21,8 +21,7 @@ final class Connection {
     private Connection() {}
 
     /**
-     * Connects; the channel blocks, and closing it resets the connection: thousands of probes must not leave their ports in
-     * TIME_WAIT.
+     * Connects. The channel blocks, and closing it resets the connection unless {@link GracefulCloser} does it.
      *
      * @throws UnsentException if nothing could be sent
      * @throws SocketTimeoutException if nobody answered in time

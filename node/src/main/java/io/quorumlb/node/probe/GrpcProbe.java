@@ -1,89 +1,122 @@
 package io.quorumlb.node.probe;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
-import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
 
 /**
- * Asks gRPC's health service. The library's own channels are not used: each would be a pool of connections with its threads, and
- * a connection that is already open proves no new handshake.
+ * Calls grpc.health.v1.Health/Check. The library's own channels are not used: each would be a pool of connections with its
+ * threads, and a connection that is already open proves no new handshake.
  */
-final class GrpcProbe {
-    private static final int BUFFER = 4 * 1024;
-    private static final int HEADERS_MAX = 8 * 1024;
+final class GrpcProbe implements Http2Call.Listener {
+    /** gRPC puts a compression flag and a length of four bytes before each message. */
+    private static final int PREFIX = 5;
+
+    private static final int MESSAGE_MAX = 1024;
     private static final int HTTP_OK = 200;
+
+    private int httpStatus;
+    private ByteString data = ByteString.EMPTY;
+
+    /** The headers that came after all data. */
+    private Optional<Http2Headers> trailers = Optional.empty();
 
     private GrpcProbe() {}
 
     static ProbeResult ask(ProbeStream stream, ProbeTarget target, MonitorCheck.Grpc check, Deadline deadline)
             throws IOException {
+        var call = new Http2Call(stream, "gRPC", headers(target, check, deadline), request(check.service()));
+        var response = new GrpcProbe();
+        while (!call.hasEnded()) {
+            call.read(response);
+        }
+        return response.result(check.service(), deadline);
+    }
+
+    private static Http2Headers headers(ProbeTarget target, MonitorCheck.Grpc check, Deadline deadline)
+            throws IOException {
         String authority = check.tls()
                 .map(tls -> tls.name())
                 .filter(name -> !name.isEmpty())
                 .orElseGet(() -> target.asked().toString());
-        var call = new HealthCall(
-                check.service(), authority, check.tls().isPresent() ? "https" : "http", deadline.leftMillis());
-        var codec = new InlineCodec(
-                Http2FrameCodecBuilder.forClient()
-                        .initialSettings(Http2Settings.defaultSettings()
-                                .pushEnabled(false)
-                                .maxHeaderListSize(HEADERS_MAX))
-                        .build(),
-                call);
-        byte[] bytes = new byte[BUFFER];
-        boolean first = true;
-        stream.write(codec.toSend());
-        while (call.answer().isEmpty()) {
-            int length = stream.read(bytes);
-            if (length < 0) {
-                return Prober.failed("closed without an answer");
-            }
-            if (first && WrongProtocol.isTls(bytes, length)) {
-                return Prober.failed(WrongProtocol.TLS);
-            }
-            if (first && WrongProtocol.isHttp1(bytes, length)) {
-                return Prober.failed("answers over HTTP/1, not gRPC");
-            }
-            first = false;
-            codec.receive(bytes, length);
-            if (codec.trouble().isPresent()) {
-                return Prober.failed("not gRPC: " + codec.trouble().get().getMessage());
-            }
-            if (!codec.isOpen() && call.answer().isEmpty()) {
-                return Prober.failed("closed without an answer");
-            }
-            byte[] reply = codec.toSend();
-            if (reply.length > 0 && call.answer().isEmpty()) {
-                stream.write(reply);
-            }
-        }
-        return result(call.answer().get(), check.service(), deadline);
+        return new DefaultHttp2Headers()
+                .method("POST")
+                .scheme(check.tls().isPresent() ? "https" : "http")
+                .path("/grpc.health.v1.Health/Check")
+                .authority(authority)
+                .add("te", "trailers")
+                .add("content-type", "application/grpc")
+                .add("user-agent", "quorumlb")
+                .add("grpc-accept-encoding", "gzip")
+                .add("grpc-timeout", deadline.leftMillis() + "m");
     }
 
-    private static ProbeResult result(HealthCall.Answer answer, String service, Deadline deadline) throws IOException {
-        if (answer.httpStatus() == 0) {
-            return Prober.failed(answer.grpcMessage());
+    private static byte[] request(String service) {
+        byte[] message =
+                HealthCheckRequest.newBuilder().setService(service).build().toByteArray();
+        return ByteBuffer.allocate(PREFIX + message.length)
+                .put((byte) 0)
+                .putInt(message.length)
+                .put(message)
+                .array();
+    }
+
+    @Override
+    public void headers(Http2Headers headers) {
+        httpStatus = headers.getInt(Http2Headers.PseudoHeaderName.STATUS.value(), httpStatus);
+        trailers = Optional.of(headers);
+    }
+
+    @Override
+    public void data(byte[] bytes) throws ProbeFailure {
+        trailers = Optional.empty();
+        data = data.concat(ByteString.copyFrom(bytes));
+        if (data.size() > MESSAGE_MAX) {
+            throw new ProbeFailure("not gRPC's health service: it answers more than %d bytes".formatted(MESSAGE_MAX));
         }
-        if (answer.httpStatus() != HTTP_OK) {
-            return Prober.failed("HTTP status %d, not gRPC".formatted(answer.httpStatus()));
+    }
+
+    private ProbeResult result(String service, Deadline deadline) throws IOException {
+        if (httpStatus != HTTP_OK) {
+            return Prober.failed("HTTP status %d, not gRPC".formatted(httpStatus));
         }
-        Status status = Status.fromCodeValue(answer.grpcStatus());
-        return switch (status.getCode()) {
-            case OK -> said(HealthCheckResponse.parseFrom(answer.message()).getStatus(), deadline);
+        Http2Headers last = trailers.orElseThrow(() -> new ProbeFailure("answers over HTTP/2, but not gRPC"));
+        Status.Code code = Status.fromCodeValue(last.getInt("grpc-status", Status.Code.UNKNOWN.value()))
+                .getCode();
+        return switch (code) {
+            case OK -> {
+                ServingStatus status = HealthCheckResponse.parseFrom(message()).getStatus();
+                yield new ProbeResult(
+                        status == ServingStatus.SERVING, "%s in %d ms".formatted(status, deadline.spentMillis()));
+            }
             case UNIMPLEMENTED -> Prober.failed("has no health service (UNIMPLEMENTED)");
             case NOT_FOUND -> Prober.failed("does not know service '%s' (NOT_FOUND)".formatted(service));
-            default -> Prober.failed("gRPC status %s: %s".formatted(status.getCode(), answer.grpcMessage()));
+            default ->
+                Prober.failed(
+                        "gRPC status %s: %s".formatted(code, Objects.requireNonNullElse(last.get("grpc-message"), "")));
         };
     }
 
-    private static ProbeResult said(ServingStatus status, Deadline deadline) {
-        return new ProbeResult(
-                status == ServingStatus.SERVING, "%s in %d ms".formatted(status, deadline.spentMillis()));
+    private byte[] message() throws IOException {
+        if (data.size() < PREFIX) {
+            return new byte[0];
+        }
+        InputStream encoded = data.substring(PREFIX).newInput();
+        try (InputStream message = data.byteAt(0) == 0 ? encoded : new GZIPInputStream(encoded)) {
+            return message.readNBytes(MESSAGE_MAX);
+        }
     }
 }

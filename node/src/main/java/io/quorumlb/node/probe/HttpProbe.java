@@ -8,14 +8,13 @@ import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** Asks over HTTP/1.1 and reads as much of the answer as decides. */
 final class HttpProbe {
     private static final int BAD_REQUEST = 400;
+    private static final int VERSION_NOT_SUPPORTED = 505;
     private static final int HTTPS_PORT = 443;
 
     private HttpProbe() {}
@@ -23,75 +22,79 @@ final class HttpProbe {
     static ProbeResult ask(ProbeStream stream, ProbeTarget target, MonitorCheck.Http check, Deadline deadline)
             throws IOException {
         stream.write(request(target, check).getBytes(StandardCharsets.US_ASCII));
-        HttpAnswer wanted = check.answer();
-        Optional<BodySearch> body =
-                wanted.body().isEmpty() ? Optional.empty() : Optional.of(new BodySearch(wanted.body()));
+        // The request asks the server to close after its response.
+        stream.beforeClose(stream::drain);
         StatusLine line = new StatusLine();
         byte[] bytes = new byte[StatusLine.LENGTH_MAX];
         while (true) {
             int length = stream.read(bytes);
             if (length < 0) {
-                return Prober.failed("closed without an answer");
+                throw new ProbeFailure("closed without an answer");
             }
-            body.ifPresent(search -> search.add(bytes, length));
             switch (line.add(bytes, length)) {
                 case StatusLine.Reading.Open _ -> {
                     // The rest of the line is on its way, or the deadline ends it.
                 }
-                case StatusLine.Reading.NotHttp _ -> {
-                    return Prober.failed(WrongProtocol.isTls(bytes, length) ? WrongProtocol.TLS : "not HTTP");
-                }
+                case StatusLine.Reading.NotHttp _ -> throw notHttp1(bytes, length);
                 case StatusLine.Reading.Status(int code) -> {
-                    String detail = "%d in %d ms".formatted(code, deadline.spentMillis());
-                    if (!wanted.statuses().has(code)) {
-                        boolean wantsTls = check.tls().isEmpty() && code == BAD_REQUEST;
-                        return Prober.failed(detail
-                                + (wantsTls && WrongProtocol.asksForTls(bytes, length)
-                                        ? ": " + WrongProtocol.TLS
-                                        : ""));
-                    }
-                    return body.isPresent() ? searched(stream, body.get(), detail) : new ProbeResult(true, detail);
+                    return result(stream, check, code, line.received(), deadline);
                 }
             }
         }
     }
 
-    private static ProbeResult searched(ProbeStream stream, BodySearch body, String detail) throws IOException {
-        byte[] bytes = new byte[BodySearch.PART];
-        while (body.isOpen()) {
-            int length = stream.read(bytes);
-            if (length < 0) {
-                break;
+    private static ProbeFailure notHttp1(byte[] bytes, int length) {
+        return WrongProtocol.isHttp2(bytes, length)
+                ? new ProbeFailure(ProbeFailure.Kind.WANTS_HTTP_2, "speaks HTTP/2 only, and the request over it failed")
+                : new ProbeFailure(WrongProtocol.isTls(bytes, length) ? WrongProtocol.TLS : "not HTTP");
+    }
+
+    private static ProbeResult result(
+            ProbeStream stream, MonitorCheck.Http check, int code, byte[] received, Deadline deadline)
+            throws IOException {
+        HttpAnswer wanted = check.answer();
+        String detail = "%d in %d ms".formatted(code, deadline.spentMillis());
+        if (!wanted.statuses().has(code)) {
+            if (code == VERSION_NOT_SUPPORTED) {
+                throw new ProbeFailure(ProbeFailure.Kind.WANTS_HTTP_2, detail);
             }
-            body.add(bytes, length);
+            boolean wantsTls =
+                    check.tls().isEmpty() && code == BAD_REQUEST && WrongProtocol.asksForTls(received, received.length);
+            return Prober.failed(wantsTls ? detail + ": " + WrongProtocol.TLS : detail);
         }
-        return body.isFound() ? new ProbeResult(true, detail) : Prober.failed(detail + ", but " + body.instead());
+        if (wanted.body().isEmpty()) {
+            return new ProbeResult(true, detail);
+        }
+        var search = new BodySearch(wanted.body());
+        Http1Body.search(stream, code, received, search);
+        return search.result(detail);
     }
 
     private static String request(ProbeTarget target, MonitorCheck.Http check) {
-        HttpMethod method = check.question().method();
+        StringBuilder request = new StringBuilder("%s %s HTTP/1.1\r\n"
+                .formatted(check.question().method(), check.question().path()));
+        headers(target, check)
+                .forEach((name, value) ->
+                        request.append(name).append(": ").append(value).append("\r\n"));
+        return request.append("Connection: close\r\n\r\n").toString();
+    }
+
+    /** Returns the request's headers for any version of HTTP, in the order in which they are sent. */
+    static Map<String, String> headers(ProbeTarget target, MonitorCheck.Http check) {
         HttpHeaders wanted = check.question().headers();
-        StringBuilder request = new StringBuilder(
-                "%s %s HTTP/1.1\r\n".formatted(method, check.question().path()));
-        add(request, "Host", wanted.of("Host").orElseGet(() -> host(target, check)));
-        add(request, "User-Agent", wanted.of("User-Agent").orElse("quorumlb"));
-        add(request, "Accept", wanted.of("Accept").orElse("*/*"));
-        if (method == HttpMethod.POST) {
-            add(request, "Content-Length", "0");
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("Host", wanted.of("Host").orElseGet(() -> host(target, check)));
+        headers.put("User-Agent", wanted.of("User-Agent").orElse("quorumlb"));
+        headers.put("Accept", wanted.of("Accept").orElse("*/*"));
+        if (check.question().method() == HttpMethod.POST) {
+            headers.put("Content-Length", "0");
         }
-        SortedMap<String, String> others = new TreeMap<>(wanted.values());
-        others.keySet().removeIf(name -> isSaid(name.toLowerCase(Locale.ROOT)));
-        others.forEach((name, value) -> add(request, name, value));
-        add(request, "Connection", "close");
-        return request.append("\r\n").toString();
-    }
-
-    private static void add(StringBuilder request, String name, String value) {
-        request.append(name).append(": ").append(value).append("\r\n");
-    }
-
-    private static boolean isSaid(String name) {
-        return name.equals("host") || name.equals("user-agent") || name.equals("accept");
+        wanted.values().forEach((name, value) -> {
+            if (headers.keySet().stream().noneMatch(name::equalsIgnoreCase)) {
+                headers.put(name, value);
+            }
+        });
+        return headers;
     }
 
     /** Returns what a browser would say that was given the certificate's name, or the address if there is none. */

@@ -3,6 +3,7 @@ package io.quorumlb.node.probe;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -43,9 +44,9 @@ final class InlineCodec {
         return channel.isOpen();
     }
 
-    /** Takes a message for the other side. */
+    /** Takes a message for the other side. A codec that rejects it shows that in {@link #trouble}. */
     void send(Object message) {
-        channel.writeOutbound(message);
+        var _ = channel.writeAndFlush(message).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
     /** Returns the next message that came of the bytes. */
@@ -55,6 +56,7 @@ final class InlineCodec {
 
     /** Returns the bytes for the other side that have come up since the last call. */
     byte[] toSend() {
+        channel.runPendingTasks();
         var bytes = new ByteArrayOutputStream();
         for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
             byte[] copy = new byte[part.readableBytes()];

@@ -7,18 +7,15 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.Collection;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Takes a member's certificate or says in plain words what is wrong with it. */
 final class MemberCertificates extends X509ExtendedTrustManager {
-    private static final int DNS_NAME = 2;
+    private static final int DIGITAL_SIGNATURE = 0;
+    private static final int KEY_ENCIPHERMENT = 2;
     private static final int NAMES_MAX = 3;
 
     private final Optional<X509ExtendedTrustManager> authorities;
@@ -39,18 +36,30 @@ final class MemberCertificates extends X509ExtendedTrustManager {
             return;
         }
         try {
-            authorities.get().checkServerTrusted(chain, authType, engine);
+            authorities.get().checkServerTrusted(chain, permittedKeyExchange(chain[0], authType));
         } catch (CertificateException e) {
-            throw new CertificateException(words(authorities.get(), chain, authType, engine, e), e);
+            throw new CertificateException(explain(chain, e), e);
+        }
+        Optional<ServerName> wanted = ServerName.of(engine);
+        if (wanted.isPresent() && !wanted.get().matches(chain[0])) {
+            throw new CertificateException("certificate is for %s, not for %s"
+                    .formatted(names(chain[0]), wanted.get().text()));
         }
     }
 
-    private static String words(
-            X509ExtendedTrustManager authorities,
-            X509Certificate[] chain,
-            String authType,
-            SSLEngine engine,
-            CertificateException trouble) {
+    /** The JDK requires the key usage of the negotiated key exchange; OpenSSL and Go accept any that suits a server. */
+    private static String permittedKeyExchange(X509Certificate certificate, String negotiated) {
+        boolean[] usage = certificate.getKeyUsage();
+        if (usage == null) {
+            return negotiated;
+        }
+        if (usage[DIGITAL_SIGNATURE]) {
+            return "ECDHE_RSA";
+        }
+        return usage[KEY_ENCIPHERMENT] ? "RSA" : "ECDH_RSA";
+    }
+
+    private static String explain(X509Certificate[] chain, CertificateException error) {
         Instant now = Instant.now();
         for (X509Certificate certificate : chain) {
             String whose = certificate.equals(chain[0])
@@ -65,49 +74,22 @@ final class MemberCertificates extends X509ExtendedTrustManager {
                         .formatted(whose, day(certificate.getNotBefore().toInstant()));
             }
         }
-        if (!isSigned(authorities, chain, authType)) {
-            return chain[0].getSubjectX500Principal().equals(chain[0].getIssuerX500Principal())
-                    ? "certificate is signed by itself, not by a known authority"
-                    : "certificate of an unknown authority: " + chain[chain.length - 1].getIssuerX500Principal();
+        // The JDK attaches a cause only if the certification path is at fault.
+        if (error.getCause() == null) {
+            return "certificate: " + error.getMessage();
         }
-        Optional<String> wanted = name(engine);
-        return wanted.isPresent()
-                ? "certificate is for %s, not for %s".formatted(names(chain[0]), wanted.get())
-                : "certificate: " + trouble.getMessage();
-    }
-
-    /** Returns true if the certificate is good for some name. */
-    private static boolean isSigned(X509ExtendedTrustManager authorities, X509Certificate[] chain, String authType) {
-        try {
-            authorities.checkServerTrusted(chain, authType);
-            return true;
-        } catch (CertificateException _) {
-            return false;
-        }
+        return chain[0].getSubjectX500Principal().equals(chain[0].getIssuerX500Principal())
+                ? "certificate is signed by itself, not by a known authority"
+                : "certificate of an unknown authority: " + chain[chain.length - 1].getIssuerX500Principal();
     }
 
     private static LocalDate day(Instant time) {
         return LocalDate.ofInstant(time, ZoneOffset.UTC);
     }
 
-    private static Optional<String> name(SSLEngine engine) {
-        return engine.getSSLParameters().getServerNames().stream()
-                .map(name -> ((SNIHostName) name).getAsciiName())
-                .findFirst();
-    }
-
-    private static String names(X509Certificate certificate) {
-        try {
-            Collection<List<?>> all = Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
-            String some = all.stream()
-                    .filter(name -> Objects.equals(name.getFirst(), DNS_NAME))
-                    .limit(NAMES_MAX)
-                    .map(name -> String.valueOf(name.getLast()))
-                    .collect(Collectors.joining(", "));
-            return some.isEmpty() ? "no DNS name" : some;
-        } catch (CertificateParsingException _) {
-            return "names that cannot be read";
-        }
+    private static String names(X509Certificate certificate) throws CertificateParsingException {
+        String some = ServerName.dnsNames(certificate).stream().limit(NAMES_MAX).collect(Collectors.joining(", "));
+        return some.isEmpty() ? "no DNS name" : some;
     }
 
     @Override

@@ -10,12 +10,29 @@ final class PlainStream implements ProbeStream {
     private static final int READ_MAX = 256 * 1024;
 
     private final Socket socket;
-    private final Deadline deadline;
+    private Deadline deadline;
     private int read;
+    private boolean timedOut;
+    private boolean ended;
 
     PlainStream(Socket socket, Deadline deadline) {
         this.socket = socket;
         this.deadline = deadline;
+    }
+
+    /** Returns true if a read has failed because the member was too slow or sent too much. */
+    boolean isExhausted() {
+        return timedOut || read >= READ_MAX;
+    }
+
+    /** Returns true if the member has closed its side. */
+    boolean hasEnded() {
+        return ended;
+    }
+
+    /** Replaces the deadline of later reads. */
+    void extend(Deadline next) {
+        deadline = next;
     }
 
     @Override
@@ -32,8 +49,10 @@ final class PlainStream implements ProbeStream {
             socket.setSoTimeout(deadline.leftMillis());
             int length = socket.getInputStream().read(into);
             read += Math.max(0, length);
+            ended = length < 0;
             return length;
         } catch (SocketTimeoutException _) {
+            timedOut = true;
             throw new ProbeFailure(
                     "no answer within %d ms".formatted(deadline.limit().toMillis()));
         }

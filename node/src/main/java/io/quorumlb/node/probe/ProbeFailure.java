@@ -4,16 +4,38 @@ import java.io.IOException;
 import java.io.Serial;
 import java.util.Objects;
 
-/** What a member did wrong, in words for people. */
+/** A failed probe, with a message for operators. */
 final class ProbeFailure extends IOException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    ProbeFailure(String words) {
-        super(words);
+    /** The kinds of failure that decide whether a second connection is worth trying. */
+    enum Kind {
+        /** The member's certificate was rejected. */
+        CERTIFICATE,
+        /** The member responded to HTTP/1.1 with frames of HTTP/2, or with status 505. */
+        WANTS_HTTP_2,
+        /** The member declared that it has not processed the request (RFC 9113, 8.7). */
+        NOT_PROCESSED,
+        OTHER
     }
 
-    /** Returns the words, never null. */
+    private final Kind kind;
+
+    ProbeFailure(String message) {
+        this(Kind.OTHER, message);
+    }
+
+    ProbeFailure(Kind kind, String message) {
+        super(message);
+        this.kind = kind;
+    }
+
+    static Kind kindOf(IOException failure) {
+        return failure instanceof ProbeFailure known ? known.kind : Kind.OTHER;
+    }
+
+    /** Returns the message, never null. */
     @Override
     public String getMessage() {
         return Objects.requireNonNull(super.getMessage());

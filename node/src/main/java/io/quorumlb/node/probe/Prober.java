@@ -6,11 +6,11 @@ import io.quorumlb.net.PlainText;
 import io.quorumlb.node.core.state.Attempt;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
+import io.quorumlb.node.probe.HttpVersions.Version;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
-import java.nio.channels.SocketChannel;
 import java.util.Locale;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -26,6 +26,8 @@ public final class Prober {
     private static final int DETAIL_MAX = 200;
 
     private final TlsEngines engines = new TlsEngines();
+    private final HttpVersions versions = new HttpVersions();
+    private final GracefulCloser closer = new GracefulCloser(System::nanoTime);
 
     /** Makes a prober. */
     public Prober() {}
@@ -39,82 +41,126 @@ public final class Prober {
      * a datagram whose answer has the expected bytes in it; a port that is unreachable fails at once, and silence fails
      * unless the monitor asks for the opposite.
      *
-     * <p>Never throws: whatever goes wrong on the way or at the member is a failed probe with the reason as detail. What goes
-     * wrong before anything was sent is this node's own trouble, and no probe.
+     * <p>A failure on the path or at the member is a failed probe with the reason as detail. A failure before anything was
+     * sent is this node's own, and no probe.
      */
     public Attempt<ProbeResult> probe(ProbeTarget target) {
         try {
-            // What a monitor trusts may have to be read first: no member answers for that time.
-            Optional<SSLEngine> tls = engine(target.monitor().check());
             return new Attempt.Made<>(
-                    made(target, tls, Deadline.startingNow(target.monitor().timeout())));
+                    switch (target.monitor().check()) {
+                        case MonitorCheck.Http http -> http(target, http);
+                        case MonitorCheck.Grpc grpc -> grpc(target, grpc);
+                        case MonitorCheck.Tls(ProbeTls tls) -> tls(target, tls);
+                        case MonitorCheck.Tcp() -> tcp(target);
+                        case MonitorCheck.Udp udp -> UdpProbe.ask(target, udp, start(target));
+                    });
         } catch (UnsentException e) {
             return new Attempt.NotMade<>(e.getMessage());
         } catch (TrustException e) {
             return new Attempt.NotMade<>(e.getMessage());
-        }
-    }
-
-    private Optional<SSLEngine> engine(MonitorCheck check) throws TrustException {
-        return switch (check) {
-            case MonitorCheck.Http http -> engine(http.tls(), Optional.of("http/1.1"));
-            case MonitorCheck.Grpc grpc -> engine(grpc.tls(), Optional.of("h2"));
-            case MonitorCheck.Tls(ProbeTls tls) -> engine(Optional.of(tls), Optional.empty());
-            case MonitorCheck.Tcp _, MonitorCheck.Udp _ -> Optional.empty();
-        };
-    }
-
-    private Optional<SSLEngine> engine(Optional<ProbeTls> tls, Optional<String> protocol) throws TrustException {
-        return tls.isEmpty() ? Optional.empty() : Optional.of(engines.engine(tls.get(), protocol));
-    }
-
-    private static ProbeResult made(ProbeTarget target, Optional<SSLEngine> tls, Deadline deadline)
-            throws UnsentException {
-        try {
-            return switch (target.monitor().check()) {
-                case MonitorCheck.Http http ->
-                    connect(target, deadline, wire -> HttpProbe.ask(over(tls, wire), target, http, deadline));
-                case MonitorCheck.Tcp() ->
-                    connect(
-                            target,
-                            deadline,
-                            _ -> new ProbeResult(true, "connected in %d ms".formatted(deadline.spentMillis())));
-                case MonitorCheck.Tls _ ->
-                    connect(
-                            target,
-                            deadline,
-                            wire -> new ProbeResult(
-                                    true,
-                                    "%s in %d ms"
-                                            .formatted(
-                                                    TlsStream.open(wire, tls.orElseThrow())
-                                                            .version(),
-                                                    deadline.spentMillis())));
-                case MonitorCheck.Grpc grpc ->
-                    connect(target, deadline, wire -> GrpcProbe.ask(over(tls, wire), target, grpc, deadline));
-                case MonitorCheck.Udp udp -> UdpProbe.ask(target, udp, deadline);
-            };
-        } catch (UnsentException e) {
-            throw e;
         } catch (IOException e) {
-            return failed(reason(e));
+            return new Attempt.Made<>(failed(reason(e)));
         }
     }
 
-    /** Returns the wire, or what is inside TLS on it. */
-    private static ProbeStream over(Optional<SSLEngine> tls, ProbeStream wire) throws IOException {
-        return tls.isEmpty() ? wire : TlsStream.open(wire, tls.get());
+    /** Starts the timeout. Create the TLS engine first: reading the trusted CAs is not the member's time. */
+    private static Deadline start(ProbeTarget target) {
+        return Deadline.startingNow(target.monitor().timeout());
     }
 
-    /** What is done with an open connection. */
-    private interface Exchange {
-        ProbeResult with(ProbeStream wire) throws IOException;
-    }
-
-    private static ProbeResult connect(ProbeTarget target, Deadline deadline, Exchange exchange) throws IOException {
-        try (SocketChannel channel = Connection.open(target.source(), target.asked(), deadline)) {
-            return exchange.with(new PlainStream(channel.socket(), deadline));
+    private ProbeResult tcp(ProbeTarget target) throws IOException {
+        Deadline deadline = start(target);
+        try (var _ = new ProbeConnection(target, deadline, closer)) {
+            return new ProbeResult(true, "connected in %d ms".formatted(deadline.spentMillis()));
         }
+    }
+
+    private ProbeResult tls(ProbeTarget target, ProbeTls tls) throws IOException {
+        SSLEngine engine = engines.engine(tls, Optional.empty());
+        Deadline deadline = start(target);
+        try (var connection = new ProbeConnection(target, deadline, closer)) {
+            try {
+                String version = connection.startTls(engine).version();
+                return new ProbeResult(true, "%s in %d ms".formatted(version, deadline.spentMillis()));
+            } catch (IOException e) {
+                // TLS 1.3 rejects a client without a certificate after the handshake, TLS 1.2 during it.
+                if (connection.isExhausted() || !engines.requestedClientCertificate(engine)) {
+                    throw e;
+                }
+                return new ProbeResult(
+                        true, "TLS up to the client certificate in %d ms".formatted(deadline.spentMillis()));
+            }
+        }
+    }
+
+    private ProbeResult grpc(ProbeTarget target, MonitorCheck.Grpc check) throws IOException {
+        Optional<SSLEngine> engine = engine(check.tls(), Version.HTTP_2);
+        Deadline deadline = start(target);
+        try {
+            return call(target, check, engine, deadline);
+        } catch (ProbeFailure e) {
+            if (ProbeFailure.kindOf(e) != ProbeFailure.Kind.NOT_PROCESSED) {
+                throw e;
+            }
+            return retry(e, deadline, () -> call(target, check, engine(check.tls(), Version.HTTP_2), deadline));
+        }
+    }
+
+    private ProbeResult call(ProbeTarget target, MonitorCheck.Grpc check, Optional<SSLEngine> engine, Deadline deadline)
+            throws IOException {
+        try (var connection = new ProbeConnection(target, deadline, closer)) {
+            connection.startTls(engine);
+            return GrpcProbe.ask(connection, target, check, deadline);
+        }
+    }
+
+    private ProbeResult http(ProbeTarget target, MonitorCheck.Http check) throws IOException {
+        Version first = versions.first(target);
+        Optional<SSLEngine> engine = engine(check.tls(), first);
+        Deadline deadline = start(target);
+        var connection = new ProbeConnection(target, deadline, closer);
+        try (connection) {
+            connection.startTls(engine);
+            return request(connection, target, check, first, deadline);
+        } catch (IOException e) {
+            Version second = HttpVersions.after(first, check, e).orElseThrow(() -> e);
+            return retry(e, deadline, () -> {
+                try (var next = new ProbeConnection(target, deadline, closer)) {
+                    next.startTls(engine(check.tls(), second));
+                    return request(next, target, check, second, deadline);
+                }
+            });
+        }
+    }
+
+    private ProbeResult request(
+            ProbeStream stream, ProbeTarget target, MonitorCheck.Http check, Version version, Deadline deadline)
+            throws IOException {
+        ProbeResult result = switch (version) {
+            case HTTP_1_1 -> HttpProbe.ask(stream, target, check, deadline);
+            case HTTP_2 -> Http2Probe.ask(stream, target, check, deadline);
+        };
+        versions.record(target, version, result.success());
+        return result;
+    }
+
+    private interface SecondConnection {
+        ProbeResult probe() throws IOException;
+    }
+
+    /** Tries a second connection if time is left. If that fails too, the first failure is the one reported. */
+    private static ProbeResult retry(IOException first, Deadline deadline, SecondConnection second) throws IOException {
+        try {
+            var _ = deadline.leftMillis();
+            return second.probe();
+        } catch (IOException e) {
+            first.addSuppressed(e);
+            throw first;
+        }
+    }
+
+    private Optional<SSLEngine> engine(Optional<ProbeTls> tls, Version version) throws TrustException {
+        return tls.isEmpty() ? Optional.empty() : Optional.of(engines.engine(tls.get(), Optional.of(version.alpn())));
     }
 
     static ProbeResult failed(String detail) {

@@ -19,7 +19,8 @@ final class StatusLine {
     private static final int FINAL_MIN = 200;
     private static final Pattern HEADERS_END = Pattern.compile("\\n\\r?\\n");
     private static final String START = "HTTP/1.";
-    private static final Pattern LINE = Pattern.compile("HTTP/1\\.[0-9] ([1-5][0-9]{2})( .*)?", Pattern.DOTALL);
+    private static final Pattern LINE =
+            Pattern.compile("HTTP/1\\.[0-9][ \\t]+([1-5][0-9]{2})([^0-9].*)?", Pattern.DOTALL);
 
     /** What the bytes so far mean. */
     sealed interface Reading {
@@ -48,6 +49,11 @@ final class StatusLine {
             reading = first();
         }
         return reading;
+    }
+
+    /** Returns the bytes received so far, from the final status line on. */
+    byte[] received() {
+        return text.toString().getBytes(StandardCharsets.ISO_8859_1);
     }
 
     private static boolean isInterim(int code) {

@@ -18,7 +18,7 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.SNIHostName;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -35,10 +35,11 @@ final class TlsEngines {
     private static final List<Path> SYSTEM =
             List.of(Path.of("/etc/ssl/certs/ca-certificates.crt"), Path.of("/etc/pki/tls/certs/ca-bundle.crt"));
 
+    private final NoClientCertificate keys = new NoClientCertificate();
     private final LoadingCache<Trust, SSLContext> contexts = Caffeine.newBuilder()
             .maximumSize(CONTEXTS_MAX)
             .refreshAfterWrite(FRESH)
-            .build(TlsEngines::context);
+            .build(this::create);
 
     /**
      * Returns one for a new connection.
@@ -52,13 +53,15 @@ final class TlsEngines {
         SSLParameters parameters = engine.getSSLParameters();
         protocol.ifPresent(name -> parameters.setApplicationProtocols(new String[] {name}));
         if (!tls.name().isEmpty()) {
-            parameters.setServerNames(List.of(new SNIHostName(tls.name())));
-            if (!(tls.trust() instanceof Trust.Anyone)) {
-                parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            }
+            parameters.setServerNames(List.of(new ServerName(tls.name())));
         }
         engine.setSSLParameters(parameters);
         return engine;
+    }
+
+    /** Returns true if the member's certificate was accepted and the member then requested a client certificate. */
+    boolean requestedClientCertificate(SSLEngine engine) {
+        return keys.wasRequested(engine);
     }
 
     private SSLContext context(ProbeTls tls) throws TrustException {
@@ -69,10 +72,11 @@ final class TlsEngines {
         }
     }
 
-    private static SSLContext context(Trust trust) {
+    private SSLContext create(Trust trust) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {new MemberCertificates(authorities(trust))}, null);
+            context.init(
+                    new KeyManager[] {keys}, new TrustManager[] {new MemberCertificates(authorities(trust))}, null);
             // No session is ever taken up again: each probe proves a whole handshake.
             context.getClientSessionContext().setSessionCacheSize(1);
             return context;

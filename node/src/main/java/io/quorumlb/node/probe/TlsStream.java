@@ -7,7 +7,9 @@ import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 
 /** The bytes inside TLS. */
@@ -23,6 +25,8 @@ final class TlsStream implements ProbeStream {
     private TlsStream(ProbeStream wire, SSLEngine engine) {
         this.wire = wire;
         this.tls = new SslHandler(engine);
+        // The probe's deadline applies, which may be longer than Netty's default.
+        tls.setHandshakeTimeoutMillis(0);
         this.codec = new InlineCodec(tls);
     }
 
@@ -36,6 +40,7 @@ final class TlsStream implements ProbeStream {
         var stream = new TlsStream(wire, engine);
         stream.flush();
         while (!stream.tls.handshakeFuture().isDone()) {
+            stream.check(stream.codec.trouble());
             if (!stream.receive()) {
                 throw new ProbeFailure("closed during the TLS handshake");
             }
@@ -49,8 +54,20 @@ final class TlsStream implements ProbeStream {
         return tls.engine().getSession().getProtocol();
     }
 
+    /** Sends the close_notify alert. */
+    void closeOutbound() throws IOException {
+        if (codec.isOpen()) {
+            var _ = tls.closeOutbound();
+        }
+        flush();
+    }
+
     @Override
     public void write(byte[] bytes) throws IOException {
+        check(codec.trouble());
+        if (!codec.isOpen() || tls.engine().isOutboundDone()) {
+            throw new ProbeFailure("closed without an answer");
+        }
         codec.send(Unpooled.wrappedBuffer(bytes));
         flush();
     }
@@ -61,7 +78,11 @@ final class TlsStream implements ProbeStream {
             Optional<Object> next = codec.next();
             if (next.isPresent()) {
                 clear = (ByteBuf) next.get();
-            } else if (!codec.isOpen() || tls.engine().isInboundDone() || !receive()) {
+                continue;
+            }
+            // Data that arrived before an error counts.
+            check(codec.trouble());
+            if (!codec.isOpen() || tls.engine().isInboundDone() || !receive()) {
                 return -1;
             }
         }
@@ -77,8 +98,11 @@ final class TlsStream implements ProbeStream {
             return false;
         }
         codec.receive(buffer, length);
-        flush();
-        check(codec.trouble());
+        try {
+            flush();
+        } catch (IOException _) {
+            // The member may have closed after a complete response. If not, the next read fails.
+        }
         return true;
     }
 
@@ -93,6 +117,7 @@ final class TlsStream implements ProbeStream {
         if (trouble.isPresent()) {
             String words = words(trouble.get());
             throw new ProbeFailure(
+                    isOfCertificate(trouble.get()) ? ProbeFailure.Kind.CERTIFICATE : ProbeFailure.Kind.OTHER,
                     words.contains("no_application_protocol")
                             ? "speaks no %s over TLS"
                                     .formatted(String.join(
@@ -100,6 +125,11 @@ final class TlsStream implements ProbeStream {
                                             tls.engine().getSSLParameters().getApplicationProtocols()))
                             : words);
         }
+    }
+
+    private static boolean isOfCertificate(Throwable error) {
+        return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
+                .anyMatch(CertificateException.class::isInstance);
     }
 
     private static String words(Throwable trouble) {

@@ -10,6 +10,9 @@ final class WrongProtocol {
     private static final int ALERT = 21;
     private static final int HANDSHAKE = 22;
     private static final int VERSION_MAJOR = 3;
+    private static final int FRAME_HEADER = 9;
+    private static final int SETTINGS = 4;
+    private static final int GOAWAY = 7;
 
     private WrongProtocol() {}
 
@@ -22,6 +25,14 @@ final class WrongProtocol {
     static boolean asksForTls(byte[] bytes, int length) {
         String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
         return text.contains("HTTPS") || text.contains("SSL-enabled");
+    }
+
+    /** Returns true if the bytes begin a SETTINGS or GOAWAY frame: an HTTP/2 server's reaction to HTTP/1. */
+    static boolean isHttp2(byte[] bytes, int length) {
+        return length >= FRAME_HEADER
+                && bytes[0] == 0
+                && (bytes[3] == SETTINGS || bytes[3] == GOAWAY)
+                && (bytes[5] | bytes[6] | bytes[7] | bytes[8]) == 0;
     }
 
     /** Returns true if the bytes begin an answer of HTTP/1. */

@@ -74,7 +74,7 @@ class GrpcProbeTest {
                     new MonitorCheck.Grpc("", Optional.empty()),
                     false,
                     "has no health service \\(UNIMPLEMENTED\\)");
-            says(server, Plain.http("/"), false, "not HTTP");
+            says(server, Plain.http("/"), false, "4\\d\\d in \\d+ ms");
         } finally {
             server.shutdownNow();
         }

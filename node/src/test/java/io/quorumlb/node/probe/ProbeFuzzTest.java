@@ -128,6 +128,11 @@ class ProbeFuzzTest {
             server.shutdownNow();
         }
         endsWithWords(answer.toByteArray(), stream -> GrpcProbe.ask(stream, target, check, DEADLINE));
+        var http = new MonitorCheck.Http(
+                new HttpQuestion(HttpMethod.GET, "/", HttpHeaders.NONE),
+                new HttpAnswer(StatusCodes.SUCCESS, "ready"),
+                Optional.empty());
+        endsWithWords(answer.toByteArray(), stream -> Http2Probe.ask(stream, target, http, DEADLINE));
     }
 
     @Test

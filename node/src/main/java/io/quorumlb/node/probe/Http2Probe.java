@@ -1,0 +1,72 @@
+package io.quorumlb.node.probe;
+
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.quorumlb.consensus.monitor.HttpAnswer;
+import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.node.core.state.probe.ProbeResult;
+import io.quorumlb.node.core.state.probe.ProbeTarget;
+import java.io.IOException;
+import java.util.Locale;
+
+/** Sends an HTTP check's request over HTTP/2 and reads as much of the response as the result needs. */
+final class Http2Probe implements Http2Call.Listener {
+    private static final int FINAL_MIN = 200;
+
+    private final BodySearch search;
+    private int status;
+
+    private Http2Probe(String expectedText) {
+        this.search = new BodySearch(expectedText);
+    }
+
+    static ProbeResult ask(ProbeStream stream, ProbeTarget target, MonitorCheck.Http check, Deadline deadline)
+            throws IOException {
+        HttpAnswer wanted = check.answer();
+        var call = new Http2Call(stream, "HTTP/2", headers(target, check), new byte[0]);
+        var response = new Http2Probe(wanted.body());
+        while (response.status < FINAL_MIN) {
+            if (call.hasEnded()) {
+                throw new ProbeFailure("HTTP/2 response without a status");
+            }
+            call.read(response);
+        }
+        String detail = "%d in %d ms".formatted(response.status, deadline.spentMillis());
+        boolean expected = wanted.statuses().has(response.status);
+        if (!expected || wanted.body().isEmpty()) {
+            return new ProbeResult(expected, detail);
+        }
+        while (response.search.isOpen() && !call.hasEnded()) {
+            call.read(response);
+        }
+        return response.search.result(detail);
+    }
+
+    private static Http2Headers headers(ProbeTarget target, MonitorCheck.Http check) {
+        Http2Headers headers = new DefaultHttp2Headers(false)
+                .method(check.question().method().name())
+                .scheme(check.tls().isPresent() ? "https" : "http")
+                .path(check.question().path());
+        HttpProbe.headers(target, check).forEach((original, value) -> {
+            String name = original.toLowerCase(Locale.ROOT);
+            switch (name) {
+                case "host" -> headers.authority(value);
+                case "keep-alive", "proxy-connection" -> {
+                    // HTTP/2 forbids them (RFC 9113, 8.2.2).
+                }
+                default -> headers.add(name, value);
+            }
+        });
+        return headers;
+    }
+
+    @Override
+    public void headers(Http2Headers headers) {
+        status = headers.getInt(Http2Headers.PseudoHeaderName.STATUS.value(), status);
+    }
+
+    @Override
+    public void data(byte[] bytes) {
+        search.add(bytes);
+    }
+}
