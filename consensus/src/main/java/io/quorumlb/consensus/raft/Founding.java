@@ -40,6 +40,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
     private static final String FILE = "identity";
     private static final String IDENTITY = "identity: ";
     private static final String NODES = "nodes: ";
+    private static final String PENDING = "restore: pending";
     private static final String REPLACED = "in place of: ";
 
     /** Copies the set. */
@@ -87,8 +88,8 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
     }
 
     /**
-     * Has a node begin a new log with what a backup holds, at its next start. All nodes that are given the same state are one cluster, of
-     * whom their configuration names.
+     * Has a node begin a new log with what a backup holds, at its next start. The identity is provisional until
+     * {@link #completeRestore}.
      *
      * @param directory of the log; made if it does not exist
      * @throws IOException if it cannot be written, or this version does not know the state; then the node starts as before
@@ -97,7 +98,27 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
         ClusterState _ = state(backup);
         String identity =
                 "%d-%s".formatted(backup.header().entry(), backup.digest().substring(0, IDENTITY_DIGITS));
+        new Founding(identity, new TreeSet<>()).begin(directory, backup, List.of(), Optional.of(PENDING));
+    }
+
+    /** Returns the provisional identity, which depends on the backup alone, if a restored node has not started yet. */
+    public static Optional<String> pendingRestore(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
+        List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+        // An older version ignores the marker and starts a log under the provisional identity.
+        return lines.contains(PENDING) && !StoppedLog.isThere(directory) ? value(lines, IDENTITY) : Optional.empty();
+    }
+
+    /** Replaces the provisional identity by the one that the restored nodes have agreed on. A crash leaves the restore pending or complete. */
+    public static void completeRestore(Path directory, String identity) throws IOException {
+        String provisional = read(directory).identity();
+        BackupFile backup = beginning(directory, provisional)
+                .orElseThrow(() -> new IOException(
+                        "%s is missing: run 'lbnode restore' again".formatted(beginningFile(directory, provisional))));
         new Founding(identity, new TreeSet<>()).begin(directory, backup, List.of(), Optional.empty());
+        if (!provisional.equals(identity)) {
+            Files.delete(beginningFile(directory, provisional));
+        }
     }
 
     /**
@@ -116,7 +137,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
                         last.header().entry(),
                         UUID.randomUUID().toString().replace("-", "").substring(0, IDENTITY_DIGITS));
         new Founding(identity, new TreeSet<>(List.of(survivor.id())))
-                .begin(directory, last, List.of(survivor), Optional.of(replaced));
+                .begin(directory, last, List.of(survivor), Optional.of(REPLACED + replaced));
     }
 
     /**
@@ -131,7 +152,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
         }
     }
 
-    private void begin(Path directory, BackupFile state, List<ClusterNode> members, Optional<UUID> replaced)
+    private void begin(Path directory, BackupFile state, List<ClusterNode> members, Optional<String> extraLine)
             throws IOException {
         ClusterSnapshot.Builder snapshot =
                 ClusterSnapshot.parseFrom(state.state()).toBuilder().clearNodes();
@@ -152,7 +173,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
                     .append(String.join(" ", nodes.stream().map(NodeId::value).toList()))
                     .append('\n');
         }
-        replaced.ifPresent(group -> text.append(REPLACED).append(group).append('\n'));
+        extraLine.ifPresent(line -> text.append(line).append('\n'));
         // With this file the node is of the new cluster.
         write(directory.resolve(FILE), text.toString().getBytes(StandardCharsets.UTF_8));
         Founding _ = read(directory);
@@ -162,8 +183,10 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
         Path written = file.resolveSibling(file.getFileName() + ".new");
         DurableFiles.write(written, content);
         Path data = file.toAbsolutePath().getParent();
-        if (data != null && data.getParent() != null) {
-            // An administrator writes it, the node's own user reads it.
+        if (data != null
+                && data.getParent() != null
+                && Files.getAttribute(written, "unix:uid").equals(0)) {
+            // Root writes it, the node's own user reads it. No other user may change an owner.
             Files.setOwner(written, Files.getOwner(data.getParent(), LinkOption.NOFOLLOW_LINKS));
             Files.setOwner(data, Files.getOwner(data.getParent(), LinkOption.NOFOLLOW_LINKS));
         }

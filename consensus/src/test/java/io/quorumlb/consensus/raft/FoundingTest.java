@@ -118,7 +118,10 @@ class FoundingTest {
         var empty = new TestCluster(directory, TestCluster.SMALL);
         var peers = empty.nodes().getFirst().settings().peers();
         for (NodeId node : peers.keySet()) {
-            Founding.restore(directory.resolve(node.value()), backup);
+            Path log = directory.resolve(node.value());
+            Founding.restore(log, backup);
+            Founding.completeRestore(log, Founding.pendingRestore(log).orElseThrow() + "-agreed");
+            assertEquals(Optional.empty(), Founding.pendingRestore(log));
         }
         return new TestCluster(
                         TestCluster.SMALL,

@@ -3,6 +3,7 @@ package io.quorumlb.node.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
@@ -52,6 +53,21 @@ class CommittedStateCheckTest {
             long digests = node.wanted(NodeEffect.DigestCommitted.class).size();
             assertTrue(digests <= 2, () -> "a cluster at rest looks seldom: " + digests);
         }
+    }
+
+    @Test
+    void aLeaderWhoseStateDiffersStepsDown() {
+        NodeDriver leader = cluster.nodes().stream()
+                .filter(node -> node.state().leadership() instanceof Leadership.Leading)
+                .findFirst()
+                .orElseThrow();
+        leader.deliver(new NodeEvent.LogAdvanced(
+                leader.state().appliedIndex(), bitFlipped(leader.state().cluster())));
+        assertEquals(List.of(), leader.wanted(NodeEffect.HandOver.class));
+        cluster.run(LOOKED);
+        List<NodeEffect.HandOver> transfers = leader.wanted(NodeEffect.HandOver.class);
+        assertEquals(1, transfers.size());
+        assertTrue(transfers.getFirst().reason().startsWith("what is committed differs"), transfers::toString);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.quorumlb.node.api;
 import com.google.protobuf.Message;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.log.GenerationLog;
@@ -125,7 +126,7 @@ public final class ControlEndpoint implements BindableService {
     /** Returns the service; its calls block, so the server must run each on a thread of its own. */
     @Override
     public ServerServiceDefinition bindService() {
-        return calls.bind();
+        return ServerInterceptors.intercept(calls.bind(), new DivergenceFence(watch));
     }
 
     private void objects() {

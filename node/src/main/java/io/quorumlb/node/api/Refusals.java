@@ -134,6 +134,15 @@ final class Refusals {
         return of(Code.UNAVAILABLE, "LATE", "this node has not caught up with the log yet: ask another node");
     }
 
+    /** Returns the error of a node whose committed state differs from the majority's. */
+    static StatusRuntimeException diverged(String difference) {
+        return of(
+                Code.UNAVAILABLE,
+                "STATE_DIFFERS",
+                "this node serves only status and doctor (%s): use another node, and see 'lbctl doctor'"
+                        .formatted(difference));
+    }
+
     /** Returns the error for who comes too late for the rest of a backup, or asks another node for it. */
     static StatusRuntimeException backupGone() {
         return of(

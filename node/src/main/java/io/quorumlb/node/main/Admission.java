@@ -44,10 +44,13 @@ final class Admission {
         Optional<LogFolder> prepared = LogFolder.prepared(log);
         boolean founds = !LogFolder.left(log)
                 && prepared.filter(folder -> folder.start() == LogStart.JOIN).isEmpty();
+        // A restored node ignores nodes left over from the cluster that the restore replaces.
+        String restored = founds ? Founding.read(log).identity() : "";
         try (PeerAccess peers =
                 PeerAccess.open(configuration.peers(), settings.self(), settings.nodes(), _ -> {}, _ -> {})) {
             while (true) {
-                var nodes = Membership.ask(settings, configuration.peerPorts(settings.roster()), peers::toward);
+                var nodes = Membership.ask(settings, configuration.peerPorts(settings.roster()), peers::toward)
+                        .filter(known -> restored.isEmpty() || known.identity().equals(restored));
                 if (nodes.isEmpty() && founds) {
                     return LogFolder.begin(log, LogStart.FOUND);
                 }

@@ -16,6 +16,7 @@ import io.quorumlb.node.access.PeerAccess;
 import io.quorumlb.node.announce.BirdAnnouncer;
 import io.quorumlb.node.api.ApiServer;
 import io.quorumlb.node.api.ControlEndpoint;
+import io.quorumlb.node.api.FencedLog;
 import io.quorumlb.node.core.install.TrafficCounting;
 import io.quorumlb.node.core.report.LastCommit;
 import io.quorumlb.node.core.report.NodeStandings;
@@ -129,6 +130,7 @@ final class Node {
         try (var startWait = new StartWait(configuration)) {
             startWait.forDisk();
             founded = configuration.foundedBy(founding(configuration));
+            RestoredIdentity.await(founded, founded.settings(incarnation), startWait);
             folder = Admission.await(founded, founded.settings(incarnation), startWait);
         }
         // Who was taken into a cluster has learned which one it is.
@@ -202,9 +204,10 @@ final class Node {
                 .map(Attachment::interfaceName)
                 .toList();
         var kernel = new KernelNetwork(interfaces);
+        var fenced = new FencedLog(log, watch::current);
         var endpoint = new ControlEndpoint(
                 watch,
-                log,
+                fenced,
                 links,
                 journal,
                 packet -> traced(tracing, packet),
@@ -255,7 +258,7 @@ final class Node {
                         sightings -> inbox.deliver(new NodeEvent.NeighboursHeard(sightings)),
                         kernel::noteWatch);
                 var performer = new EffectPerformer(
-                        ports(log, links, peers, datapath, meters, kernel, neighbours), inbox::deliver);
+                        ports(fenced, links, peers, datapath, meters, kernel, neighbours), inbox::deliver);
                 var api = ApiServer.start(
                         new ApiServer.Addresses(
                                 InetAddress.ofLiteral(configuration.address().toString()),
@@ -266,7 +269,7 @@ final class Node {
                                 new PeerEndpoint(
                                         () -> watch.current().settings(),
                                         (from, message) -> inbox.deliver(new NodeEvent.GossipReceived(from, message)),
-                                        log,
+                                        fenced,
                                         links.forOthers(),
                                         wanted -> CountersCodec.toWire(watch.current(), wanted, now()),
                                         packet -> traced(tracing, packet),

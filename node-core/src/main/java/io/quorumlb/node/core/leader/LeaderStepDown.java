@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * When a leader hands the leadership over: if an operator has taken its node out of traffic, if it does not hear what a majority observes, and so can decide nothing, if a
- * majority builds other tables than it does, if its disk stores nothing, or if its log does not reach a node that it hears.
+ * majority builds other tables or holds another state than it does, if its disk stores nothing, or if its log does not reach a node that it hears.
  */
 public final class LeaderStepDown {
     private static final Duration FRESH_MIN = Duration.ofMillis(1500);
@@ -41,6 +41,11 @@ public final class LeaderStepDown {
             return;
         }
         NodeState state = step.state();
+        if (step.committed.diverged()) {
+            // Any node may take over, also one in maintenance: this one commits nothing any more.
+            handOver(step, "leader-diverged", remaining(state, step.now), step.committed.trouble());
+            return;
+        }
         if (isMaintained(step)) {
             best(state, step.now)
                     .or(() -> remaining(state, step.now))

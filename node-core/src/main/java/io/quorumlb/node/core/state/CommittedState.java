@@ -19,6 +19,11 @@ public record CommittedState(
         return new CommittedState(0, now, now, Optional.empty(), "");
     }
 
+    /** Returns true if this node's state differs from the majority's. Such a node neither leads nor serves reads. */
+    public boolean diverged() {
+        return !trouble.isEmpty();
+    }
+
     public CommittedState at(long applied, MonotonicTime now) {
         return new CommittedState(applied, now, askedAt, known, trouble);
     }
