@@ -8,8 +8,6 @@ import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.ReplyKey;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.net.IpAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -32,6 +30,7 @@ final class Checks {
      */
     record Finding(Subject subject, Outcome.Refused refused) {}
 
+    private final Draft draft;
     private final Model before;
     private final Model next;
     private final Draft.Touched touched;
@@ -39,6 +38,7 @@ final class Checks {
     private final int sharingMax;
 
     private Checks(Draft draft, Model next) {
+        this.draft = draft;
         this.before = draft.before().model();
         this.next = next;
         this.touched = draft.touched();
@@ -52,15 +52,20 @@ final class Checks {
      */
     static Optional<Finding> first(Draft draft, Model next) {
         var checks = new Checks(draft, next);
-        return checks.segments()
+        var segments = new SegmentIndex(next);
+        return Segments.first(draft, next, segments)
                 .or(checks::gone)
                 .or(() -> MemberChecks.first(draft, next))
-                .or(checks::listeners)
-                .or(() -> LoadBalancers.first(draft, next))
+                .or(() -> Listeners.first(draft, next, segments))
+                .or(() -> LoadBalancers.first(draft, next, segments))
                 .or(() -> Families.first(draft, next))
+                .or(checks::pairs)
                 .or(checks::replies)
-                .or(() -> checks.deletions(draft.before()))
-                .or(() -> checks.desertions(draft.before()))
+                .or(() -> draft.firstFinding(
+                        draft.touched().losing,
+                        next.pools(),
+                        pool -> DeletionGuard.refusal(draft.before(), next, pool)))
+                .or(() -> DeletionGuard.firstDesertion(draft, next))
                 .or(checks::tables)
                 .or(() -> checks.slots(draft.before()));
     }
@@ -72,42 +77,11 @@ final class Checks {
                 .flatMap(subject -> Pools.tooManySlots(before, next).map(refused -> new Finding(subject, refused)));
     }
 
-    private Optional<Finding> deletions(ClusterState before) {
-        return touched.losing.entrySet().stream()
-                .flatMap(entry -> next
-                        .pools()
-                        .find(entry.getKey())
-                        .flatMap(pool -> DeletionGuard.refusal(before, next, pool))
-                        .map(refused -> new Finding(entry.getValue(), refused))
-                        .stream())
-                .findFirst();
-    }
-
-    private Optional<Finding> desertions(ClusterState before) {
-        return touched.listeners.entrySet().stream()
-                .flatMap(entry -> next
-                        .listeners()
-                        .find(entry.getKey())
-                        .flatMap(listener -> DeletionGuard.desertion(before, next, listener))
-                        .map(refused -> new Finding(entry.getValue(), refused))
-                        .stream())
-                .findFirst();
-    }
-
-    private Optional<Finding> segments() {
-        return touched.segments.entrySet().stream()
-                .flatMap(entry -> next
-                        .segments()
-                        .find(entry.getKey())
-                        .flatMap(segment -> Segments.misfit(next, segment))
-                        .map(refused -> new Finding(entry.getValue(), refused))
-                        .stream())
-                .findFirst();
-    }
-
     private Optional<Finding> gone() {
+        SortedMap<Integer, List<Member>> members =
+                touched.segmentsGone.isEmpty() ? new TreeMap<>() : Segments.membersBySegment(next);
         for (Segment segment : touched.segmentsGone.values()) {
-            Optional<Outcome.Refused> used = Segments.used(next, segment);
+            Optional<Outcome.Refused> used = Segments.used(members.getOrDefault(segment.id(), List.of()), segment);
             if (used.isPresent()) {
                 return used.map(refused -> new Finding(new Subject(ObjectKind.SEGMENT, segment.name()), refused));
             }
@@ -127,24 +101,12 @@ final class Checks {
         return Optional.empty();
     }
 
-    private Optional<Finding> listeners() {
-        if (touched.listeners.isEmpty()) {
-            return Optional.empty();
-        }
-        SortedMap<IpAddress, List<Listener>> byVip = new TreeMap<>();
-        next.listeners()
-                .values()
-                .forEach(listener -> byVip.computeIfAbsent(listener.vip(), _ -> new ArrayList<>())
-                        .add(listener));
-        return touched.listeners.entrySet().stream()
-                .flatMap(entry -> next
-                        .listeners()
-                        .find(entry.getKey())
-                        .flatMap(listener ->
-                                Listeners.misfit(next, byVip.getOrDefault(listener.vip(), List.of()), listener))
-                        .map(refused -> new Finding(entry.getValue(), refused))
-                        .stream())
-                .findFirst();
+    private Optional<Finding> pairs() {
+        return Stream.of(touched.listeners, touched.members)
+                .flatMap(added -> added.values().stream())
+                .findFirst()
+                .flatMap(subject ->
+                        SizeLimits.pairs(draft.before(), next).map(refused -> new Finding(subject, refused)));
     }
 
     private Optional<Finding> replies() {
@@ -155,7 +117,8 @@ final class Checks {
                         next,
                         key -> touched.listeners.containsKey(key.listener().id())
                                 || touched.members.containsKey(key.member().id()),
-                        sharingMax)
+                        sharingMax,
+                        draft::checkpoint)
                 .map(this::finding);
     }
 
@@ -178,6 +141,7 @@ final class Checks {
     }
 
     private Optional<Finding> table(Pool pool, List<Member> members) {
+        draft.checkpoint();
         Optional<Finding> crowded = Optional.ofNullable(touched.retiring.get(pool.id()))
                 .flatMap(subject ->
                         PoolMembers.crowded(before, pool, members).map(refused -> new Finding(subject, refused)));

@@ -14,8 +14,11 @@ import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -65,16 +68,26 @@ final class DeletionGuard {
                 : Optional.empty();
     }
 
-    /** Returns why a listener may not leave a pool that serves it for another one; empty if somebody serves it there, or nobody did before. */
-    static Optional<Refused> desertion(ClusterState before, Model next, Listener listener) {
+    /** Returns the first listener that would move from a pool with eligible members to one without. */
+    static Optional<Checks.Finding> firstDesertion(Draft draft, Model next) {
+        SortedMap<Integer, Integer> eligible = new TreeMap<>();
+        IntUnaryOperator serving = pool -> eligible.computeIfAbsent(pool, _ -> serving(draft.before(), pool));
+        return draft.firstFinding(
+                draft.touched().listeners,
+                next.listeners(),
+                listener -> desertion(draft.before(), next, listener, serving));
+    }
+
+    private static Optional<Refused> desertion(
+            ClusterState before, Model next, Listener listener, IntUnaryOperator serving) {
         Listener present = before.model().listeners().get(listener.id());
         Pool pool = next.pools().get(listener.poolId());
         if (before.featureLevel() < SINCE
                 || present == null
                 || pool == null
                 || present.poolId() == pool.id()
-                || serving(before, present.poolId()) == 0
-                || serving(before, pool.id()) > 0
+                || serving.applyAsInt(present.poolId()) == 0
+                || serving.applyAsInt(pool.id()) > 0
                 || pool.overridden(Guard.DISRUPTION, before.generationNumber(pool.id()))) {
             return Optional.empty();
         }

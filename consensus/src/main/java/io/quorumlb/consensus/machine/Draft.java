@@ -13,12 +13,14 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.maglev.MemberKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * A configuration while edits are made: found by name and changed in place, so that many edits cost no more each than one.
@@ -29,6 +31,7 @@ final class Draft {
     private static final int COMPACTED_SINCE = 1;
 
     private final ClusterState before;
+    private final Runnable checkpoint;
     private IdMap<Segment> segments;
     private IdMap<Pool> pools;
     private IdMap<Member> members;
@@ -90,7 +93,8 @@ final class Draft {
         final SortedMap<Integer, LoadBalancer> loadBalancersGone = new TreeMap<>();
     }
 
-    Draft(ClusterState before) {
+    Draft(ClusterState before, Runnable checkpoint) {
+        this.checkpoint = checkpoint;
         this.before = before;
         Model model = before.model();
         segments = model.segments();
@@ -133,6 +137,24 @@ final class Draft {
 
     ClusterState before() {
         return before;
+    }
+
+    /** Lets the caller abandon the draft; see {@link StateMachine#apply(ClusterState, Command, Runnable)}. */
+    void checkpoint() {
+        checkpoint.run();
+    }
+
+    /** Returns the first of the touched objects, by ID, that still exists and that the check rejects. */
+    <T> Optional<Checks.Finding> firstFinding(
+            SortedMap<Integer, Subject> subjects, IdMap<T> objects, Function<T, Optional<Outcome.Refused>> check) {
+        for (Map.Entry<Integer, Subject> entry : subjects.entrySet()) {
+            checkpoint();
+            Optional<Outcome.Refused> refused = objects.find(entry.getKey()).flatMap(check);
+            if (refused.isPresent()) {
+                return Optional.of(new Checks.Finding(entry.getValue(), refused.get()));
+            }
+        }
+        return Optional.empty();
     }
 
     Touched touched() {
@@ -248,6 +270,12 @@ final class Draft {
     /** Replaces a segment of the same id, name and networks. */
     void put(Segment segment) {
         segments = segments.with(segment.id(), segment);
+    }
+
+    /** Replaces a segment by one that has gained or lost an address family. */
+    void putWithOtherNetworks(Segment segment) {
+        put(segment);
+        touched.segments.put(segment.id(), subject);
     }
 
     /** Replaces a pool of the same id, name and table. */

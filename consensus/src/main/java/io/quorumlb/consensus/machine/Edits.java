@@ -12,7 +12,7 @@ final class Edits {
     private Edits() {}
 
     static Applied apply(ClusterState state, Command.Edit edit) {
-        var draft = new Draft(state);
+        var draft = new Draft(state, StateMachine.RUN_TO_COMPLETION);
         draft.about(Subject.of(edit));
         return switch (make(draft, edit)) {
             case Refused refused -> new Applied(state, refused);
@@ -21,12 +21,17 @@ final class Edits {
     }
 
     static Applied apply(ClusterState state, Command.Batch batch) {
+        return apply(state, batch, StateMachine.RUN_TO_COMPLETION);
+    }
+
+    static Applied apply(ClusterState state, Command.Batch batch, Runnable checkpoint) {
         Optional<Refused> unfit = unfit(batch);
         if (unfit.isPresent()) {
             return new Applied(state, unfit.get());
         }
-        var draft = new Draft(state);
+        var draft = new Draft(state, checkpoint);
         for (Command.Edit part : batch.parts()) {
+            draft.checkpoint();
             Subject subject = Subject.of(part);
             draft.about(subject);
             if (make(draft, part) instanceof Refused refused) {
@@ -67,7 +72,7 @@ final class Edits {
         Followers.note(draft, edit);
         return switch (edit) {
             case Command.CreateSegment(var segment) -> Segments.create(draft, segment);
-            case Command.SetSegmentGateways(var segment) -> Segments.setGateways(draft, segment);
+            case Command.SetSegmentGateways(var segment) -> Segments.setNetworks(draft, segment);
             case Command.DeleteSegment(String name) -> Segments.delete(draft, name);
             case Command.CreatePool(var pool) -> Pools.create(draft, pool);
             case Command.SetPoolMonitor(String pool, var monitor) -> Pools.setMonitor(draft, pool, monitor);

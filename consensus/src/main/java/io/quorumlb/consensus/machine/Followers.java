@@ -54,7 +54,17 @@ final class Followers {
                         .or(() -> Optional.ofNullable(touched.ofFollowers.get(pool.id()))
                                 .map(edit -> new Finding(Subject.of(edit), refusal(pool, edit))))
                         .stream())
-                .findFirst();
+                .findFirst()
+                .or(this::tooManyCopies);
+    }
+
+    /** Runs before the members are copied. */
+    private Optional<Finding> tooManyCopies() {
+        return pools.isEmpty()
+                ? Optional.empty()
+                : SizeLimits.copies(draft.before(), edited)
+                        .map(refused -> new Finding(
+                                new Subject(ObjectKind.POOL, pools.getLast().name()), refused));
     }
 
     private Optional<Refused> misled(Pool pool) {
@@ -75,8 +85,7 @@ final class Followers {
                     "pool '%s' cannot follow '%s', which follows '%s' itself: follow '%s'"
                             .formatted(pool.name(), name, beyond.get(), beyond.get())));
         }
-        return pools.stream()
-                .filter(other -> other.follows(pool.name()))
+        return FollowedPool.followers(edited, pool.name()).stream()
                 .findFirst()
                 .map(other -> Refusal.invalid(
                         "pool.follow",
@@ -91,6 +100,7 @@ final class Followers {
         }
         SortedSet<Integer> changed = changed();
         for (Pool pool : pools) {
+            draft.checkpoint();
             pool.follow()
                     .flatMap(followed -> edited.pool(followed.name()))
                     .filter(followed -> changed.contains(pool.id()) || changed.contains(followed.id()))

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.machine;
 
+import io.quorumlb.consensus.machine.Checks.Finding;
 import io.quorumlb.consensus.machine.Outcome.Refused;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Listener;
@@ -9,11 +10,16 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.ReplyKey;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -70,31 +76,62 @@ final class Listeners {
         return Refusal.notFound("listener.name", "listener '%s'".formatted(name));
     }
 
+    /** Returns the first new or changed listener that conflicts with a segment, another listener or a pool. */
+    static Optional<Finding> first(Draft draft, Model next, SegmentIndex segments) {
+        if (draft.touched().listeners.isEmpty()) {
+            return Optional.empty();
+        }
+        SortedMap<PortGroup, List<Listener>> groups = new TreeMap<>(PortGroup.ORDER);
+        for (Listener listener : next.listeners().values()) {
+            groups.computeIfAbsent(PortGroup.of(listener), _ -> new ArrayList<>())
+                    .add(listener);
+        }
+        return draft.firstFinding(
+                draft.touched().listeners,
+                next.listeners(),
+                listener -> misfit(next, segments, groups.getOrDefault(PortGroup.of(listener), List.of()), listener));
+    }
+
     /**
-     * Returns why a new or changed listener does not fit the segments, the other listeners and the pools.
+     * The listeners that can conflict with each other. A single port conflicts only with the same port, because it may lie in any
+     * range. The wider listeners of a VIP and protocol form one group, which {@link #RANGES_MAX} keeps small.
      *
-     * @param ofVip all listeners of its VIP, by id
+     * @param protocol IP protocol number; 0 for all protocols
+     * @param port the single port; 0 for the wider listeners
      */
-    static Optional<Refused> misfit(Model next, List<Listener> ofVip, Listener listener) {
+    private record PortGroup(IpAddress vip, int protocol, int port) {
+        static final Comparator<PortGroup> ORDER = Comparator.comparing(PortGroup::vip)
+                .thenComparingInt(PortGroup::protocol)
+                .thenComparingInt(PortGroup::port);
+
+        static PortGroup of(Listener listener) {
+            PortRange ports = listener.traffic().ports();
+            return new PortGroup(
+                    listener.vip(),
+                    listener.traffic().transport().map(Protocol::number).orElse(0),
+                    ports.first() == ports.last() ? ports.first() : 0);
+        }
+    }
+
+    private static Optional<Refused> misfit(
+            Model next, SegmentIndex segments, List<Listener> group, Listener listener) {
         List<Listener> others =
-                ofVip.stream().filter(other -> other.id() != listener.id()).toList();
-        return place(next, listener)
+                group.stream().filter(other -> other.id() != listener.id()).toList();
+        return place(segments, listener)
                 .or(() -> affinity(listener))
                 .or(() -> twin(others, listener))
                 .or(() -> crowded(others, listener))
                 .or(() -> fallback(next, listener));
     }
 
-    private static Optional<Refused> place(Model next, Listener listener) {
+    private static Optional<Refused> place(SegmentIndex segments, Listener listener) {
         if (!listener.vip().routable()) {
             return Optional.of(Refusal.invalid(
                     "listener.vip",
                     "VIP %s is unspecified, loopback, link-local, multicast or reserved: a unicast address that routers carry expected"
                             .formatted(listener.vip())));
         }
-        Optional<Segment> inside = next.segments().values().stream()
-                .filter(segment -> segment.contains(listener.vip()))
-                .findFirst();
+        Optional<Segment> inside = segments.containing(listener.vip());
         return inside.map(segment -> Refusal.invalid(
                 "listener.vip",
                 "VIP %s lies in segment '%s' (%s): a VIP must be outside every segment"

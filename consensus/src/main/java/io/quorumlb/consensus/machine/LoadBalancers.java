@@ -8,7 +8,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
-import java.util.Map;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,7 +57,7 @@ final class LoadBalancers {
     }
 
     /** Returns why what edits have made of load balancers and of the listeners on their VIPs does not fit. */
-    static Optional<Finding> first(Draft draft, Model next) {
+    static Optional<Finding> first(Draft draft, Model next, SegmentIndex segments) {
         Draft.Touched touched = draft.touched();
         if (touched.loadBalancers.isEmpty() && touched.listeners.isEmpty()) {
             return Optional.empty();
@@ -77,31 +77,16 @@ final class LoadBalancers {
                 }
             }
         }
-        for (Map.Entry<Integer, Subject> entry : touched.loadBalancers.entrySet()) {
-            Optional<Finding> misfit = next.loadBalancers()
-                    .find(entry.getKey())
-                    .flatMap(owner -> misfit(next, owner))
-                    .map(refused -> new Finding(entry.getValue(), refused));
-            if (misfit.isPresent()) {
-                return misfit;
-            }
-        }
-        for (int id : touched.listeners.keySet()) {
-            Optional<Finding> stranger = next.listeners()
-                    .find(id)
-                    .flatMap(listener -> finding(touched.listeners, id, stranger(owners, next, listener)));
-            if (stranger.isPresent()) {
-                return stranger;
-            }
-        }
-        return Optional.empty();
+        return draft.firstFinding(touched.loadBalancers, next.loadBalancers(), owner -> misfit(next, segments, owner))
+                .or(() -> draft.firstFinding(
+                        touched.listeners, next.listeners(), listener -> stranger(owners, next, listener)));
     }
 
     private static Optional<Finding> finding(SortedMap<Integer, Subject> subjects, int id, Optional<Refused> refused) {
         return refused.flatMap(it -> Optional.ofNullable(subjects.get(id)).map(subject -> new Finding(subject, it)));
     }
 
-    private static Optional<Refused> misfit(Model next, LoadBalancer owner) {
+    private static Optional<Refused> misfit(Model next, SegmentIndex segments, LoadBalancer owner) {
         return owner.vips().stream()
                 .filter(vip -> !vip.routable())
                 .findFirst()
@@ -109,30 +94,29 @@ final class LoadBalancers {
                         "load_balancer.vip",
                         "VIP %s is unspecified, loopback, link-local, multicast or reserved: a unicast address that routers carry expected"
                                 .formatted(vip)))
-                .or(() -> inside(next, owner))
+                .or(() -> inside(segments, owner))
                 .or(() -> taken(next, owner))
                 .or(() -> orphan(next, owner));
     }
 
-    private static Optional<Refused> inside(Model next, LoadBalancer owner) {
-        for (Segment segment : next.segments().values()) {
-            Optional<IpAddress> vip =
-                    owner.vips().stream().filter(segment::contains).findFirst();
-            if (vip.isPresent()) {
-                return Optional.of(Refusal.invalid(
-                        "load_balancer.vip",
-                        "VIP %s lies in segment '%s' (%s): a VIP must be outside every segment"
-                                .formatted(vip.get(), segment.name(), segment.prefixes())));
-            }
-        }
-        return Optional.empty();
+    private static Optional<Refused> inside(SegmentIndex segments, LoadBalancer owner) {
+        return owner.vips().stream()
+                .flatMap(vip -> segments.containing(vip).stream())
+                .min(Comparator.comparingInt(Segment::id))
+                .flatMap(segment -> owner.vips().stream()
+                        .filter(segment::contains)
+                        .findFirst()
+                        .map(vip -> Refusal.invalid(
+                                "load_balancer.vip",
+                                "VIP %s lies in segment '%s' (%s): a VIP must be outside every segment"
+                                        .formatted(vip, segment.name(), segment.prefixes()))));
     }
 
     private static Optional<Refused> taken(Model next, LoadBalancer owner) {
-        return next.listeners().values().stream()
-                .filter(listener -> owner.vips().contains(listener.vip()))
+        return owner.vips().stream()
+                .flatMap(vip -> next.listenersOn(vip).stream())
                 .filter(listener -> !listener.loadBalancer().equals(Optional.of(owner.name())))
-                .findFirst()
+                .min(Comparator.comparingInt(Listener::id))
                 .map(listener -> Refusal.invalid(
                         "load_balancer.vip",
                         "VIP %s is that of listener '%s', which does not name load balancer '%s': name it there in the same change"
@@ -141,8 +125,7 @@ final class LoadBalancers {
 
     /** A load balancer may be deleted and made anew in one change. */
     private static Optional<Refused> orphan(Model next, LoadBalancer owner) {
-        return next.listeners().values().stream()
-                .filter(listener -> listener.loadBalancer().equals(Optional.of(owner.name())))
+        return next.listenersOfLoadBalancer(owner.name()).stream()
                 .filter(listener -> !owner.vips().contains(listener.vip()))
                 .findFirst()
                 .map(listener -> Refusal.invalid(
@@ -176,8 +159,7 @@ final class LoadBalancers {
 
     /** Returns why a load balancer that is gone cannot be: the listener that names it. */
     static Optional<Refused> used(Model next, LoadBalancer gone) {
-        return next.listeners().values().stream()
-                .filter(listener -> listener.loadBalancer().equals(Optional.of(gone.name())))
+        return next.listenersOfLoadBalancer(gone.name()).stream()
                 .filter(_ -> next.loadBalancer(gone.name()).isEmpty())
                 .findFirst()
                 .map(listener -> Refusal.inUse(

@@ -200,8 +200,7 @@ public final class Pools {
     }
 
     private static Optional<Refused> fallback(Model next, Pool gone, String text) {
-        return next.listeners().values().stream()
-                .filter(listener -> listener.fallback().equals(Optional.of(gone.name())))
+        return next.listenersFallingBackTo(gone.name()).stream()
                 .findFirst()
                 .map(listener -> Refusal.inUse(text, "listener '%s' as its fallback pool".formatted(listener.name())));
     }

@@ -10,7 +10,7 @@ final class RequestedWrites {
 
     private RequestedWrites() {}
 
-    static Applied apply(ClusterState state, Command.Requested write) {
+    static Applied apply(ClusterState state, Command.Requested write, Runnable checkpoint) {
         Origin origin = write.origin();
         Optional<Outcome.Refused> farAhead = state.requests().farAhead(origin.stampMillis(), state.featureLevel());
         if (farAhead.isPresent()) {
@@ -53,7 +53,7 @@ final class RequestedWrites {
                             .formatted(Requests.COUNT_MAX));
         }
         // What lasts for a time begins at the time of the write that asks for it.
-        Applied applied = StateMachine.made(state.withRequests(requests), write.command());
+        Applied applied = StateMachine.made(state.withRequests(requests), write.command(), checkpoint);
         return applied.outcome() instanceof Outcome.Done done
                 ? new Applied(applied.state().withRequests(requests.with(origin, done)), done)
                 : new Applied(state, applied.outcome());

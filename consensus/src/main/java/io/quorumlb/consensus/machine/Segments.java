@@ -1,16 +1,28 @@
 package io.quorumlb.consensus.machine;
 
+import io.quorumlb.consensus.machine.Checks.Finding;
 import io.quorumlb.consensus.machine.Outcome.Refused;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** What happens to segments. */
 final class Segments {
+    /** The first feature level at which a segment can gain or lose an address family. */
+    private static final int FAMILIES_CHANGE_SINCE = 2;
+
     private Segments() {}
 
     static Outcome create(Draft draft, Segment segment) {
@@ -22,19 +34,35 @@ final class Segments {
                 : Edits.made(draft.add(segment));
     }
 
-    static Outcome setGateways(Draft draft, Segment wanted) {
-        Optional<Segment> present = draft.segment(wanted.name());
-        if (present.isEmpty()) {
+    /** Replaces the gateways, and adds or removes the network of an address family. A prefix cannot be changed. */
+    static Outcome setNetworks(Draft draft, Segment wanted) {
+        Optional<Segment> found = draft.segment(wanted.name());
+        if (found.isEmpty()) {
             return Refusal.notFound("segment.name", "segment '%s'".formatted(wanted.name()));
         }
-        if (!prefixes(present.get()).equals(prefixes(wanted))) {
-            return Refusal.invalid(
-                    "segment.prefix",
-                    "segment '%s' is %s and cannot become %s: create another segment"
-                            .formatted(wanted.name(), present.get().prefixes(), wanted.prefixes()));
+        Segment present = found.get();
+        Segment next = wanted.withId(present.id()).withMeta(present.meta());
+        if (prefixes(present).equals(prefixes(wanted))) {
+            draft.put(next);
+        } else if (present.isRenumberedBy(wanted)) {
+            return cannotBecome(present, wanted, "create another segment");
+        } else if (draft.before().featureLevel() < FAMILIES_CHANGE_SINCE) {
+            return cannotBecome(
+                    present,
+                    wanted,
+                    "adding or removing an address family needs feature level %d, the cluster is at %d: upgrade all nodes first"
+                            .formatted(FAMILIES_CHANGE_SINCE, draft.before().featureLevel()));
+        } else {
+            draft.putWithOtherNetworks(next);
         }
-        draft.put(wanted.withId(present.get().id()).withMeta(present.get().meta()));
-        return Edits.made(present.get().id());
+        return Edits.made(present.id());
+    }
+
+    private static Refused cannotBecome(Segment present, Segment wanted, String reason) {
+        return Refusal.invalid(
+                "segment.prefix",
+                "segment '%s' is %s and cannot become %s: %s"
+                        .formatted(wanted.name(), present.prefixes(), wanted.prefixes(), reason));
     }
 
     private static List<IpPrefix> prefixes(Segment segment) {
@@ -48,9 +76,66 @@ final class Segments {
                 .orElseGet(() -> Refusal.notFound("segment.name", "segment '%s'".formatted(name)));
     }
 
-    /** Returns why a new segment does not fit the others and the listeners. */
-    static Optional<Refused> misfit(Model next, Segment segment) {
-        return odd(segment).or(() -> overlap(next, segment)).or(() -> inside(next, segment));
+    /** Returns the first new segment, or segment with other networks, that conflicts with a segment, a VIP or its own members. */
+    static Optional<Finding> first(Draft draft, Model next, SegmentIndex index) {
+        if (draft.touched().segments.isEmpty()) {
+            return Optional.empty();
+        }
+        NavigableSet<IpAddress> vips = new TreeSet<>();
+        next.listeners().values().forEach(listener -> vips.add(listener.vip()));
+        next.loadBalancers().values().forEach(owner -> vips.addAll(owner.vips()));
+        SortedMap<Integer, List<Member>> members = membersBySegment(next);
+        return draft.firstFinding(
+                draft.touched().segments,
+                next.segments(),
+                segment -> odd(segment)
+                        .or(() -> overlap(index, segment))
+                        .or(() -> containsAny(segment, vips) ? inside(next, segment) : Optional.empty())
+                        .or(() -> draft.before()
+                                .model()
+                                .segments()
+                                .find(segment.id())
+                                .flatMap(before -> stranded(
+                                        next, before, segment, members.getOrDefault(segment.id(), List.of())))));
+    }
+
+    /** Returns the members of each segment by ID, retired ones included. */
+    static SortedMap<Integer, List<Member>> membersBySegment(Model model) {
+        return model.members().values().stream()
+                .collect(Collectors.groupingBy(Member::segmentId, TreeMap::new, Collectors.toList()));
+    }
+
+    private static boolean containsAny(Segment segment, NavigableSet<IpAddress> addresses) {
+        return prefixes(segment).stream()
+                .anyMatch(prefix -> Optional.ofNullable(addresses.ceiling(prefix.network()))
+                        .filter(prefix::contains)
+                        .isPresent());
+    }
+
+    /** A retired member may still have connections, whose replies need the gateways of its network. */
+    private static Optional<Refused> stranded(Model next, Segment before, Segment after, List<Member> members) {
+        return members.stream()
+                .filter(member -> before.contains(member.key().address())
+                        && !after.contains(member.key().address()))
+                .findFirst()
+                .map(member -> {
+                    String pool =
+                            next.pools().find(member.poolId()).map(Pool::name).orElse("");
+                    return new Refused(
+                            Outcome.Cause.IN_USE,
+                            member.key().address().family() == IpFamily.IPV4 ? "segment.prefix" : "segment.prefix6",
+                            "the %s network of segment '%s' cannot be removed, it contains %smember '%s/%s' (%s): %s first"
+                                    .formatted(
+                                            member.key().address().family(),
+                                            after.name(),
+                                            member.retired() ? "retired " : "",
+                                            pool,
+                                            member.name(),
+                                            member.key(),
+                                            member.retired()
+                                                    ? "run 'lbctl pool compact %s'".formatted(pool)
+                                                    : "delete the member"));
+                });
     }
 
     private static Optional<Refused> odd(Segment segment) {
@@ -63,19 +148,12 @@ final class Segments {
                                 .formatted(odd)));
     }
 
-    private static Optional<Refused> overlap(Model next, Segment segment) {
-        return next.segments().values().stream()
-                .filter(other -> other.id() != segment.id() && overlaps(segment, other))
-                .findFirst()
+    private static Optional<Refused> overlap(SegmentIndex index, Segment segment) {
+        return index.overlapping(segment)
                 .map(other -> Refusal.invalid(
                         "segment.prefix",
                         "network %s overlaps segment '%s' (%s)"
                                 .formatted(segment.prefixes(), other.name(), other.prefixes())));
-    }
-
-    private static boolean overlaps(Segment one, Segment other) {
-        return prefixes(one).stream()
-                .anyMatch(prefix -> prefixes(other).stream().anyMatch(prefix::overlaps));
     }
 
     private static Optional<Refused> inside(Model next, Segment segment) {
@@ -100,10 +178,8 @@ final class Segments {
     }
 
     /** Returns why a segment that is gone cannot be: the member that it holds. */
-    static Optional<Refused> used(Model next, Segment gone) {
-        Optional<Member> user = next.members().values().stream()
-                .filter(member -> member.segmentId() == gone.id())
-                .findFirst();
+    static Optional<Refused> used(List<Member> members, Segment gone) {
+        Optional<Member> user = members.stream().findFirst();
         return user.map(member -> Refusal.inUse(
                 "segment '%s'".formatted(gone.name()),
                 "%smember '%s'".formatted(member.retired() ? "retired " : "", member.name())));

@@ -5,6 +5,9 @@ import io.quorumlb.consensus.revision.Revision;
 
 /** Applies commands: every node that applies the same commands in the same order has the same state. */
 public final class StateMachine {
+    /** The checkpoint of a caller that never gives up. */
+    static final Runnable RUN_TO_COMPLETION = () -> {};
+
     private StateMachine() {}
 
     /** The first feature level at which the state knows what its configuration was. */
@@ -12,7 +15,16 @@ public final class StateMachine {
 
     /** Returns the state after the command and what became of it; a refused command leaves the state as it was. */
     public static Applied apply(ClusterState state, Command command) {
-        Applied applied = made(state, command);
+        return apply(state, command, RUN_TO_COMPLETION);
+    }
+
+    /**
+     * Applies a command for a caller that may give up, such as a dry run. Never use this for an entry of the Raft log.
+     *
+     * @param checkpoint runs between the steps of a batch and may throw to abandon it; it cannot change the result
+     */
+    public static Applied apply(ClusterState state, Command command, Runnable checkpoint) {
+        Applied applied = made(state, command, checkpoint);
         ClusterState next = applied.state();
         return next.revision() == state.revision() || next.featureLevel() < REVISIONS_SINCE
                 ? applied
@@ -38,10 +50,10 @@ public final class StateMachine {
     }
 
     /** Returns what becomes of a command, also of one that a write with an origin asks for. */
-    static Applied made(ClusterState state, Command command) {
+    static Applied made(ClusterState state, Command command, Runnable checkpoint) {
         return switch (command) {
             case Command.Edit edit -> Edits.apply(state, edit);
-            case Command.Batch batch -> Edits.apply(state, batch);
+            case Command.Batch batch -> Edits.apply(state, batch, checkpoint);
             case Command.CompactPool(String pool, int movedMax) -> PoolMembers.compact(state, pool, movedMax);
             case Command.SetSlotFunction(var function) ->
                 new Applied(state.with(function), new Outcome.Done(0, state.revision()));
@@ -53,7 +65,7 @@ public final class StateMachine {
             case Command.SetMaintenance set -> NodeService.maintain(state, set);
             case Command.AssignGateways assign -> Gateways.assign(state, assign);
             case Command.CommitGeneration commit -> Generations.commit(state, commit);
-            case Command.Requested write -> RequestedWrites.apply(state, write);
+            case Command.Requested write -> RequestedWrites.apply(state, write, checkpoint);
             case Command.OverrideGuards(String pool, var override) -> Generations.override(state, pool, override);
             case Command.HoldMember hold -> TimedMembers.hold(state, hold);
             case Command.ReleaseMember release -> TimedMembers.release(state, release);

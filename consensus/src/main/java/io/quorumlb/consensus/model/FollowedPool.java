@@ -30,9 +30,7 @@ public record FollowedPool(String name, int port) {
 
     /** Returns the pools that follow the one with the name, by id. */
     public static List<Pool> followers(Model model, String pool) {
-        return model.pools().values().stream()
-                .filter(other -> other.follows(pool))
-                .toList();
+        return model.followersOf(pool);
     }
 
     /** Returns the member of a followed pool that another one is on its own port; empty if its pool follows none. */

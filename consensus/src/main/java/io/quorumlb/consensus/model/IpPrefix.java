@@ -47,6 +47,11 @@ public record IpPrefix(IpAddress network, int length) {
         return new IpPrefix(IpAddress.parse(text.substring(0, slash)), Integer.parseInt(digits));
     }
 
+    /** Returns the prefix of the given length that contains the address. */
+    public static IpPrefix around(IpAddress address, int length) {
+        return new IpPrefix(masked(address, length), length);
+    }
+
     private static IpAddress masked(IpAddress address, int length) {
         return switch (address) {
             case Ipv4Address(int bits) -> new Ipv4Address(bits & (int) (mask(length) >>> Integer.SIZE));

@@ -3,15 +3,16 @@ package io.quorumlb.consensus.model;
 import io.quorumlb.net.IpAddress;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public final class Model {
     private final IdMap<LoadBalancer> loadBalancers;
     private final IdMap<List<Member>> membersByPool;
     private final Names names;
+    private final ModelIndex index;
 
     /** Ids by name, of all kinds whose names are unique. */
     private record Names(
@@ -54,7 +56,8 @@ public final class Model {
                         names(Names.NONE.segments(), IdMap.empty(), IdMap.of(segments)),
                         names(Names.NONE.pools(), IdMap.empty(), IdMap.of(pools)),
                         names(Names.NONE.listeners(), IdMap.empty(), IdMap.of(listeners)),
-                        names(Names.NONE.loadBalancers(), IdMap.empty(), IdMap.of(loadBalancers))));
+                        names(Names.NONE.loadBalancers(), IdMap.empty(), IdMap.of(loadBalancers))),
+                Optional.empty());
     }
 
     private Model(
@@ -64,7 +67,8 @@ public final class Model {
             IdMap<Listener> listeners,
             IdMap<LoadBalancer> loadBalancers,
             IdMap<List<Member>> membersByPool,
-            Names names) {
+            Names names,
+            Optional<ModelIndex> previous) {
         this.segments = segments;
         this.pools = pools;
         this.members = members;
@@ -72,6 +76,8 @@ public final class Model {
         this.loadBalancers = loadBalancers;
         this.membersByPool = membersByPool;
         this.names = names;
+        this.index = previous.map(known -> known.next(pools, listeners, loadBalancers))
+                .orElseGet(() -> new ModelIndex(pools, listeners, loadBalancers));
     }
 
     /** Sorts names anew if an object has come or gone or has another one. */
@@ -150,7 +156,8 @@ public final class Model {
                         names(names.segments(), segments, otherSegments),
                         names(names.pools(), pools, otherPools),
                         names(names.listeners(), listeners, otherListeners),
-                        names(names.loadBalancers(), loadBalancers, otherOwners)));
+                        names(names.loadBalancers(), loadBalancers, otherOwners)),
+                Optional.of(index));
     }
 
     /** Makes a model all of whose listeners stand alone. */
@@ -204,9 +211,32 @@ public final class Model {
 
     /** Returns the listeners that a pool serves, by id. */
     public List<Listener> listenersOf(int poolId) {
-        return listeners.values().stream()
-                .filter(listener -> listener.poolId() == poolId)
-                .toList();
+        return index.listenersByPool.get().getOrDefault(poolId, List.of());
+    }
+
+    /** Returns the listeners that name a pool as their fallback, by ID. */
+    public List<Listener> listenersFallingBackTo(String pool) {
+        return index.listenersByFallback.get().getOrDefault(pool, List.of());
+    }
+
+    /** Returns the listeners on a VIP, by ID. */
+    public List<Listener> listenersOn(IpAddress vip) {
+        return index.listenersByVip.get().getOrDefault(vip, List.of());
+    }
+
+    /** Returns the listeners that name a load balancer, by ID. */
+    public List<Listener> listenersOfLoadBalancer(String name) {
+        return index.listenersByLoadBalancer.get().getOrDefault(name, List.of());
+    }
+
+    /** Returns true if a listener or a load balancer has the address as its VIP. */
+    public boolean hasVip(IpAddress address) {
+        return !listenersOn(address).isEmpty() || index.loadBalancerVips.get().contains(address);
+    }
+
+    /** Returns the pools that follow the named pool, by ID. */
+    List<Pool> followersOf(String pool) {
+        return index.followersByPool.get().getOrDefault(pool, List.of());
     }
 
     /**
@@ -214,13 +244,16 @@ public final class Model {
      * back to it.
      */
     public List<Listener> listenersReaching(int poolId) {
-        return listeners.values().stream()
-                .filter(listener -> listener.poolId() == poolId || fallsBackTo(listener, poolId))
-                .toList();
-    }
-
-    private boolean fallsBackTo(Listener listener, int poolId) {
-        return fallbackOf(listener).filter(pool -> pool.id() == poolId).isPresent();
+        List<Listener> fallingBack = pools.find(poolId)
+                .map(pool -> listenersFallingBackTo(pool.name()))
+                .orElse(List.of());
+        return fallingBack.isEmpty()
+                ? listenersOf(poolId)
+                : Stream.concat(
+                                listenersOf(poolId).stream(),
+                                fallingBack.stream().filter(listener -> listener.poolId() != poolId))
+                        .sorted(Comparator.comparingInt(Listener::id))
+                        .toList();
     }
 
     /** Returns the pool that a listener falls back to. */
@@ -256,11 +289,7 @@ public final class Model {
 
     /** Returns the VIPs that no node may announce, because their load balancers are disabled. */
     public SortedSet<IpAddress> disabledVips() {
-        SortedSet<IpAddress> vips = new TreeSet<>();
-        loadBalancers.values().stream()
-                .filter(owner -> owner.service() == LoadBalancer.Service.DISABLED)
-                .forEach(owner -> vips.addAll(owner.vips()));
-        return vips;
+        return index.disabledVips.get();
     }
 
     /**

@@ -1,39 +1,63 @@
 package io.quorumlb.consensus.model;
 
 import io.quorumlb.net.PortRange;
+import io.quorumlb.net.Protocol;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
-/** What comes from one address, found by its ports: one machine may have thousands of members, each on a port of its own. */
-final class RepliesOfAddress {
-    private final SortedMap<Integer, List<Placed>> byPort = new TreeMap<>();
-    private final List<Placed> ofSeveralPorts = new ArrayList<>();
+/**
+ * The reply keys of one member address, indexed by their source ports: one host may have thousands of members and port ranges.
+ *
+ * <p>Keys are grouped by protocol and by range length, in powers of two, and sorted by their first port within a group. The
+ * group's longest possible range bounds how far below a port a lookup must start.
+ */
+public final class RepliesOfAddress {
+    private final SortedMap<Group, SortedMap<Integer, List<Placed>>> groups =
+            new TreeMap<>(Comparator.comparingInt(Group::protocol).thenComparingInt(Group::spanMax));
     private int size;
 
-    private record Placed(int place, ReplyKey key) {}
-
-    void add(ReplyKey key) {
-        var placed = new Placed(size++, key);
-        PortRange ports = key.ports();
-        if (ports.first() == ports.last()) {
-            byPort.computeIfAbsent(ports.first(), _ -> new ArrayList<>()).add(placed);
-        } else {
-            ofSeveralPorts.add(placed);
+    /**
+     * A group of keys.
+     *
+     * @param protocol IP protocol number; 0 for all protocols
+     * @param spanMax upper bound of last port minus first port; 0 for single ports
+     */
+    private record Group(int protocol, int spanMax) {
+        static Group of(ReplyKey key) {
+            int span = key.ports().last() - key.ports().first();
+            return new Group(
+                    key.listener().traffic().transport().map(Protocol::number).orElse(0),
+                    Integer.highestOneBit(span) * 2);
         }
     }
 
-    /** Returns all keys but the given one that a packet may have with it, in the order in which they were added. */
-    List<ReplyKey> overlapping(ReplyKey key) {
+    private record Placed(int place, ReplyKey key) {}
+
+    /** Adds a key. */
+    public void add(ReplyKey key) {
+        groups.computeIfAbsent(Group.of(key), _ -> new TreeMap<>())
+                .computeIfAbsent(key.ports().first(), _ -> new ArrayList<>())
+                .add(new Placed(size++, key));
+    }
+
+    /** Returns the other keys that one packet could match together with this key, in the order in which they were added. */
+    public List<ReplyKey> overlapping(ReplyKey key) {
         PortRange ports = key.ports();
-        return Stream.concat(
-                        byPort.subMap(ports.first(), ports.last() + 1).values().stream()
-                                .flatMap(Collection::stream),
-                        ofSeveralPorts.stream())
+        int protocol = Group.of(key).protocol();
+        return groups.entrySet().stream()
+                .filter(group -> protocol == 0
+                        || group.getKey().protocol() == 0
+                        || group.getKey().protocol() == protocol)
+                .flatMap(
+                        group -> group
+                                .getValue()
+                                .subMap(ports.first() - group.getKey().spanMax(), ports.last() + 1)
+                                .values()
+                                .stream())
+                .flatMap(List::stream)
                 .filter(other -> key.overlaps(other.key) && !other.key.equals(key))
                 .sorted(Comparator.comparingInt(Placed::place))
                 .map(Placed::key)

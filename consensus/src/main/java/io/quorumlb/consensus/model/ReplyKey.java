@@ -74,8 +74,9 @@ public record ReplyKey(Listener listener, Member member) {
      * @param model whose present members and listeners have the keys
      * @param wanted which keys are looked at; every key is compared with them
      * @param sharingMax how many listeners may lead to one port of a member, 1 if a reply must tell which was asked
+     * @param checkpoint runs between steps and may throw to abandon the search
      */
-    public static Optional<Clash> clash(Model model, Predicate<ReplyKey> wanted, int sharingMax) {
+    public static Optional<Clash> clash(Model model, Predicate<ReplyKey> wanted, int sharingMax, Runnable checkpoint) {
         SortedMap<Integer, List<Listener>> listeners = new TreeMap<>();
         model.listeners().values().forEach(listener -> {
             listeners.computeIfAbsent(listener.poolId(), _ -> new ArrayList<>()).add(listener);
@@ -91,6 +92,7 @@ public record ReplyKey(Listener listener, Member member) {
                 .forEach(member -> listeners
                         .getOrDefault(member.poolId(), List.of())
                         .forEach(listener -> {
+                            checkpoint.run();
                             var key = new ReplyKey(listener, member);
                             byAddress
                                     .computeIfAbsent(member.key().address(), _ -> new RepliesOfAddress())
@@ -99,12 +101,16 @@ public record ReplyKey(Listener listener, Member member) {
                                 looked.add(key);
                             }
                         }));
-        return looked.stream()
-                .flatMap(key ->
-                        Optional.ofNullable(byAddress.get(key.member.key().address()))
-                                .flatMap(ofAddress -> clash(key, ofAddress, sharingMax))
-                                .stream())
-                .findFirst();
+        for (ReplyKey key : looked) {
+            checkpoint.run();
+            Optional<Clash> clash = Optional.ofNullable(
+                            byAddress.get(key.member.key().address()))
+                    .flatMap(ofAddress -> clash(key, ofAddress, sharingMax));
+            if (clash.isPresent()) {
+                return clash;
+            }
+        }
+        return Optional.empty();
     }
 
     private static Optional<Clash> clash(ReplyKey key, RepliesOfAddress ofAddress, int sharingMax) {

@@ -83,6 +83,15 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
                 .findFirst();
     }
 
+    /** Returns true if the other segment has a different prefix for an address family that both have. */
+    public boolean isRenumberedBy(Segment other) {
+        return networks.stream()
+                .map(Network::prefix)
+                .anyMatch(prefix -> other.network(prefix.family())
+                        .filter(network -> !network.prefix().equals(prefix))
+                        .isPresent());
+    }
+
     /** Returns the same segment where one node has the gateways of another. */
     public Segment inherited(NodeId from, NodeId to) {
         return new Segment(

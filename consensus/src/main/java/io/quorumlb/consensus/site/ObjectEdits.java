@@ -48,7 +48,7 @@ final class ObjectEdits<T> {
 
     static List<Command.Edit> of(Segment before, Segment after) {
         String name = after.name();
-        if (!before.prefixes().equals(after.prefixes())) {
+        if (before.isRenumberedBy(after)) {
             throw new FixedException(
                     "segments[%s].prefix".formatted(name),
                     "segments[%s]: its network is %s and cannot become %s: create another segment, move the members, delete this one"

@@ -173,7 +173,7 @@ class InvariantsTest {
 
     /** A packet to a VIP has one narrowest listener, a reply has one listener. */
     private static void checkTranslation(Model model) {
-        assertEquals(Optional.empty(), ReplyKey.clash(model, _ -> true, ReplyKey.SHARING_MAX));
+        assertEquals(Optional.empty(), ReplyKey.clash(model, _ -> true, ReplyKey.SHARING_MAX, () -> {}));
         List<Listener> listeners = List.copyOf(model.listeners().values());
         for (Listener one : listeners) {
             for (Listener other : listeners) {

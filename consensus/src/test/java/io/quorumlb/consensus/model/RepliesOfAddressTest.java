@@ -64,6 +64,7 @@ class RepliesOfAddressTest {
         assertEquals(
                 Optional.empty(),
                 Assertions.assertTimeoutPreemptively(
-                        Duration.ofSeconds(60), () -> ReplyKey.clash(model, _ -> true, ReplyKey.SHARING_MAX)));
+                        Duration.ofSeconds(60),
+                        () -> ReplyKey.clash(model, _ -> true, ReplyKey.SHARING_MAX, () -> {})));
     }
 }

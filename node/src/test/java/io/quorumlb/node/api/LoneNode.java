@@ -285,7 +285,7 @@ final class LoneNode implements AutoCloseable {
         return new NetworkView(interfaces, neighbours);
     }
 
-    private static NodeSettings settings(List<NodeId> voters) {
+    static NodeSettings settings(List<NodeId> voters) {
         SortedMap<String, Attachment> segments = new TreeMap<>();
         segments.put("p2", new Attachment("x-p2", "p2"));
         return new NodeSettings(

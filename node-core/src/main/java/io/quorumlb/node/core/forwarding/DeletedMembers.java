@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.RepliesOfAddress;
 import io.quorumlb.consensus.model.ReplyKey;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
@@ -12,7 +13,9 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -42,21 +45,27 @@ final class DeletedMembers {
                 .filter(member -> !present(model, member))
                 .map(ServedMember::address)
                 .collect(Collectors.toCollection(TreeSet::new));
-        List<ReplyKey> taken = new ArrayList<>();
+        SortedMap<IpAddress, RepliesOfAddress> taken = new TreeMap<>();
         for (Member member : model.members().values()) {
             if (!member.retired() && addresses.contains(member.key().address())) {
-                taken.addAll(keys(model, member.poolId(), member));
+                keys(model, member.poolId(), member)
+                        .forEach(at(taken, member.key().address())::add);
             }
         }
         return pools.stream()
                 .map(pool -> pool.with(pool.members().stream()
-                        .filter(member -> present(model, member) || fits(model, pool, member, taken))
+                        .filter(member ->
+                                present(model, member) || fits(model, pool, member, at(taken, member.address())))
                         .toList()))
                 .toList();
     }
 
+    private static RepliesOfAddress at(SortedMap<IpAddress, RepliesOfAddress> taken, IpAddress address) {
+        return taken.computeIfAbsent(address, _ -> new RepliesOfAddress());
+    }
+
     /** Returns true if the departed member's replies are nobody else's, and takes their keys. */
-    private static boolean fits(Model model, ServedPool pool, ServedMember member, List<ReplyKey> taken) {
+    private static boolean fits(Model model, ServedPool pool, ServedMember member, RepliesOfAddress taken) {
         boolean stranger = model.listenersReaching(pool.id()).stream()
                 .anyMatch(
                         listener -> listener.vip().family() != member.address().family());
@@ -71,11 +80,11 @@ final class DeletedMembers {
         List<ReplyKey> own = keys(model, pool.id(), departed);
         if (stranger
                 || own.stream()
-                        .anyMatch(key -> taken.stream()
-                                .anyMatch(other -> key.overlaps(other) && !isSame(departed, other.member())))) {
+                        .anyMatch(key ->
+                                taken.overlapping(key).stream().anyMatch(other -> !isSame(departed, other.member())))) {
             return false;
         }
-        taken.addAll(own);
+        own.forEach(taken::add);
         return true;
     }
 

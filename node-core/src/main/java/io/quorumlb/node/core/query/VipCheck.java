@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.query;
 
-import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -22,7 +21,7 @@ public final class VipCheck {
 
     /** Returns why the address cannot become a VIP, and what to do; empty if nothing speaks against it or it is one already. */
     public static Optional<String> objection(NodeState state, IpAddress vip) {
-        if (served(state.cluster().model(), vip)) {
+        if (state.cluster().model().hasVip(vip)) {
             return Optional.empty();
         }
         VipRules rules = state.settings().vipRules();
@@ -35,13 +34,6 @@ public final class VipCheck {
                 .map(holder ->
                         "VIP %s is the address of %s, which would be cut off: take an address that no machine has"
                                 .formatted(vip, holder));
-    }
-
-    private static boolean served(Model model, IpAddress vip) {
-        return model.listeners().values().stream()
-                        .anyMatch(listener -> listener.vip().equals(vip))
-                || model.loadBalancers().values().stream()
-                        .anyMatch(owner -> owner.vips().contains(vip));
     }
 
     private static Optional<String> holder(NodeState state, IpAddress address) {

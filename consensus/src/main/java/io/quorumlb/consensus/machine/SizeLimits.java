@@ -1,0 +1,63 @@
+package io.quorumlb.consensus.machine;
+
+import io.quorumlb.consensus.machine.Outcome.Refused;
+import io.quorumlb.consensus.model.FollowedPool;
+import io.quorumlb.consensus.model.Model;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/**
+ * Limits on the two quantities that are products of object counts, so that a small write cannot exhaust every node's memory. Both
+ * are above what a node can serve: it reads at most 2^20 flows from its switch and reports on at most 2^18 members. A configuration
+ * that already exceeds a limit may still shrink.
+ */
+final class SizeLimits {
+    private static final int SINCE = 2;
+    private static final long MAX = 1 << 19;
+
+    private SizeLimits() {}
+
+    /** Rejects too many listener-member pairs. Each pair needs a flow in both directions. */
+    static Optional<Refused> pairs(ClusterState before, Model next) {
+        return exceeded(before, next, SizeLimits::countPairs)
+                .map(count -> Refusal.limit(
+                        "listener.pool",
+                        "listeners and the members of their pools would form %d pairs, at most %d fit into a switch: use port ranges, or fewer listeners per pool"
+                                .formatted(count, MAX)));
+    }
+
+    /** Rejects too many members in pools that follow another pool. */
+    static Optional<Refused> copies(ClusterState before, Model next) {
+        return exceeded(before, next, SizeLimits::countCopies)
+                .map(count -> Refusal.limit(
+                        "pool.follow",
+                        "pools that follow another pool would have %d members together, at most %d are allowed: use fewer of these pools"
+                                .formatted(count, MAX)));
+    }
+
+    private static Optional<Long> exceeded(ClusterState before, Model next, ToLongFunction<Model> counter) {
+        if (before.featureLevel() < SINCE) {
+            return Optional.empty();
+        }
+        long count = counter.applyAsLong(next);
+        return count > MAX && count > counter.applyAsLong(before.model()) ? Optional.of(count) : Optional.empty();
+    }
+
+    private static long countPairs(Model model) {
+        return model.pools().keySet().stream()
+                .mapToLong(pool -> (long) model.listenersReaching(pool).size()
+                        * model.presentMembersOf(pool).size())
+                .sum();
+    }
+
+    private static long countCopies(Model model) {
+        return model.pools().values().stream()
+                .mapToLong(pool -> {
+                    long followers = FollowedPool.followers(model, pool.name()).size();
+                    return followers == 0
+                            ? 0
+                            : followers * model.presentMembersOf(pool.id()).size();
+                })
+                .sum();
+    }
+}
