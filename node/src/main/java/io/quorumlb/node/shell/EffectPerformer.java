@@ -21,34 +21,49 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.NeighbourEntry;
 import io.quorumlb.ovs.packet.NeighbourQuestion;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does what the core wants, on virtual threads, and delivers the answers; decides nothing. */
+/**
+ * Performs the core's effects on virtual threads and delivers their results as events. An effect that throws or is dropped still
+ * gets its result event, and affects no other effect.
+ */
 public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("node");
     private static final int PROBES_IN_FLIGHT_MAX = 2000;
+    private static final int PATH_LOOKS_IN_FLIGHT_MAX = 256;
+
+    /** The core gives up on a probe this long after its timeout. */
+    private static final Duration PROBE_OVERDUE = Duration.ofSeconds(2);
+
     private static final int CORRECTIONS_IN_FLIGHT_MAX = 64;
 
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("effect-", 0).factory());
     private final Semaphore probes = new Semaphore(PROBES_IN_FLIGHT_MAX);
+    private final Semaphore pathLooks = new Semaphore(PATH_LOOKS_IN_FLIGHT_MAX);
     private final Semaphore corrections = new Semaphore(CORRECTIONS_IN_FLIGHT_MAX);
     private final AtomicLong probesRefused = new AtomicLong();
     private final AtomicLong framesFailed = new AtomicLong();
@@ -56,7 +71,12 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     private final AtomicBoolean readingNetwork = new AtomicBoolean();
     private final Ports ports;
     private final Consumer<NodeEvent> answers;
-    private Optional<Supplier<AnnounceResult>> nextAnnouncement = Optional.empty();
+    private final EffectFailures failures;
+
+    /** The core emits it only when the nodes change, so a failed one is repeated here. */
+    private final AtomicReference<NodeEffect.@Nullable ConnectNodes> unconnected = new AtomicReference<>();
+
+    private Optional<Announcement> nextAnnouncement = Optional.empty();
     private boolean announcing;
 
     /**
@@ -96,6 +116,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     public EffectPerformer(Ports ports, Consumer<NodeEvent> answers) {
         this.ports = ports;
         this.answers = answers;
+        this.failures = new EffectFailures(answers);
     }
 
     /** Returns how many probes were not made because too many were under way. */
@@ -110,42 +131,86 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
 
     /** Returns how often each kind of event was said, by code. */
     public SortedMap<String, Long> events() {
-        return new TreeMap<>(events);
+        SortedMap<String, Long> all = new TreeMap<>(events);
+        // Present from the start, so that an alert on its increase sees the first failure.
+        all.put("effect-failed", failures.count());
+        return all;
     }
 
     @Override
     public void accept(NodeEffect effect) {
+        guarded(effect, () -> perform(effect));
+    }
+
+    /** Errors are caught too: a missing class or an overflowed stack must not leave the core waiting. */
+    private void guarded(NodeEffect effect, Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException | Error e) {
+            if (!threads.isShutdown()) {
+                failures.report(effect, e);
+            }
+        }
+    }
+
+    private void spawn(NodeEffect effect, Runnable work) {
+        threads.execute(() -> guarded(effect, work));
+    }
+
+    private <T> void await(NodeEffect effect, CompletableFuture<T> result, Consumer<T> then) {
+        var _ = result.thenAccept(then).exceptionally(thrown -> {
+            failures.report(effect, thrown);
+            return null;
+        });
+    }
+
+    private void perform(NodeEffect effect) {
         switch (effect) {
-            case NodeEffect.Probe(ProbeTarget target) -> probe(target);
+            case NodeEffect.Probe probe -> probe(probe);
             case NodeEffect.Gossip gossip -> ports.gossip().accept(gossip);
-            case NodeEffect.Propose(var command) -> propose(command);
-            case NodeEffect.ReadBarrier _ -> readBarrier();
+            case NodeEffect.Propose(var command) ->
+                await(
+                        effect,
+                        ports.log().propose(timed(command)),
+                        outcome -> answers.accept(new NodeEvent.ProposalFinished(command, outcome)));
+            case NodeEffect.ReadBarrier _ ->
+                await(
+                        effect,
+                        ports.log().readBarrier(),
+                        caughtUp -> answers.accept(new NodeEvent.BarrierFinished(caughtUp)));
             case NodeEffect.HandOver(var to, String _) -> {
                 // Who leads afterwards comes from the log; without a change the core asks again.
-                var _ = ports.log().handOver(to);
+                await(effect, ports.log().handOver(to), _ -> {});
             }
-            case NodeEffect.ReadSwitch _ -> threads.execute(this::readSwitch);
-            case NodeEffect.ReadPools(var pools) -> threads.execute(() -> readPools(pools));
-            case NodeEffect.ChangeSwitch(FlowDelta delta) -> threads.execute(() -> changeSwitch(delta));
+            case NodeEffect.ReadSwitch _ -> spawn(effect, this::readSwitch);
+            case NodeEffect.ReadPools(var pools) -> spawn(effect, () -> readPools(pools));
+            case NodeEffect.ChangeSwitch(FlowDelta delta) -> spawn(effect, () -> changeSwitch(delta));
             case NodeEffect.DigestCommitted(long index, var state) ->
-                threads.execute(() -> answers.accept(
-                        new NodeEvent.CommittedDigested(new CommittedDigest(index, StateDigest.of(state)))));
-            case NodeEffect.TakeFingerprint take -> threads.execute(() -> takeFingerprint(take));
-            case NodeEffect.SendFrames send -> threads.execute(() -> sendFrames(send));
-            case NodeEffect.ConnectNodes(var addresses) -> ports.nodes().accept(addresses);
-            case NodeEffect.TellAgain _ -> threads.execute(this::tellAgain);
+                spawn(
+                        effect,
+                        () -> answers.accept(
+                                new NodeEvent.CommittedDigested(new CommittedDigest(index, StateDigest.of(state)))));
+            case NodeEffect.TakeFingerprint take -> spawn(effect, () -> takeFingerprint(take));
+            case NodeEffect.SendFrames send -> spawn(effect, () -> sendFrames(send));
+            case NodeEffect.ConnectNodes connect -> connect(connect);
+            case NodeEffect.TellAgain _ -> spawn(effect, this::tellAgain);
             case NodeEffect.LookAtPath look -> lookAtPath(look);
-            case NodeEffect.ReadNetwork _ -> readNetwork();
+            case NodeEffect.ReadNetwork _ -> {
+                readNetwork(effect);
+                Optional.ofNullable(unconnected.get()).ifPresent(this);
+            }
             case NodeEffect.AskNeighbours(var questions) -> ask(questions);
-            case NodeEffect.CorrectNeighbour(NeighbourEntry entry) -> correct(entry);
+            case NodeEffect.CorrectNeighbour correction -> correct(correction);
             case NodeEffect.JoinGroups join ->
-                threads.execute(() -> ports.groups().accept(join));
+                spawn(effect, () -> ports.groups().accept(join));
             case NodeEffect.Announce(SortedSet<IpAddress> vips) ->
-                announce(() -> ports.announcer().announce(vips));
-            case NodeEffect.KeepAnnounced _ -> announce(() -> ports.announcer().keep());
+                announce(effect, () -> ports.announcer().announce(vips));
+            case NodeEffect.KeepAnnounced _ ->
+                announce(effect, () -> ports.announcer().keep());
             case NodeEffect.RestoreAnnounced _ ->
-                announce(() -> ports.announcer().restore());
-            case NodeEffect.Withdraw _ -> announce(() -> ports.announcer().withdraw());
+                announce(effect, () -> ports.announcer().restore());
+            case NodeEffect.Withdraw _ ->
+                announce(effect, () -> ports.announcer().withdraw());
             case NodeEffect.Say say -> say(say);
         }
     }
@@ -158,10 +223,10 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         }
     }
 
-    private void propose(Command command) {
-        var _ = ports.log()
-                .propose(timed(command))
-                .thenAccept(outcome -> answers.accept(new NodeEvent.ProposalFinished(command, outcome)));
+    private void connect(NodeEffect.ConnectNodes connect) {
+        unconnected.set(connect);
+        ports.nodes().accept(connect.addresses());
+        unconnected.set(null);
     }
 
     /** After a restart the core reckons from the last entry that carried a time: this machine's clock knows better. */
@@ -169,31 +234,40 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         return command instanceof Command.PassTime pass ? pass.atLeast(System.currentTimeMillis()) : command;
     }
 
-    private void readBarrier() {
-        var _ = ports.log()
-                .readBarrier()
-                .thenAccept(caughtUp -> answers.accept(new NodeEvent.BarrierFinished(caughtUp)));
-    }
-
-    private void probe(ProbeTarget target) {
+    private void probe(NodeEffect.Probe probe) {
+        ProbeTarget target = probe.target();
         if (!probes.tryAcquire()) {
-            // The core gives the probe up after a while and makes the next one.
             probesRefused.incrementAndGet();
+            answers.accept(new NodeEvent.ProbeNotMade(
+                    target.memberId(),
+                    target.number(),
+                    "%d probes are in flight, which is the limit: shorten the monitors' timeouts or lengthen their intervals"
+                            .formatted(PROBES_IN_FLIGHT_MAX)));
             return;
         }
-        threads.execute(() -> {
-            try {
-                answers.accept(
-                        switch (ports.prober().apply(target)) {
-                            case Attempt.Made<ProbeResult>(var result) ->
-                                new NodeEvent.ProbeFinished(target.memberId(), target.number(), result);
-                            case Attempt.NotMade<ProbeResult>(String trouble) ->
-                                new NodeEvent.ProbeNotMade(target.memberId(), target.number(), trouble);
-                        });
-            } finally {
-                probes.release();
-            }
+        var ended = new CompletableFuture<Boolean>();
+        Future<?> task = threads.submit(() -> {
+            guarded(probe, () -> answers.accept(probed(target)));
+            ended.complete(true);
         });
+        // A probe that hangs must not keep its permit from the other members.
+        long limitMillis = target.monitor().timeout().plus(PROBE_OVERDUE).toMillis();
+        var _ = ended.completeOnTimeout(false, limitMillis, TimeUnit.MILLISECONDS)
+                .thenAccept(inTime -> {
+                    probes.release();
+                    if (!inTime) {
+                        task.cancel(true);
+                    }
+                });
+    }
+
+    private NodeEvent probed(ProbeTarget target) {
+        return switch (ports.prober().apply(target)) {
+            case Attempt.Made<ProbeResult>(var result) ->
+                new NodeEvent.ProbeFinished(target.memberId(), target.number(), result);
+            case Attempt.NotMade<ProbeResult>(String trouble) ->
+                new NodeEvent.ProbeNotMade(target.memberId(), target.number(), trouble);
+        };
     }
 
     /** One call of the switch. */
@@ -207,10 +281,6 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             answers.accept(call.make(ports.datapath()));
         } catch (DatapathException e) {
             answers.accept(new NodeEvent.SwitchFailed(String.valueOf(e.getMessage())));
-        } catch (RuntimeException e) {
-            // A defect of the adapter: without an answer the core would wait for ever.
-            LOG.error("switch adapter failed", e);
-            answers.accept(new NodeEvent.SwitchFailed("defect of the switch adapter: " + e));
         }
     }
 
@@ -228,9 +298,6 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             answers.accept(new NodeEvent.FingerprintTaken(take.number(), fingerprint));
         } catch (DatapathException e) {
             answers.accept(new NodeEvent.FingerprintFailed(take.number(), e.getMessage()));
-        } catch (RuntimeException e) {
-            LOG.error("switch adapter failed", e);
-            answers.accept(new NodeEvent.FingerprintFailed(take.number(), "defect of the switch adapter: " + e));
         }
     }
 
@@ -240,9 +307,6 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             answers.accept(new NodeEvent.SwitchChanged());
         } catch (DatapathException e) {
             answers.accept(new NodeEvent.ChangeUnconfirmed(e.getMessage()));
-        } catch (RuntimeException e) {
-            LOG.error("switch adapter failed", e);
-            answers.accept(new NodeEvent.ChangeUnconfirmed("defect of the switch adapter: " + e));
         }
     }
 
@@ -268,11 +332,13 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     }
 
     private void lookAtPath(NodeEffect.LookAtPath look) {
-        if (!probes.tryAcquire()) {
+        if (!pathLooks.tryAcquire()) {
             probesRefused.incrementAndGet();
+            answers.accept(new NodeEvent.PathNotLooked(
+                    "%d probes of other nodes are in flight, which is the limit".formatted(PATH_LOOKS_IN_FLIGHT_MAX)));
             return;
         }
-        threads.execute(() -> {
+        spawn(look, () -> {
             try {
                 answers.accept(
                         switch (ports.pathLook().apply(look)) {
@@ -280,15 +346,15 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                             case Attempt.NotMade<Boolean>(String trouble) -> new NodeEvent.PathNotLooked(trouble);
                         });
             } finally {
-                probes.release();
+                pathLooks.release();
             }
         });
     }
 
     /** The core asks again: while one reading is under way another would only pile up. */
-    private void readNetwork() {
+    private void readNetwork(NodeEffect effect) {
         if (readingNetwork.compareAndSet(false, true)) {
-            threads.execute(() -> {
+            spawn(effect, () -> {
                 try {
                     ports.network().get().ifPresent(view -> answers.accept(new NodeEvent.NetworkRead(view)));
                 } finally {
@@ -306,11 +372,11 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     }
 
     /** A correction that is not made now is asked for again. */
-    private void correct(NeighbourEntry entry) {
+    private void correct(NodeEffect.CorrectNeighbour correction) {
         if (corrections.tryAcquire()) {
-            threads.execute(() -> {
+            spawn(correction, () -> {
                 try {
-                    ports.corrections().accept(entry);
+                    ports.corrections().accept(correction.entry());
                 } finally {
                     corrections.release();
                 }
@@ -318,9 +384,11 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         }
     }
 
+    private record Announcement(NodeEffect effect, Supplier<AnnounceResult> call) {}
+
     /** One call to the announcer at a time; of those that come meanwhile only the latest is made. */
-    private synchronized void announce(Supplier<AnnounceResult> call) {
-        nextAnnouncement = Optional.of(call);
+    private synchronized void announce(NodeEffect effect, Supplier<AnnounceResult> call) {
+        nextAnnouncement = Optional.of(new Announcement(effect, call));
         if (!announcing) {
             announcing = true;
             threads.execute(this::announceWhatWaits);
@@ -328,7 +396,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     }
 
     private void announceWhatWaits() {
-        Optional<Supplier<AnnounceResult>> call = takeAnnouncement();
+        Optional<Announcement> call = takeAnnouncement();
         while (call.isPresent()) {
             AnnounceResult result = announced(call.get());
             answers.accept(new NodeEvent.AnnouncementRead(result.announced(), result.problem()));
@@ -336,17 +404,16 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         }
     }
 
-    private static AnnounceResult announced(Supplier<AnnounceResult> call) {
+    private AnnounceResult announced(Announcement announcement) {
         try {
-            return call.get();
-        } catch (RuntimeException e) {
-            LOG.error("announcer failed", e);
-            return new AnnounceResult(false, "defect of the announcer: " + e);
+            return announcement.call().get();
+        } catch (RuntimeException | Error e) {
+            return new AnnounceResult(false, "defect of the announcer: " + failures.record(announcement.effect(), e));
         }
     }
 
-    private synchronized Optional<Supplier<AnnounceResult>> takeAnnouncement() {
-        Optional<Supplier<AnnounceResult>> call = nextAnnouncement;
+    private synchronized Optional<Announcement> takeAnnouncement() {
+        Optional<Announcement> call = nextAnnouncement;
         nextAnnouncement = Optional.empty();
         announcing = call.isPresent();
         return call;

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -94,7 +97,8 @@ class EffectPerformerTest {
             performer.accept(new NodeEffect.Say(NodeEffect.Severity.WARNING, "member-health", "two"));
             performer.accept(new NodeEffect.Say(NodeEffect.Severity.INFO, "routes-changed", "three"));
             assertEquals(
-                    "{member-health=2, routes-changed=1}", performer.events().toString());
+                    "{effect-failed=0, member-health=2, routes-changed=1}",
+                    performer.events().toString());
         }
     }
 
@@ -110,17 +114,114 @@ class EffectPerformerTest {
             }
             return new ProbeResult(false, "no answer");
         };
-        var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+        var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofHours(1), Duration.ofHours(1), 2, 3);
         var target = new ProbeTarget(1, 1, MemberKey.parse("10.20.0.2:80"), monitor, IpAddress.parse("10.20.0.11"));
         try (EffectPerformer performer = performer(silent, new BrokenAnnouncer(), new BrokenSwitch())) {
             for (int i = 0; i < 20_000; i++) {
                 performer.accept(new NodeEffect.Probe(target));
             }
             assertEquals(18_000, performer.probesRefused());
+            for (int i = 0; i < 18_000; i++) {
+                assertInstanceOf(NodeEvent.ProbeNotMade.class, next());
+            }
             mayEnd.countDown();
             for (int i = 0; i < 2_000; i++) {
                 assertInstanceOf(NodeEvent.ProbeFinished.class, next());
             }
+        }
+    }
+
+    private static NodeEffect probe(int member, Duration timeout) {
+        var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofHours(1), timeout, 2, 3);
+        return new NodeEffect.Probe(
+                new ProbeTarget(member, 1, MemberKey.parse("10.20.0.2:80"), monitor, IpAddress.parse("10.20.0.11")));
+    }
+
+    @Test
+    void probeThatThrowsHasAResultAndAffectsNoOther() throws InterruptedException {
+        Function<ProbeTarget, ProbeResult> prober = target -> switch (target.memberId()) {
+            case 1 -> throw new IllegalArgumentException("bad name");
+            case 2 -> throw new NoClassDefFoundError("Missing");
+            default -> new ProbeResult(true, "");
+        };
+        try (EffectPerformer performer = performer(prober, new BrokenAnnouncer(), new BrokenSwitch())) {
+            performer.accept(probe(1, Duration.ofHours(1)));
+            String reason = "internal error in the probe of 10.20.0.2:80: java.lang.IllegalArgumentException: bad name";
+            assertEquals(new NodeEvent.ProbeNotMade(1, 1, reason), next());
+            performer.accept(probe(2, Duration.ofHours(1)));
+            assertInstanceOf(NodeEvent.ProbeNotMade.class, next());
+            performer.accept(probe(3, Duration.ofHours(1)));
+            assertInstanceOf(NodeEvent.ProbeFinished.class, next());
+            assertEquals(2, performer.events().get("effect-failed"));
+        }
+    }
+
+    @Test
+    void probeThatHangsIsInterrupted() throws InterruptedException {
+        Function<ProbeTarget, ProbeResult> hanging = _ -> {
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+            return new ProbeResult(false, "interrupted");
+        };
+        try (EffectPerformer performer = performer(hanging, new BrokenAnnouncer(), new BrokenSwitch())) {
+            performer.accept(probe(1, Duration.ofMillis(10)));
+            assertEquals(new NodeEvent.ProbeFinished(1, 1, new ProbeResult(false, "interrupted")), next());
+        }
+    }
+
+    @Test
+    void portsThatThrowStillDeliverResults() throws InterruptedException {
+        var connects = new AtomicInteger();
+        var ports = new EffectPerformer.Ports(
+                _ -> broken(),
+                _ -> broken(),
+                _ -> broken(),
+                new BrokenLog(),
+                new BrokenSwitch(),
+                EffectPerformerTest::broken,
+                _ -> broken(),
+                _ -> broken(),
+                _ -> broken(),
+                new BrokenAnnouncer(),
+                _ -> {
+                    if (connects.incrementAndGet() == 1) {
+                        broken();
+                    }
+                });
+        try (var performer = new EffectPerformer(ports, answers::add)) {
+            performer.accept(new NodeEffect.Propose(new Command.DeleteListener("web")));
+            assertInstanceOf(
+                    ProposeOutcome.Unknown.class,
+                    assertInstanceOf(NodeEvent.ProposalFinished.class, next()).outcome());
+            performer.accept(new NodeEffect.ReadBarrier());
+            assertEquals(new NodeEvent.BarrierFinished(false), next());
+            IpAddress address = IpAddress.parse("10.20.0.11");
+            performer.accept(new NodeEffect.LookAtPath(new NodeId("n2"), address, address));
+            assertInstanceOf(NodeEvent.PathNotLooked.class, next());
+            performer.accept(new NodeEffect.AskNeighbours(List.of()));
+            assertInstanceOf(NodeEvent.NeighboursNotAsked.class, next());
+            performer.accept(new NodeEffect.ConnectNodes(new TreeMap<>()));
+            performer.accept(new NodeEffect.ReadNetwork());
+            performer.accept(new NodeEffect.ReadNetwork());
+            assertEquals(2, connects.get(), "repeated until it succeeds");
+        }
+    }
+
+    @SuppressWarnings("TypeParameterUnusedInFormals") // never returns
+    private static <T> T broken() {
+        throw new StackOverflowError("broken");
+    }
+
+    private static final class BrokenLog extends NoLog {
+        @Override
+        public CompletableFuture<ProposeOutcome> propose(Command command) {
+            return CompletableFuture.failedFuture(new IllegalStateException("broken"));
+        }
+
+        @Override
+        public CompletableFuture<Boolean> readBarrier() {
+            return broken();
         }
     }
 
@@ -252,7 +353,7 @@ class EffectPerformerTest {
         public void close() {}
     }
 
-    private static final class NoLog implements GenerationLog {
+    private static class NoLog implements GenerationLog {
         @Override
         public CompletableFuture<ProposeOutcome> propose(Command command) {
             return CompletableFuture.completedFuture(new ProposeOutcome.NotLeader(Optional.empty()));
