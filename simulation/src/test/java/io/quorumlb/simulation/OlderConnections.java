@@ -19,6 +19,9 @@ final class OlderConnections {
     /** Of a handover with more generations the first are forgotten. */
     private static final int KEPT = 60;
 
+    /** The longest start of a pool, with a margin for the clocks of different leaders. */
+    private static final long START_MILLIS_MAX = 20_000;
+
     private final Canon canon;
     private final SimNode node;
 
@@ -85,6 +88,7 @@ final class OlderConnections {
             // The first one after the rise may have been planned before it.
             boolean mayMove = canon.generation(pool, number - 1).orElseThrow().featureLevel() == 0
                     || over
+                    || isFirstStart(pool, next)
                     || forgotten
                     || next.remembered() == Remembered.EVERYTHING
                     // Several slots became one, which remembers one member.
@@ -108,6 +112,20 @@ final class OlderConnections {
                 .filter(wanted -> wanted.getValue().admin() != AdminState.RETIRED)
                 .map(wanted -> configured.get(wanted.getKey()))
                 .anyMatch(member -> member == null || member.retired());
+    }
+
+    /** Returns true if a generation has no handover because it only adds members to a pool that has just begun to serve. */
+    private boolean isFirstStart(int pool, PoolGeneration next) {
+        long first = 1;
+        while (first < next.number() && generation(pool, first).eligible().isEmpty()) {
+            first++;
+        }
+        return next.handoverFrom() == 0
+                && next.committedMillis() - generation(pool, first).committedMillis() <= START_MILLIS_MAX
+                && generation(pool, next.number() - 1).eligible().stream()
+                        .allMatch(member -> next.member(member.id())
+                                .filter(later -> later.effectiveWeight() >= member.effectiveWeight())
+                                .isPresent());
     }
 
     private PoolGeneration generation(int pool, long number) {

@@ -11,7 +11,9 @@ import io.quorumlb.consensus.plan.Evidences;
 import io.quorumlb.consensus.plan.Hold;
 import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.plan.Planner;
+import io.quorumlb.consensus.plan.PoolStart;
 import io.quorumlb.consensus.plan.PoolView;
+import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -139,7 +141,7 @@ public final class GenerationProposals {
         var planned = planned(step.state(), pool, observations, step.now);
         holding(step, pool, Optional.of(planned), planned.plan().holds());
         if (proposable(step, pool, planned) instanceof Plan.Commit commit && !isFirstAndEarly(step, commit)) {
-            var command = commit.command()
+            var command = duringStart(step, pool, commit.command())
                     .withEvidence(Evidences.of(
                             commit.byHealth(),
                             observations::of,
@@ -154,6 +156,27 @@ public final class GenerationProposals {
                     commit.movement().moved(),
                     commit.movement().collateral());
         }
+    }
+
+    /** Returns the generation with the handover that it needs if the pool has just begun to serve. */
+    private static Command.CommitGeneration duringStart(StepContext step, Pool pool, Command.CommitGeneration command) {
+        if (command.handoverFrom() == 0) {
+            return command;
+        }
+        return PoolStart.continuedBy(step.log.cluster(), pool, command)
+                .filter(start -> isYoungerThan(step, start.first(), PoolStart.length(pool)))
+                .map(start -> start.adjust(command))
+                .orElse(command);
+    }
+
+    /** Both clocks must agree: a node that replays its log has only just applied old generations. */
+    private static boolean isYoungerThan(StepContext step, PoolGeneration generation, Duration limit) {
+        NodeState state = step.state();
+        long committed = generation.committedMillis();
+        return (committed == 0 || state.logTime(step.now) - committed < limit.toMillis())
+                && state.appliedAgo(generation.poolId(), generation.number(), step.now)
+                        .filter(age -> age.compareTo(limit) < 0)
+                        .isPresent();
     }
 
     /** Returns the plan, or only its changes of health if writes to the pool keep invalidating the whole of it. */
