@@ -34,7 +34,7 @@ final class LeadershipWatch {
 
     /** A leader is known for the term; this node itself leads only once it is {@link #ready}. */
     synchronized void found(RaftPeerId leader, long term) {
-        NodeId node = new NodeId(leader.toString());
+        NodeId node = PeerIds.node(leader);
         publish(node.equals(self) ? new Leadership.Searching(term) : new Leadership.Following(term, node));
     }
 
@@ -67,11 +67,12 @@ final class LeadershipWatch {
         }
     }
 
-    /** Ratis has nobody without a vote give a leader up. */
+    /** Ratis never makes a listener give up its leader, nor a candidate whose elections are paused. */
     private boolean isSilent(DivisionInfo server) {
         RoleInfoProto role = server.getRoleInfoProto();
-        return role.hasFollowerInfo()
-                && role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs() > silenceMillisMax;
+        return role.hasCandidateInfo()
+                || (role.hasFollowerInfo()
+                        && role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs() > silenceMillisMax);
     }
 
     private void publish(Leadership now) {

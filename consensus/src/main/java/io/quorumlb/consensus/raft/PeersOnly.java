@@ -35,6 +35,10 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
     private static final Status FOREIGN =
             Status.PERMISSION_DENIED.withDescription("only Raft peers are served here: use the API of a node");
 
+    /** Ratis does not check the addressee: a replacement would acknowledge entries and vote on behalf of its predecessor. */
+    private static final Status OTHER_PEER =
+            Status.UNAVAILABLE.withDescription("another Raft peer runs at this address now");
+
     /** A peer has a few long calls, and short ones in elections. */
     private static final int CALLS_PER_CONNECTION_MAX = 128;
 
@@ -46,6 +50,7 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
 
     private final String cluster;
     private final ByteString group;
+    private final ByteString self;
     private final Optional<RaftTls> tls;
     private final Consumer<RefusedPeer> strangers;
     private final LongAdder refused = new LongAdder();
@@ -60,6 +65,7 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
     PeersOnly(RaftSettings settings, Optional<RaftTls> tls, Consumer<RefusedPeer> strangers) {
         this.cluster = settings.clusterId();
         this.group = RatisServers.groupId(settings).toByteString();
+        this.self = PeerIds.of(settings).toByteString();
         this.tls = tls;
         this.strangers = strangers;
     }
@@ -131,7 +137,7 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
                 return;
             }
             RaftRpcRequestProto request = request(message);
-            String sender = request.getRequestorId().toStringUtf8();
+            String sender = PeerIds.nodeName(request.getRequestorId().toStringUtf8());
             Optional<String> other = certified.filter(node -> node.isEmpty() || !node.equals(sender));
             if (other.isPresent()) {
                 end(
@@ -142,6 +148,10 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
             } else if (request.hasRaftGroupId()
                     && !request.getRaftGroupId().getId().equals(group)) {
                 end(PeerRefusal.OTHER_CLUSTER, RefusedPeer.ofOtherLog(sender, cluster));
+            } else if (!request.getReplyId().isEmpty() && !request.getReplyId().equals(self)) {
+                // Expected while a replacement runs at the address of its predecessor, so it is not reported.
+                ended = true;
+                call.close(OTHER_PEER, new Metadata());
             } else {
                 super.onMessage(message);
             }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
@@ -56,14 +57,22 @@ final class RaftHandOver {
     /** Completes with true once the heir leads, or any other voter if none is named; never fails exceptionally. */
     CompletableFuture<Boolean> to(Optional<NodeId> heir) {
         // Without a name each is asked in turn: Ratis would make this node step down, and it may well be elected again.
-        List<NodeId> candidates = otherVoters().stream()
-                .filter(node -> heir.map(node::equals).orElse(true))
+        return toFirstOf(heir.map(List::of)
+                .orElseGet(() -> otherVoters().stream().map(PeerIds::node).toList()));
+    }
+
+    /** Tries the voters among the given nodes in order; completes with true once one of them leads. Never fails exceptionally. */
+    CompletableFuture<Boolean> toFirstOf(List<NodeId> nodes) {
+        List<RaftPeerId> voters = otherVoters();
+        List<RaftPeerId> candidates = nodes.stream()
+                .flatMap(node ->
+                        voters.stream().filter(peer -> PeerIds.node(peer).equals(node)))
                 .toList();
         CompletableFuture<Boolean> done = CompletableFuture.completedFuture(false);
         if (candidates.isEmpty() || !leads()) {
             return done;
         }
-        for (NodeId candidate : candidates) {
+        for (RaftPeerId candidate : candidates) {
             done = done.thenCompose(yes -> yes ? CompletableFuture.completedFuture(true) : ask(candidate));
         }
         return done.thenApplyAsync(yes -> yes || takesOverLate(candidates), threads);
@@ -73,14 +82,11 @@ final class RaftHandOver {
      * Returns true if one of them leads soon, although Ratis has given up: who was asked goes on with its election. On a busy machine that
      * takes longer than the timeout, and the timer of a transfer that is long done ends the next one, too.
      */
-    private boolean takesOverLate(List<NodeId> candidates) {
+    private boolean takesOverLate(List<RaftPeerId> candidates) {
         long start = System.nanoTime();
         while (System.nanoTime() - start < LATE.toNanos()) {
-            Optional<NodeId> other = stateMachine
-                    .info()
-                    .map(DivisionInfo::getLeaderId)
-                    .map(id -> new NodeId(id.toString()))
-                    .filter(node -> !node.equals(settings.self()));
+            Optional<RaftPeerId> other =
+                    stateMachine.info().map(DivisionInfo::getLeaderId).filter(peer -> !peer.equals(server.getId()));
             if (other.isPresent()) {
                 return candidates.contains(other.get());
             }
@@ -93,15 +99,15 @@ final class RaftHandOver {
         return stateMachine.info().filter(DivisionInfo::isLeader).isPresent();
     }
 
-    private List<NodeId> otherVoters() {
+    private List<RaftPeerId> otherVoters() {
         try {
             return server
                     .getDivision(RatisServers.groupId(settings))
                     .getRaftConf()
                     .getAllPeers(RaftPeerRole.FOLLOWER)
                     .stream()
-                    .map(peer -> new NodeId(peer.getId().toString()))
-                    .filter(node -> !node.equals(settings.self()))
+                    .map(RaftPeer::getId)
+                    .filter(peer -> !peer.equals(server.getId()))
                     .toList();
         } catch (IOException e) {
             LOG.debug("no division, nobody to lead", e);
@@ -109,13 +115,13 @@ final class RaftHandOver {
         }
     }
 
-    private CompletableFuture<Boolean> ask(NodeId to) {
+    private CompletableFuture<Boolean> ask(RaftPeerId to) {
         var request = new TransferLeadershipRequest(
                 submissions.client(),
-                RaftPeerId.valueOf(settings.self().value()),
+                server.getId(),
                 RatisServers.groupId(settings),
                 submissions.nextCall(),
-                RaftPeerId.valueOf(to.value()),
+                to,
                 TIMEOUT.toMillis());
         return CompletableFuture.completedFuture(request)
                 .thenComposeAsync(this::transfer, threads)
@@ -132,16 +138,24 @@ final class RaftHandOver {
                 !reply.isSuccess() && !String.valueOf(reply.getException()).contains(TRANSFER_TIMED_OUT) && leads();
         if (stuck) {
             LOG.warn("leadership was not handed over, this node steps down: {}", String.valueOf(reply.getException()));
-            var stepDown = new TransferLeadershipRequest(
-                    submissions.client(),
-                    RaftPeerId.valueOf(settings.self().value()),
-                    RatisServers.groupId(settings),
-                    submissions.nextCall(),
-                    null,
-                    TIMEOUT.toMillis());
-            var _ = transfer(stepDown);
+            var _ = stepDown();
         }
         return reply.isSuccess();
+    }
+
+    /** Ends this node's term; any voter may be elected next. Completes with true once it has; never fails exceptionally. */
+    CompletableFuture<Boolean> stepDown() {
+        var request = new TransferLeadershipRequest(
+                submissions.client(),
+                server.getId(),
+                RatisServers.groupId(settings),
+                submissions.nextCall(),
+                null,
+                TIMEOUT.toMillis());
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(this::transfer, threads)
+                .orTimeout(TIMEOUT.toMillis() + LATE.toMillis(), TimeUnit.MILLISECONDS)
+                .handle((reply, failure) -> failure == null && reply.isSuccess());
     }
 
     private CompletableFuture<RaftClientReply> transfer(TransferLeadershipRequest request) {

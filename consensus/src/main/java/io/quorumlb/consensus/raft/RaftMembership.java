@@ -1,19 +1,26 @@
 package io.quorumlb.consensus.raft;
 
+import io.quorumlb.consensus.log.RaftMembers;
 import io.quorumlb.consensus.machine.ClusterNodes;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
@@ -22,34 +29,72 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the log go to the nodes that are committed as the cluster's, and vote those that are to. The leader sees to it again and
- * again, one change at a time; a node of which no folder is known yet is left out.
+ * Reconciles Ratis' configuration with the committed nodes, one {@link MembershipPlanner} step at a time. Only the leader acts. A
+ * node whose data directory is not committed yet is left out.
  *
- * <p>A leader remembers how much each follower has, and never sends that again. One that comes back with an empty folder is
- * therefore taken out first, and then in again.
+ * <p>Ratis 3.3.0 never marks a listener as caught up in the term that added it ({@code LeaderStateImpl.checkStaging}). Within that
+ * term, a later failed join stops replication to the listener, its own outage fails every later join, and after a restart it may
+ * neither read nor vote. The leader therefore starts a new term after each addition.
+ *
+ * <p>{@link #applied} and {@link #members} may be called from any thread; {@link #check} from one thread only.
  */
 final class RaftMembership {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMembership.class);
 
-    /** A node that is removed should hear of it by the log first. */
-    private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** A removed node should learn of its removal from the Raft log before replication to it stops. */
+    private static final Duration REMOVAL_DELAY = Duration.ofSeconds(1);
 
-    private static final long LIMIT_SECONDS = 10;
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    /** Leadership cannot be transferred while a join is attempted, so the attempts for an absent node are spaced out. */
+    private static final Duration JOIN_RETRY_DELAY_MAX = Duration.ofSeconds(5);
+
+    private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
 
     private final RaftSettings settings;
     private final Submissions submissions;
     private final Executor threads;
-    private ClusterNodes committed = ClusterNodes.none();
-    /** The last entry after which a node was not to have the log. */
-    private final SortedMap<NodeId, Long> outAt = new TreeMap<>();
+    private volatile Committed committed = new Committed(ClusterNodes.none(), new TreeMap<>(), System.nanoTime());
+    private volatile RaftMembers members = RaftMembers.AS_COMMITTED;
 
-    private long changedAt = System.nanoTime();
-    private boolean changing;
+    private long votersAgreedAt = System.nanoTime();
+    private Optional<Term> term = Optional.empty();
+
+    /**
+     * The committed nodes.
+     *
+     * @param droppedAt by peer ID, the index of the last entry that removed or replaced the peer
+     * @param changedAt when the members last changed, by {@link System#nanoTime}
+     */
+    private record Committed(ClusterNodes nodes, SortedMap<String, Long> droppedAt, long changedAt) {}
+
+    /** The failed attempts to add one peer, and when the next one is due by {@link System#nanoTime}. */
+    private record JoinRetry(int failures, long dueAt) {}
+
+    /** The state of one term in which this node leads. */
+    private static final class Term {
+        final long number;
+        final long firstIndex;
+        /** The peers that have been in the configuration since the term began. */
+        final SortedSet<String> inherited;
+
+        final SortedMap<String, JoinRetry> joinRetries = new TreeMap<>();
+        Optional<Attempt> attempt = Optional.empty();
+        long idleUntil = System.nanoTime();
+        int renewals;
+
+        Term(long number, long firstIndex, SortedSet<String> inherited) {
+            this.number = number;
+            this.firstIndex = firstIndex;
+            this.inherited = inherited;
+        }
+    }
+
+    /** A request in progress; {@code error} completes with an empty text on success. */
+    private record Attempt(String what, Optional<String> joiner, CompletableFuture<String> error) {}
 
     RaftMembership(RaftSettings settings, Submissions submissions, Executor threads) {
         this.settings = settings;
@@ -57,67 +102,197 @@ final class RaftMembership {
         this.threads = threads;
     }
 
-    /** An entry has been applied: what is committed of the nodes is this. */
+    /** Records the committed nodes after an entry or a snapshot has been applied. */
     synchronized void applied(long index, ClusterNodes nodes) {
-        if (nodes.members().equals(committed.members())) {
+        Committed before = committed;
+        if (nodes.members().equals(before.nodes().members())) {
+            committed = new Committed(nodes, before.droppedAt(), before.changedAt());
             return;
         }
-        committed.members().keySet().stream().filter(node -> !has(nodes, node)).forEach(node -> outAt.put(node, index));
-        committed = nodes;
-        changedAt = System.nanoTime();
+        SortedMap<String, Long> droppedAt = new TreeMap<>(before.droppedAt());
+        PeerRoles now = roles(nodes);
+        roles(before.nodes()).all().stream()
+                .filter(peer -> !now.contains(peer))
+                .forEach(peer -> droppedAt.put(peer, index));
+        committed = new Committed(nodes, droppedAt, System.nanoTime());
     }
 
-    private static boolean has(ClusterNodes nodes, NodeId node) {
-        ClusterNode known = nodes.members().get(node);
-        return known != null && !known.disk().isEmpty();
+    /** Returns the result of the last comparison. */
+    RaftMembers members() {
+        return members;
     }
 
-    /** Compares who has the log with what is committed, and changes it if this node leads. */
-    void check(RaftServer server, DivisionInfo info) throws IOException {
-        if (info.isLeader() && info.isLeaderReady()) {
-            check(server, server.getDivision(RatisServers.groupId(settings)).getRaftConf());
-        }
-    }
-
-    private synchronized void check(RaftServer server, RaftConfiguration present) {
-        List<RaftPeer> voters = new ArrayList<>();
-        List<RaftPeer> listeners = new ArrayList<>();
-        committed.members().values().stream()
-                .filter(node -> has(committed, node.id()) && !isOutdated(node.id(), present))
-                .forEach(node -> (node.role() == VotingRole.VOTER ? voters : listeners).add(peer(node)));
-        boolean asCommitted = isSame(voters, present.getAllPeers(RaftPeerRole.FOLLOWER))
-                && isSame(listeners, present.getAllPeers(RaftPeerRole.LISTENER));
-        if (changing || voters.isEmpty() || asCommitted || System.nanoTime() - changedAt < SETTLED_NANOS) {
+    /** Compares Ratis' configuration with the committed nodes and, on the leader, starts the next step. */
+    void check(RaftServer.Division division, RaftHandOver handOver) {
+        Committed known = committed;
+        RaftConfiguration configuration = division.getRaftConf();
+        PeerRoles actual = new PeerRoles(
+                ids(configuration.getCurrentPeers(RaftPeerRole.FOLLOWER)),
+                ids(configuration.getCurrentPeers(RaftPeerRole.LISTENER)));
+        PeerRoles desired = roles(known.nodes());
+        compare(actual, desired);
+        DivisionInfo info = division.getInfo();
+        long number = info.getCurrentTerm();
+        if (!info.isLeader() || !info.isLeaderReady()) {
             return;
         }
-        changing = true;
-        LOG.info("the log goes to voters={} others={} from now on", voters, listeners);
+        Term current = term.filter(led -> led.number == number)
+                .orElseGet(() -> new Term(number, configuration.getLogEntryIndex(), actual.all()));
+        term = Optional.of(current);
+        current.inherited.retainAll(actual.all());
+        boolean stable = configuration.getPreviousPeers().isEmpty()
+                && info.getLastAppliedIndex() >= configuration.getLogEntryIndex();
+        if (isIdle(current) && stable && !desired.voters().isEmpty()) {
+            current.attempt = start(division, handOver, current, known, actual);
+        }
+    }
+
+    private void compare(PeerRoles actual, PeerRoles desired) {
+        long now = System.nanoTime();
+        List<String> differences = desired.voters().isEmpty() ? List.of() : actual.voterDifferences(desired);
+        if (differences.isEmpty()) {
+            votersAgreedAt = now;
+        }
+        SortedSet<NodeId> unreplicated = desired.all().stream()
+                .filter(peer -> !actual.contains(peer))
+                .map(RaftMembership::node)
+                .collect(Collectors.toCollection(TreeSet::new));
+        members = new RaftMembers(differences, Duration.ofNanos(now - votersAgreedAt), unreplicated);
+    }
+
+    /** Collects the result of the last attempt; returns true if another one may start. */
+    private static boolean isIdle(Term term) {
+        long now = System.nanoTime();
+        if (term.attempt.isEmpty()) {
+            return now - term.idleUntil >= 0;
+        }
+        Attempt attempt = term.attempt.get();
+        if (attempt.error().isDone()) {
+            term.attempt = Optional.empty();
+            String error = attempt.error().join();
+            if (!error.isEmpty()) {
+                LOG.warn("could not {}, will retry: {}", attempt.what(), error);
+                attempt.joiner()
+                        .ifPresentOrElse(
+                                peer -> delayJoin(term, peer, now), () -> term.idleUntil = now + RETRY_DELAY.toNanos());
+            }
+        }
+        // The caller read the configuration before this result.
+        return false;
+    }
+
+    private static void delayJoin(Term term, String peer, long now) {
+        int failures = retry(term, peer).failures() + 1;
+        long delay = Math.min(RETRY_DELAY.toNanos() * failures, JOIN_RETRY_DELAY_MAX.toNanos());
+        term.joinRetries.put(peer, new JoinRetry(failures, now + delay));
+    }
+
+    private static JoinRetry retry(Term term, String peer) {
+        return term.joinRetries.getOrDefault(peer, new JoinRetry(0, term.idleUntil));
+    }
+
+    private Optional<Attempt> start(
+            RaftServer.Division division, RaftHandOver handOver, Term term, Committed known, PeerRoles actual) {
+        String self = division.getId().toString();
+        SortedMap<String, Long> silenceMillis = new TreeMap<>();
+        silenceMillis.put(self, 0L);
+        division.getInfo()
+                .getRoleInfoProto()
+                .getLeaderInfo()
+                .getFollowerInfoList()
+                .forEach(follower ->
+                        silenceMillis.put(follower.getId().getId().toStringUtf8(), follower.getLastRpcElapsedTimeMs()));
+        SortedSet<String> responsive = new TreeSet<>(silenceMillis.keySet());
+        responsive.removeIf(peer ->
+                silenceMillis.getOrDefault(peer, 0L) > settings.electionMax().toMillis());
+        var planner = new MembershipPlanner(self, actual, withoutStalePeers(known, term), responsive);
+        // A peer without a log appender was dropped by a failed join.
+        if (!term.inherited.containsAll(actual.all()) || !silenceMillis.keySet().containsAll(actual.all())) {
+            return Optional.of(renew(handOver, term, preferred(planner.successors(), known)));
+        }
+        long now = System.nanoTime();
+        List<String> joinOrder = planner.desired().all().stream()
+                .filter(peer -> now - retry(term, peer).dueAt() >= 0)
+                .sorted(Comparator.comparingLong(peer -> retry(term, peer).dueAt() - now))
+                .toList();
+        return planner.next(joinOrder)
+                .filter(step -> !(step instanceof MembershipPlanner.Remove)
+                        || now - known.changedAt() >= REMOVAL_DELAY.toNanos())
+                .map(step -> start(division, handOver, known, step));
+    }
+
+    /**
+     * Returns the committed nodes except those that came back under the same peer ID in this term, which happens below feature
+     * level 2. The leader never resends what that ID has acknowledged, so the peer is removed first and then added again.
+     */
+    private static PeerRoles withoutStalePeers(Committed known, Term term) {
+        PeerRoles desired = roles(known.nodes());
+        for (String peer : term.inherited) {
+            if (known.droppedAt().getOrDefault(peer, -1L) > term.firstIndex) {
+                desired = desired.without(peer);
+            }
+        }
+        return desired;
+    }
+
+    /** Starts a new term: by a transfer, which is faster, or else by stepping down. */
+    private static Attempt renew(RaftHandOver handOver, Term term, List<NodeId> successors) {
+        term.renewals++;
+        LOG.info("starting a new term to complete a membership change, successors={}", successors);
+        boolean transfer = !successors.isEmpty() && term.renewals <= 2;
+        return leadership("start a new term", transfer ? handOver.toFirstOf(successors) : handOver.stepDown());
+    }
+
+    private Attempt start(
+            RaftServer.Division division, RaftHandOver handOver, Committed known, MembershipPlanner.Step step) {
+        return switch (step) {
+            case MembershipPlanner.Add(String peer, PeerRoles next) ->
+                new Attempt("add Raft peer " + peer, Optional.of(peer), configure(division, known, next));
+            case MembershipPlanner.ChangeRole(String peer, PeerRoles next) ->
+                new Attempt("change the role of Raft peer " + peer, Optional.empty(), configure(division, known, next));
+            case MembershipPlanner.Remove(String peer, PeerRoles next) ->
+                new Attempt("remove Raft peer " + peer, Optional.empty(), configure(division, known, next));
+            case MembershipPlanner.Resign(List<String> successors) -> {
+                LOG.info("this node is no longer a committed voter, transferring leadership to one of {}", successors);
+                yield leadership("transfer leadership", handOver.toFirstOf(preferred(successors, known)));
+            }
+        };
+    }
+
+    private static Attempt leadership(String what, CompletableFuture<Boolean> done) {
+        return new Attempt(what, Optional.empty(), done.thenApply(yes -> yes ? "" : "no other voter took over"));
+    }
+
+    /** Puts nodes in maintenance last, because they would transfer leadership again. */
+    private static List<NodeId> preferred(List<String> successors, Committed known) {
+        return successors.stream()
+                .map(RaftMembership::node)
+                .sorted(Comparator.comparing(
+                        node -> known.nodes().maintenance(node).isPresent()))
+                .toList();
+    }
+
+    private CompletableFuture<String> configure(RaftServer.Division division, Committed known, PeerRoles next) {
+        LOG.info("changing the Raft configuration to voters={} listeners={}", next.voters(), next.listeners());
         var request = new SetConfigurationRequest(
                 submissions.client(),
-                RaftPeerId.valueOf(settings.self().value()),
+                division.getId(),
                 RatisServers.groupId(settings),
                 submissions.nextCall(),
-                voters,
-                listeners);
-        var _ = CompletableFuture.completedFuture(request)
-                .thenComposeAsync(asked -> change(server, asked), threads)
-                .orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS)
+                next.voters().stream().map(id -> peer(division, known, id)).toList(),
+                next.listeners().stream().map(id -> peer(division, known, id)).toList());
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(change -> send(division.getRaftServer(), change), threads)
+                .orTimeout(REQUEST_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((reply, failure) -> {
-                    changed(reply == null ? failure : reply.getException());
-                    return true;
+                    if (reply == null) {
+                        return String.valueOf(failure);
+                    }
+                    return reply.isSuccess() ? "" : String.valueOf(reply.getException());
                 });
     }
 
-    /** The configuration has the node as it was before it was out. */
-    private boolean isOutdated(NodeId node, RaftConfiguration present) {
-        Long out = outAt.get(node);
-        return out != null
-                && present.getPeer(RaftPeerId.valueOf(node.value()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-                        != null
-                && present.getLogEntryIndex() < out;
-    }
-
-    private static CompletableFuture<RaftClientReply> change(RaftServer server, SetConfigurationRequest request) {
+    private static CompletableFuture<RaftClientReply> send(RaftServer server, SetConfigurationRequest request) {
         try {
             return server.setConfigurationAsync(request);
         } catch (IOException e) {
@@ -125,28 +300,33 @@ final class RaftMembership {
         }
     }
 
-    private synchronized void changed(@Nullable Throwable failure) {
-        changing = false;
-        changedAt = System.nanoTime();
-        if (failure != null) {
-            LOG.warn("who has the log was not changed, it is tried again: {}", String.valueOf(failure));
+    /** A peer that is in the configuration keeps its address: Ratis would ignore another one. */
+    private RaftPeer peer(RaftServer.Division division, Committed known, String id) {
+        RaftPeer present =
+                division.getRaftConf().getPeer(RaftPeerId.valueOf(id), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+        String address = present != null
+                ? present.getAddress()
+                : Objects.requireNonNull(known.nodes().members().get(node(id))).address() + ":" + settings.port();
+        return RaftPeer.newBuilder().setId(id).setAddress(address).build();
+    }
+
+    private static PeerRoles roles(ClusterNodes nodes) {
+        SortedSet<String> voters = new TreeSet<>();
+        SortedSet<String> listeners = new TreeSet<>();
+        for (ClusterNode node : nodes.members().values()) {
+            if (!node.isAwaited()) {
+                (node.role() == VotingRole.VOTER ? voters : listeners)
+                        .add(PeerIds.of(node).toString());
+            }
         }
+        return new PeerRoles(voters, listeners);
     }
 
-    private RaftPeer peer(ClusterNode node) {
-        return RaftPeer.newBuilder()
-                .setId(node.id().value())
-                .setAddress(node.address() + ":" + settings.port())
-                .build();
+    private static SortedSet<String> ids(Collection<RaftPeer> peers) {
+        return peers.stream().map(peer -> peer.getId().toString()).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static boolean isSame(List<RaftPeer> wanted, Collection<RaftPeer> present) {
-        return addresses(wanted).equals(addresses(present));
-    }
-
-    private static SortedMap<String, String> addresses(Collection<RaftPeer> peers) {
-        SortedMap<String, String> addresses = new TreeMap<>();
-        peers.forEach(peer -> addresses.put(peer.getId().toString(), peer.getAddress()));
-        return addresses;
+    private static NodeId node(String peer) {
+        return new NodeId(PeerIds.nodeName(peer));
     }
 }

@@ -23,6 +23,7 @@ import java.util.UUID;
  * @param electionMin shortest silence of a leader after which a follower asks for votes, 50 ms..1 min
  * @param electionMax longest such silence, {@code electionMin}..1 min
  * @param start how the log began, or begins
+ * @param disk ID of the data directory, which determines the Ratis peer ID of an enrolled node; may be empty
  */
 public record RaftSettings(
         NodeId self,
@@ -32,7 +33,8 @@ public record RaftSettings(
         String identity,
         Duration electionMin,
         Duration electionMax,
-        LogStart start) {
+        LogStart start,
+        String disk) {
     private static final Duration ELECTION_MIN = Duration.ofMillis(50);
     private static final Duration ELECTION_MAX = Duration.ofMinutes(1);
     private static final int PORT_MAX = 65_535;
@@ -59,9 +61,27 @@ public record RaftSettings(
         }
     }
 
+    /** Creates the settings of a node whose Ratis peer ID is its node ID. */
+    public RaftSettings(
+            NodeId self,
+            SortedMap<NodeId, String> peers,
+            String clusterId,
+            Path directory,
+            String identity,
+            Duration electionMin,
+            Duration electionMax,
+            LogStart start) {
+        this(self, peers, clusterId, directory, identity, electionMin, electionMax, start, "");
+    }
+
+    /** Returns the same settings with the ID of the data directory. */
+    public RaftSettings withDisk(String other) {
+        return new RaftSettings(self, peers, clusterId, directory, identity, electionMin, electionMax, start, other);
+    }
+
     /** Returns the same for a log that begins otherwise. */
     public RaftSettings starting(LogStart other) {
-        return new RaftSettings(self, peers, clusterId, directory, identity, electionMin, electionMax, other);
+        return new RaftSettings(self, peers, clusterId, directory, identity, electionMin, electionMax, other, disk);
     }
 
     private static void requireAddress(NodeId node, String address) {

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.log.LogFigures;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.log.RaftMembers;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RefusedPeer;
@@ -26,7 +27,6 @@ import java.util.function.Consumer;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -67,6 +67,7 @@ public final class RatisLog implements GenerationLog {
     private final PeersOnly guard;
     private final RaftServer server;
     private final RaftHandOver handOver;
+    private final ElectionGate elections;
     private final DiskWatch disk;
     private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-watch").factory());
@@ -96,6 +97,7 @@ public final class RatisLog implements GenerationLog {
                 membership);
         server = RatisServers.start(settings, tuning, READ_TIMEOUT, stateMachine, tls, guard);
         handOver = new RaftHandOver(settings, server, stateMachine, submissions, threads);
+        elections = new ElectionGate(settings, submissions);
         Path log = settings.directory().resolve(settings.groupId().toString()).resolve("current");
         disk = new DiskWatch(settings.directory(), log, events);
     }
@@ -149,10 +151,17 @@ public final class RatisLog implements GenerationLog {
         if (info.isAlive()) {
             leadership.check(info);
             try {
-                membership.check(server, info);
-                look(server.getDivision(RatisServers.groupId(settings)).getRaftLog());
+                RaftServer.Division division = division();
+                look(division.getRaftLog());
+                membership.check(division, handOver);
+                elections.check(division);
             } catch (IOException e) {
-                LOG.debug("who has the log is looked at again", e);
+                LOG.debug("the membership check failed and will be repeated", e);
+            }
+            if (elections.missedElection(info)) {
+                events.fail(
+                        LogFault.OTHER,
+                        "the node was promoted while the leader failed and cannot start an election: restart the node");
             }
         } else {
             events.stopped(
@@ -160,6 +169,10 @@ public final class RatisLog implements GenerationLog {
                     "the Raft server has stopped by itself: look for its last error in the log of the node, then"
                             + " start the node again");
         }
+    }
+
+    RaftServer.Division division() throws IOException {
+        return server.getDivision(RatisServers.groupId(settings));
     }
 
     private void look(RaftLog log) {
@@ -203,7 +216,7 @@ public final class RatisLog implements GenerationLog {
     CompletableFuture<RaftClientReply> submit(long call, Message message, RaftClientRequest.Type type) {
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(submissions.client())
-                .setServerId(RaftPeerId.valueOf(settings.self().value()))
+                .setServerId(server.getId())
                 .setGroupId(RatisServers.groupId(settings))
                 .setCallId(call)
                 .setMessage(message)
@@ -220,9 +233,14 @@ public final class RatisLog implements GenerationLog {
         }
     }
 
+    /** Returns how Raft's own configuration differs from the committed nodes. */
+    public RaftMembers members() {
+        return membership.members();
+    }
+
     /** Returns what this server has done since its start, as Ratis has measured it. */
     public LogFigures figures() {
-        SortedMap<String, Double> values = RaftMetrics.read(settings.self().value());
+        SortedMap<String, Double> values = RaftMetrics.read(server.getId().toString());
         return new LogFigures(
                 count(values, "log_worker.syncTime.count"),
                 seconds(values, "log_worker.syncTime.seconds"),

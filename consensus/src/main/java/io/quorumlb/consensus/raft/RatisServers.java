@@ -62,7 +62,7 @@ final class RatisServers {
         try {
             LogFiles.prepare(settings.directory());
             server = RaftServer.newBuilder()
-                    .setServerId(RaftPeerId.valueOf(settings.self().value()))
+                    .setServerId(PeerIds.of(settings))
                     .setGroup(group(settings))
                     .setStateMachine(stateMachine)
                     .setProperties(RatisProperties.of(settings, tuning, readTimeout))
@@ -98,14 +98,17 @@ final class RatisServers {
             return RaftGroup.valueOf(
                     groupId(settings),
                     RaftPeer.newBuilder()
-                            .setId(settings.self().value())
+                            .setId(PeerIds.of(settings))
                             .setAddress(settings.host() + ":" + settings.port())
                             .setStartupRole(RaftPeerRole.LISTENER)
                             .build());
         }
         List<RaftPeer> peers = settings.peers().entrySet().stream()
                 .map(peer -> RaftPeer.newBuilder()
-                        .setId(peer.getKey().value())
+                        .setId(
+                                peer.getKey().equals(settings.self())
+                                        ? PeerIds.of(settings)
+                                        : RaftPeerId.valueOf(peer.getKey().value()))
                         .setAddress(peer.getValue())
                         .build())
                 .toList();

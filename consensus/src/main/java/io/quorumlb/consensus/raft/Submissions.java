@@ -72,7 +72,7 @@ final class Submissions {
         return cause instanceof NotLeaderException notLeader
                 ? Optional.ofNullable(notLeader.getSuggestedLeader())
                         .map(RaftPeer::getId)
-                        .map(id -> new NodeId(id.toString()))
+                        .map(PeerIds::node)
                 : Optional.empty();
     }
 
