@@ -119,7 +119,7 @@ final class Lbctl {
         try {
             return command.run(session).status();
         } catch (CommandFailure known) {
-            console.say(known.sentence());
+            known.lines().forEach(console::say);
             return known.code().status();
         } catch (RuntimeException defect) {
             console.say("defect in lbctl: %s; report it together with the command line".formatted(defect));

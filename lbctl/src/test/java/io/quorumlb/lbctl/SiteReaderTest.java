@@ -80,7 +80,8 @@ class SiteReaderTest {
             quoteCharacter = '`',
             value = {
                 "pools:~- name: web~  slotts: 5| f:3: pools[0]: field 'slotts' is not known, did you mean 'slots'?",
-                "members:~- address: [fd00::2]:80  # v6| f:2: members[0].address: a single value expected, a text that begins with [ needs quotes: ",
+                "members:~- address: [fd00::2]:80  # v6| f:2: a text that begins with [ needs quotes: ",
+                "listeners:~- vip: [fd00::2]| f:2: listeners[0].vip: a single value expected, a text that begins with [ needs quotes: ",
                 "members:~- name:\u00a0a| f:2: members[0]: fields expected, as in 'name: web' (the line has a no-break space",
                 "members:~- name: @a| f:2: a text that begins with @ needs quotes around it",
                 "members:~\t- name: a| f:2: indent with spaces, tabs are not allowed there",
@@ -103,9 +104,8 @@ class SiteReaderTest {
                 "listeners:~- allPorts: yes| f:2: listeners[0].allPorts: 'yes' is neither true nor false",
                 "listeners:~- protocol: tpc| f:2: listeners[0].protocol: 'tpc' is not known, there are: PROTOCOL_UNSPECIFIED, PROTOCOL_TCP, PROTOCOL_UDP, PROTOCOL_ANY",
                 "pools:~- monitor:~    payload: '!'| f:3: pools[0].monitor.payload: '!' is not Base64",
-                "pools: &a []| f:1: pools: anchors and aliases are not known here",
-                "pools: *a| f:1: pools: anchors and aliases are not known here",
-                "pools:~- name: !!str web| f:2: pools[0].name: tag",
+                "pools: *a| f:1: alias *a has no anchor",
+                "pools:~- name: !!str web| f:2: tag",
                 "- a| f:1: a list is no site",
                 "hello| f:1: 'hello' is no site",
                 "{[1]: 2}| f:1: the name of a field expected",
@@ -197,7 +197,9 @@ class SiteReaderTest {
                 "`");
         return switch (field.getType()) {
             case MESSAGE -> random(message.newBuilderForField(field), random);
-            case STRING -> texts.get(random.nextInt(texts.size()));
+            // In these two an address with a port and an IPv6 prefix are shorthands for other fields.
+            case STRING ->
+                texts.get(random.nextInt(List.of("vip", "prefix").contains(field.getName()) ? 6 : texts.size()));
             case UINT32 -> random.nextInt();
             case UINT64 -> random.nextLong() & Long.MAX_VALUE;
             case BOOL -> random.nextBoolean();
@@ -229,7 +231,7 @@ class SiteReaderTest {
             try {
                 SiteReader.read("f", bent.toString());
             } catch (CommandFailure e) {
-                assertTrue(e.sentence().matches("(?s)f:[0-9]+: .+"), e.sentence());
+                assertTrue(e.lines().getFirst().matches("(?s)f:[0-9]+: .+"), e.sentence());
             }
         }
     }

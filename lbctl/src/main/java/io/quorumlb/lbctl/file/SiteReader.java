@@ -1,251 +1,355 @@
 package io.quorumlb.lbctl.file;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.quorumlb.lbctl.file.YamlNode.Mapping;
+import io.quorumlb.lbctl.file.YamlNode.Scalar;
+import io.quorumlb.lbctl.file.YamlNode.Sequence;
 import io.quorumlb.lbctl.run.CommandFailure;
-import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.text.Nearest;
-import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
-import org.snakeyaml.engine.v2.events.Event;
-import org.snakeyaml.engine.v2.events.NodeEvent;
-import org.snakeyaml.engine.v2.events.ScalarEvent;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Reads a site from YAML: the proto3 JSON of the message in that notation, field names as JSON or the proto file has them.
- * It follows the events of the parser along the message, so what is nested deeper than the message is refused where it
- * begins. Anchors, aliases and tags have no meaning in JSON and are refused.
+ * Reads a manifest: the proto3 JSON of a {@link Site} as YAML, with anchors, merge keys and the command line's spellings
+ * ({@link ManifestKey}). It checks names and types; the cluster checks the values and fills in the defaults.
  */
 public final class SiteReader {
-    /** Looks like a space and is none to YAML; word processors and web pages have it. */
-    private static final char NO_BREAK_SPACE = 0xa0;
+    private final ManifestErrors errors;
+    private final Map<Descriptor, Map<String, ManifestKey>> keys = new HashMap<>();
+    private final Site.Builder site = Site.newBuilder();
 
-    private final String name;
-    private final String text;
-    private final Iterator<Event> events;
-    private int line = 1;
+    /** Field paths to locate, as the API names them, and the lines found so far. */
+    private final Collection<String> pathsToLocate;
 
-    private SiteReader(String name, String text) {
-        this.name = name;
-        this.text = text;
-        LoadSettings settings = LoadSettings.builder()
-                .setLabel(name)
-                .setCodePointLimit(Math.max(1, text.length()))
-                .build();
-        this.events = new Parse(settings).parseString(text).iterator();
+    private final Map<String, Integer> located = new HashMap<>();
+
+    /**
+     * A key of a mapping with its value.
+     *
+     * @param source the mapping in which it is written: 0 for the mapping itself, then the merged ones by precedence
+     */
+    private record Entry(Scalar key, YamlNode value, int source) {}
+
+    private SiteReader(String name, String text, Collection<String> pathsToLocate) {
+        this.errors = new ManifestErrors(name, text);
+        this.pathsToLocate = pathsToLocate;
     }
 
     /**
-     * Returns the site of a text; that of several documents has the objects of all.
+     * Returns the objects of all documents in a text.
      *
      * @param name of the text, for errors
-     * @throws CommandFailure naming text, line and what was expected
+     * @throws CommandFailure listing every error with its line
      */
     public static Site read(String name, String text) {
-        var reader = new SiteReader(name, text);
-        try {
-            return reader.documents();
-        } catch (MarkedYamlEngineException e) {
-            YamlProblem problem = YamlProblem.of(e);
-            reader.line = problem.line();
-            throw reader.failure("", problem.what());
-        } catch (YamlEngineException e) {
-            throw reader.failure("", String.valueOf(e.getMessage()));
-        }
+        var reader = new SiteReader(name, text, List.of());
+        reader.parse(text);
+        reader.errors.throwIfAny();
+        return reader.site.build();
     }
 
-    private Site documents() {
-        Site.Builder site = Site.newBuilder();
-        while (events.hasNext()) {
-            Event event = next();
-            if (event.getEventId() == Event.ID.DocumentStart) {
-                document(site);
-            }
-        }
-        return site.build();
+    /**
+     * Returns the line of each field in a readable text; for a field that is not written there, the line of the closest
+     * enclosing value. Paths of objects that the text does not contain are absent from the result.
+     *
+     * @param paths as in the API's errors, for example {@code members[web/be1].address}
+     */
+    public static Map<String, Integer> locate(String text, Collection<String> paths) {
+        var reader = new SiteReader("", text, paths);
+        reader.parse(text);
+        return Map.copyOf(reader.located);
     }
 
-    private void document(Site.Builder site) {
-        Event event = node("");
-        switch (event.getEventId()) {
-            case MappingStart -> fields(site, "");
-            case Scalar -> {
-                if (!isNull((ScalarEvent) event)) {
-                    throw failure(
-                            "",
-                            "'%s' is no site: segments, pools, members and listeners expected"
-                                    .formatted(((ScalarEvent) event).getValue()));
+    private void parse(String text) {
+        YamlDocuments.parse(text, this::document, problem -> errors.add(problem.line(), "", problem.what()));
+    }
+
+    private void document(YamlNode root) {
+        String expected = " is no site: segments, pools, members and listeners expected";
+        switch (root) {
+            case Mapping mapping -> fields(site, mapping, "");
+            case Sequence _ -> errors.add(root.line(), "", "a list" + expected);
+            case Scalar scalar -> {
+                if (!scalar.isNull()) {
+                    errors.add(root.line(), "", "'" + scalar.value() + "'" + expected);
                 }
             }
-            default -> throw failure("", "a list is no site: segments, pools, members and listeners expected");
         }
     }
 
-    private void fields(Message.Builder message, String path) {
-        SortedSet<Integer> seen = new TreeSet<>();
-        for (Event event = node(path); event.getEventId() != Event.ID.MappingEnd; event = node(path)) {
-            if (!(event instanceof ScalarEvent key)) {
-                throw failure(path, "the name of a field expected");
-            }
-            FieldDescriptor field = field(message, path, key.getValue());
-            String inside = path.isEmpty() ? field.getJsonName() : path + "." + field.getJsonName();
-            if (!seen.add(field.getNumber())) {
-                throw failure(inside, "is there twice, once expected");
-            }
-            value(message, field, inside);
-        }
+    /** Returns the entries of a mapping, followed by those that its merge keys bring in. */
+    private List<Entry> entries(Mapping mapping, String path) {
+        List<Entry> entries = new ArrayList<>();
+        collect(mapping, path, 0, entries);
+        return entries;
     }
 
-    private FieldDescriptor field(Message.Builder message, String path, String word) {
-        List<FieldDescriptor> fields = message.getDescriptorForType().getFields();
-        Optional<FieldDescriptor> known = fields.stream()
-                .filter(field ->
-                        field.getJsonName().equals(word) || field.getName().equals(word))
-                .findFirst();
-        return known.orElseThrow(() -> {
-            List<String> names =
-                    fields.stream().map(FieldDescriptor::getJsonName).toList();
-            return failure(
-                    path,
-                    "field '%s' is not known, %s"
-                            .formatted(
-                                    word,
-                                    Nearest.of(word, names)
-                                            .map("did you mean '%s'?"::formatted)
-                                            .orElse("there are: " + String.join(", ", names))));
+    /** Returns the next unused source number. */
+    private int collect(Mapping mapping, String path, int source, List<Entry> entries) {
+        List<YamlNode> merged = new ArrayList<>();
+        for (YamlNode.Entry entry : mapping.entries()) {
+            if (!(entry.key() instanceof Scalar key)) {
+                errors.add(entry.key().line(), path, "the name of a field expected");
+            } else if (key.isMergeKey()) {
+                merged.addAll(entry.value() instanceof Sequence list ? list.items() : List.of(entry.value()));
+            } else {
+                entries.add(new Entry(key, entry.value(), source));
+            }
+        }
+        int next = source + 1;
+        for (YamlNode node : merged) {
+            if (node instanceof Mapping other) {
+                next = collect(other, path, next, entries);
+            } else {
+                errors.add(node.line(), path, "<< takes a mapping or a list of mappings, as in '<<: *defaults'");
+            }
+        }
+        return next;
+    }
+
+    /** Reads a mapping into a message, and returns the line of each field. */
+    private Map<String, Integer> fields(Message.Builder message, Mapping mapping, String path) {
+        Map<String, Integer> lines = new HashMap<>();
+        Map<FieldDescriptor, Integer> sources = new HashMap<>();
+        for (Entry entry : entries(mapping, path)) {
+            if (errors.isFull()) {
+                break;
+            }
+            if (path.isEmpty() && entry.key().value().startsWith(ManifestKey.EXTENSION_PREFIX)) {
+                continue;
+            }
+            key(message.getDescriptorForType(), entry.key(), path).ifPresent(key -> {
+                var target = new Target(
+                        message, key, path.isEmpty() ? key.name() : path + "." + key.name(), entry, sources, lines);
+                if (target.claim(key.field())) {
+                    target.read();
+                }
+            });
+        }
+        return lines;
+    }
+
+    private Optional<ManifestKey> key(Descriptor message, Scalar word, String path) {
+        Map<String, ManifestKey> known = keys.computeIfAbsent(message, _ -> {
+            Map<String, ManifestKey> bySpelling = new LinkedHashMap<>();
+            ManifestKey.of(message).forEach(key -> key.spellings().forEach(spelling -> bySpelling.put(spelling, key)));
+            return bySpelling;
         });
+        if (!known.containsKey(word.value())) {
+            List<String> names = message.getFields().stream()
+                    .map(FieldDescriptor::getJsonName)
+                    .toList();
+            String hint = Nearest.of(word.value(), List.copyOf(known.keySet()))
+                    .map("did you mean '%s'?"::formatted)
+                    .orElse("there are: " + String.join(", ", names)
+                            + (path.isEmpty() ? "; keys that begin with x- are ignored and can hold anchors" : ""));
+            errors.add(word.line(), path, "field '%s' is not known, %s".formatted(word.value(), hint));
+        }
+        return Optional.ofNullable(known.get(word.value()));
     }
 
-    private void value(Message.Builder message, FieldDescriptor field, String path) {
-        Event event = node(path);
-        if (event instanceof ScalarEvent scalar && isNull(scalar)) {
-            return;
-        }
-        if (field.isMapField()) {
-            entries(message, field, path, event);
-            return;
-        }
-        if (!field.isRepeated()) {
-            message.setField(field, single(message, field, path, event));
-            return;
-        }
-        if (event.getEventId() != Event.ID.SequenceStart) {
-            throw failure(path, "a list expected");
-        }
-        int index = 0;
-        for (Event entry = node(path); entry.getEventId() != Event.ID.SequenceEnd; entry = node(path)) {
-            message.addRepeatedField(field, single(message, field, path + "[" + index + "]", entry));
-            index++;
-        }
-    }
+    /** One key of one message, while its value is read. */
+    private final class Target {
+        private final Message.Builder message;
+        private final ManifestKey key;
+        private final FieldDescriptor field;
+        private final String path;
+        private final Entry entry;
+        private final Map<FieldDescriptor, Integer> sources;
+        private final Map<String, Integer> lines;
 
-    /** Reads a map of texts to texts; of its entries the key is field 1 and the value field 2. */
-    private void entries(Message.Builder message, FieldDescriptor field, String path, Event event) {
-        if (event.getEventId() != Event.ID.MappingStart) {
-            throw failure(path, "keys and values expected, as in 'site: a'");
+        Target(
+                Message.Builder message,
+                ManifestKey key,
+                String path,
+                Entry entry,
+                Map<FieldDescriptor, Integer> sources,
+                Map<String, Integer> lines) {
+            this.message = message;
+            this.key = key;
+            this.field = key.field();
+            this.path = path;
+            this.entry = entry;
+            this.sources = sources;
+            this.lines = lines;
         }
-        SortedSet<String> seen = new TreeSet<>();
-        for (Event entry = node(path); entry.getEventId() != Event.ID.MappingEnd; entry = node(path)) {
-            if (!(entry instanceof ScalarEvent key)) {
-                throw failure(path, "a key expected");
-            }
-            String inside = path + "." + key.getValue();
-            if (!seen.add(key.getValue())) {
-                throw failure(inside, "is there twice, once expected");
-            }
-            Event begin = node(inside);
-            if (!(begin instanceof ScalarEvent value)) {
-                throw failure(inside, "a single value expected" + unquoted(begin));
-            }
-            message.addRepeatedField(
-                    field,
-                    message.newBuilderForField(field)
-                            .setField(field.getMessageType().findFieldByNumber(1), key.getValue())
-                            .setField(field.getMessageType().findFieldByNumber(2), value.getValue())
-                            .build());
-        }
-    }
 
-    private Object single(Message.Builder message, FieldDescriptor field, String path, Event event) {
-        if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-            if (event.getEventId() != Event.ID.MappingStart) {
-                throw failure(path, "fields expected, as in 'name: web'");
+        /** Returns true if the field is still unset. Setting it twice in one mapping is an error; a merged value yields. */
+        boolean claim(FieldDescriptor claimed) {
+            Integer earlier = sources.putIfAbsent(claimed, entry.source());
+            if (earlier == null) {
+                lines.put(claimed.getName(), entry.key().line());
+            } else if (earlier == entry.source()) {
+                String subject = claimed.equals(field) ? "" : claimed.getJsonName() + " ";
+                errors.add(entry.key().line(), path, subject + "is there twice, once expected");
+            }
+            return earlier == null;
+        }
+
+        void read() {
+            YamlNode value = entry.value();
+            if (value instanceof Scalar scalar && scalar.isNull()) {
+                return;
+            }
+            if (field.isMapField()) {
+                map(value);
+            } else if (!field.isRepeated()) {
+                single(value, path);
+            } else if (value instanceof Sequence list) {
+                for (int index = 0; index < list.items().size() && !errors.isFull(); index++) {
+                    single(list.items().get(index), path + "[" + index + "]");
+                }
+            } else {
+                errors.add(value.line(), path, "a list expected");
+            }
+        }
+
+        /** Reads a map of strings; in its entry messages the key is field 1 and the value field 2. */
+        private void map(YamlNode value) {
+            if (!(value instanceof Mapping mapping)) {
+                errors.add(value.line(), path, "keys and values expected, as in 'site: a'");
+                return;
+            }
+            Map<String, Integer> seen = new HashMap<>();
+            for (Entry pair : entries(mapping, path)) {
+                String inside = path + "." + pair.key().value();
+                Integer earlier = seen.putIfAbsent(pair.key().value(), pair.source());
+                if (earlier != null) {
+                    if (earlier == pair.source()) {
+                        errors.add(pair.key().line(), inside, "is there twice, once expected");
+                    }
+                } else if (pair.value() instanceof Scalar text) {
+                    message.addRepeatedField(
+                            field,
+                            message.newBuilderForField(field)
+                                    .setField(
+                                            field.getMessageType().findFieldByNumber(1),
+                                            pair.key().value())
+                                    .setField(field.getMessageType().findFieldByNumber(2), text.value())
+                                    .build());
+                } else {
+                    rejectCollection(pair.value(), inside);
+                }
+            }
+        }
+
+        private void single(YamlNode value, String at) {
+            try {
+                if (value instanceof Scalar scalar && expand(scalar)) {
+                    return;
+                }
+                if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                    nested(value, at);
+                } else if (!(value instanceof Scalar scalar)) {
+                    rejectCollection(value, at);
+                } else if (key.syntax() == ManifestKey.Syntax.JSON) {
+                    store(ScalarText.parse(field, scalar.value()));
+                } else {
+                    errors.add(
+                            value.line(),
+                            at,
+                            "'%s' is not %s"
+                                    .formatted(
+                                            scalar.value(),
+                                            key.shorthand().orElseThrow().expected()));
+                }
+            } catch (IllegalArgumentException e) {
+                errors.add(value.line(), at, e.getMessage() + shorthandHint());
+            }
+        }
+
+        /** Returns true if the value is the key's shorthand; the fields that it stands for are set then. */
+        private boolean expand(Scalar value) {
+            Optional<Message> expanded = key.shorthand().flatMap(shorthand -> shorthand.expand(value.value(), message));
+            expanded.ifPresent(fields -> {
+                Message.Builder unclaimed = fields.toBuilder();
+                for (FieldDescriptor set : fields.getAllFields().keySet()) {
+                    if (!set.equals(field) && !claim(set)) {
+                        unclaimed.clearField(set);
+                    }
+                }
+                message.mergeFrom(unclaimed.build());
+            });
+            return expanded.isPresent();
+        }
+
+        private void nested(YamlNode value, String at) {
+            if (!(value instanceof Mapping mapping)) {
+                errors.add(value.line(), at, "fields expected, as in 'name: web'" + shorthandHint());
+                return;
             }
             Message.Builder part = message.newBuilderForField(field);
-            fields(part, path);
-            return part.build();
+            Map<String, Integer> inner = fields(part, mapping, at);
+            Message built = part.build();
+            store(built);
+            if (message instanceof Site.Builder) {
+                locate(field, built, mapping.line(), inner);
+            } else if (!field.isRepeated()) {
+                inner.forEach((name, line) -> lines.put(field.getName() + "." + name, line));
+            }
         }
-        if (!(event instanceof ScalarEvent scalar)) {
-            throw failure(path, "a single value expected" + unquoted(event));
+
+        private void store(Object value) {
+            if (field.isRepeated()) {
+                message.addRepeatedField(field, value);
+            } else {
+                message.setField(field, value);
+            }
         }
-        try {
-            return ScalarText.parse(field, scalar.getValue());
-        } catch (IllegalArgumentException e) {
-            throw failure(path, String.valueOf(e.getMessage()));
+
+        private String shorthandHint() {
+            return key.shorthand()
+                    .filter(_ -> key.syntax() == ManifestKey.Syntax.JSON)
+                    .map(shorthand -> "; also accepted: " + shorthand.expected())
+                    .orElse("");
         }
     }
 
-    /** An address such as [fd00::1]:80 begins a list unless it stands in quotes. */
-    private String unquoted(Event event) {
-        return event.getStartMark()
-                .flatMap(mark -> text.lines()
-                        .skip(mark.getLine())
-                        .findFirst()
-                        .map(written -> written.substring(Math.min(mark.getColumn(), written.length()))))
-                .filter(written -> written.startsWith("[") || written.startsWith("{"))
-                .map(written -> ", a text that begins with %s needs quotes: \"%s\""
+    /** Reports a list or mapping in place of a single value: unquoted, an address such as [fd00::1]:80 starts a list. */
+    private void rejectCollection(YamlNode value, String path) {
+        if (errors.isFull()) {
+            return;
+        }
+        int column = switch (value) {
+            case Sequence list -> list.column();
+            case Mapping mapping -> mapping.column();
+            case Scalar _ -> 0;
+        };
+        String line = errors.line(value.line());
+        String written = line.substring(Math.min(column, line.length()));
+        String hint = written.startsWith("[") || written.startsWith("{")
+                ? ", a text that begins with %s needs quotes: \"%s\""
                         .formatted(
                                 written.charAt(0),
-                                written.replaceFirst("\\s+#.*", "").strip()))
-                .orElse("");
+                                written.replaceFirst("\\s+#.*", "").strip())
+                : "";
+        errors.add(value.line(), path, "a single value expected" + hint);
     }
 
-    private static boolean isNull(ScalarEvent scalar) {
-        return scalar.isPlain() && List.of("", "~", "null").contains(scalar.getValue());
-    }
-
-    /** Returns the next event; one that begins a value has neither anchor nor tag. */
-    private Event node(String path) {
-        Event event = next();
-        if (event.getEventId() == Event.ID.Alias
-                || (event instanceof NodeEvent node && node.getAnchor().isPresent())) {
-            throw failure(path, "anchors and aliases are not known here: write the value itself");
+    private void locate(FieldDescriptor list, Message object, int objectLine, Map<String, Integer> lines) {
+        if (pathsToLocate.isEmpty()) {
+            return;
         }
-        if (event instanceof ScalarEvent scalar && scalar.getTag().isPresent()) {
-            throw failure(
-                    path, "tag %s is not known here".formatted(scalar.getTag().get()));
+        Object name = object.getField(object.getDescriptorForType().findFieldByName("name"));
+        String prefix = "%s[%s]"
+                .formatted(list.getName(), object instanceof Member member ? member.getPool() + "/" + name : name);
+        for (String path : pathsToLocate) {
+            if (path.equals(prefix) || path.startsWith(prefix + ".")) {
+                String field = path.substring(Math.min(path.length(), prefix.length() + 1));
+                while (!lines.containsKey(field) && field.contains(".")) {
+                    field = field.substring(0, field.lastIndexOf('.'));
+                }
+                located.put(path, lines.getOrDefault(field, objectLine));
+            }
         }
-        return event;
-    }
-
-    private Event next() {
-        Event event = events.next();
-        line = event.getStartMark().map(mark -> mark.getLine() + 1).orElse(line);
-        return event;
-    }
-
-    private CommandFailure failure(String path, String what) {
-        boolean invisible = text.lines()
-                .skip(line - 1L)
-                .findFirst()
-                .filter(it -> it.indexOf(NO_BREAK_SPACE) >= 0)
-                .isPresent();
-        return new CommandFailure(
-                ExitCode.USAGE,
-                "%s:%d: %s%s%s"
-                        .formatted(
-                                name,
-                                line,
-                                path.isEmpty() ? "" : path + ": ",
-                                what,
-                                invisible ? " (the line has a no-break space: type an ordinary one)" : ""));
     }
 }

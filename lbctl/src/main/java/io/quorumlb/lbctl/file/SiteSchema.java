@@ -4,18 +4,25 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.quorumlb.proto.v1.Site;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Writes the JSON Schema of a site file, from the descriptors of the messages: for editors. It knows the names of fields
- * that JSON has; {@link SiteReader} knows those of the proto file as well.
- */
+/** Writes the JSON Schema of a manifest, for editors. It has the same {@link ManifestKey}s as {@link SiteReader}. */
 public final class SiteSchema {
     private static final long UINT32_MAX = 0xffff_ffffL;
+    private static final Pattern LETTER = Pattern.compile("[a-z]");
+
+    /** The reader takes every scalar as text, so {@code rack: 7} and {@code expectStatus: 200} need no quotes. */
+    private static final String TEXT = "{\"type\": [\"string\", \"number\", \"boolean\", \"null\"]}";
+
+    private static final String WHOLE_NUMBER =
+            "\"type\": [\"integer\", \"string\", \"null\"], \"pattern\": \"^[+]?[0-9]+$\", \"minimum\": 0";
 
     /** By name of the message, so that the text is the same whenever it is written. */
     private final Map<String, String> definitions = new TreeMap<>();
@@ -41,41 +48,86 @@ public final class SiteSchema {
                 """.formatted(site, definitions);
     }
 
-    /** Returns what stands between the braces of an object's schema. */
+    /** Returns the keywords of an object's schema. Editors complete the camel-case names; the other cases refer to them. */
     private String body(Descriptor message, String indent) {
-        String fields = message.getFields().stream()
-                .map(field -> "%s  \"%s\": %s".formatted(indent, field.getJsonName(), type(field)))
-                .collect(Collectors.joining(",\n"));
-        return "%s\"type\": \"object\",\n%s\"additionalProperties\": false,\n%s\"properties\": {\n%s\n%s}"
-                .formatted(indent, indent, indent, fields, indent);
-    }
-
-    private String type(FieldDescriptor field) {
-        if (field.isMapField()) {
-            return "{\"type\": \"object\", \"additionalProperties\": {\"type\": \"string\"}}";
+        boolean root = message.equals(Site.getDescriptor());
+        String self = root ? "#" : "#/$defs/" + message.getName();
+        List<String> properties = new ArrayList<>();
+        List<String> patterns = new ArrayList<>();
+        for (ManifestKey key : ManifestKey.of(message)) {
+            properties.add("%s  \"%s\": %s".formatted(indent, key.name(), type(key)));
+            List<String> spellings = key.spellings();
+            if (spellings.size() > 1) {
+                patterns.add("%s  %s: {\"$ref\": \"%s/properties/%s\"}"
+                        .formatted(
+                                indent,
+                                pattern(String.join("|", spellings.subList(1, spellings.size()))),
+                                self,
+                                key.name()));
+            }
         }
-        return field.isRepeated() ? "{\"type\": \"array\", \"items\": %s}".formatted(single(field)) : single(field);
+        patterns.add("%s  \"^<<$\": {\"type\": [\"object\", \"array\"]}".formatted(indent));
+        if (root) {
+            patterns.add("%s  \"^%s\": true".formatted(indent, ManifestKey.EXTENSION_PREFIX));
+        }
+        return Stream.of(
+                        "\"type\": [\"object\", \"null\"]",
+                        "\"additionalProperties\": false",
+                        "\"properties\": {\n%s\n%s}".formatted(String.join(",\n", properties), indent),
+                        "\"patternProperties\": {\n%s\n%s}".formatted(String.join(",\n", patterns), indent))
+                .collect(Collectors.joining(",\n" + indent, indent, ""));
     }
 
-    private String single(FieldDescriptor field) {
+    private String type(ManifestKey key) {
+        if (key.field().isMapField()) {
+            return "{\"type\": [\"object\", \"null\"], \"patternProperties\": {\"^<<$\": true}, \"additionalProperties\": %s}"
+                    .formatted(TEXT);
+        }
+        List<String> forms = new ArrayList<>();
+        if (key.syntax() == ManifestKey.Syntax.JSON) {
+            forms.addAll(jsonForms(key.field()));
+        }
+        key.shorthand().ifPresent(shorthand -> {
+            forms.add("{\"type\": [\"string\", \"null\"], \"pattern\": %s}"
+                    .formatted(pattern(shorthand.pattern().pattern())));
+            shorthand.unquotedSchema().ifPresent(forms::add);
+        });
+        String single = forms.size() == 1 ? forms.getFirst() : "{\"anyOf\": [%s]}".formatted(String.join(", ", forms));
+        return key.field().isRepeated() ? "{\"type\": [\"array\", \"null\"], \"items\": %s}".formatted(single) : single;
+    }
+
+    private List<String> jsonForms(FieldDescriptor field) {
         return switch (field.getType()) {
-            case STRING -> "{\"type\": \"string\"}";
-            case UINT32 -> "{\"type\": \"integer\", \"minimum\": 0, \"maximum\": %d}".formatted(UINT32_MAX);
-            case UINT64 -> "{\"type\": [\"integer\", \"string\"], \"minimum\": 0}";
-            case BOOL -> "{\"type\": \"boolean\"}";
-            case BYTES -> "{\"type\": \"string\", \"contentEncoding\": \"base64\"}";
-            case ENUM -> "{\"enum\": [%s]}".formatted(words(field.getEnumType().getValues()));
-            case MESSAGE -> reference(field.getMessageType());
+            case STRING -> List.of(TEXT);
+            case UINT32 -> List.of("{%s, \"maximum\": %d}".formatted(WHOLE_NUMBER, UINT32_MAX));
+            case UINT64 -> List.of("{%s}".formatted(WHOLE_NUMBER));
+            case BOOL -> List.of("{\"enum\": [true, false, \"true\", \"false\", null]}");
+            case BYTES -> List.of("{\"type\": [\"string\", \"null\"], \"contentEncoding\": \"base64\"}");
+            case ENUM -> enumForms(field.getEnumType().getValues());
+            case MESSAGE -> List.of(reference(field.getMessageType()));
             default -> throw new IllegalStateException("no site has a field of type " + field.getType());
         };
     }
 
-    private static String words(List<EnumValueDescriptor> values) {
-        return Stream.concat(
-                        values.stream().map(EnumValueDescriptor::getName),
-                        values.stream().filter(value -> value.getNumber() != 0).map(ScalarText::shortWord))
+    /** Editors offer the listed names; the pattern also admits the short names in any case, as the reader does. */
+    private static List<String> enumForms(List<EnumValueDescriptor> values) {
+        List<String> shortNames = values.stream()
+                .filter(value -> value.getNumber() != 0)
+                .map(ScalarText::shortWord)
+                .toList();
+        String listed = Stream.concat(values.stream().map(EnumValueDescriptor::getName), shortNames.stream())
                 .map(word -> "\"" + word + "\"")
                 .collect(Collectors.joining(", "));
+        String anyCase = LETTER.matcher(String.join("|", shortNames).replace("-", "[-_]"))
+                .replaceAll(letter -> "[" + letter.group() + letter.group().toUpperCase(Locale.ROOT) + "]");
+        return List.of(
+                "{\"enum\": [%s]}".formatted(listed),
+                "{\"type\": [\"string\", \"null\"], \"pattern\": %s}".formatted(pattern(anyCase)));
+    }
+
+    /** Returns a regular expression as a JSON string that must match the whole value. */
+    private static String pattern(String expression) {
+        return "\"^(?:%s)$\"".formatted(expression.replace("\\", "\\\\"));
     }
 
     private String reference(Descriptor message) {

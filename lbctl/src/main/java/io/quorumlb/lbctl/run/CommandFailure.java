@@ -1,10 +1,15 @@
 package io.quorumlb.lbctl.run;
 
+import java.util.List;
+import java.util.Optional;
+
 /** Ends a command with a sentence for people and an exit code; never shown as a stack trace. */
 public final class CommandFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ExitCode code;
+    private final transient List<String> lines;
+    private final transient Optional<Rejection> rejection;
 
     /**
      * Creates a failure.
@@ -13,8 +18,39 @@ public final class CommandFailure extends RuntimeException {
      * @param sentence what happened and what to do next
      */
     public CommandFailure(ExitCode code, String sentence) {
-        super(sentence, null, false, false);
+        this(code, List.of(sentence));
+    }
+
+    /** Creates a failure that is printed as several lines. */
+    public CommandFailure(ExitCode code, List<String> lines) {
+        this(code, lines, Optional.empty());
+    }
+
+    private CommandFailure(ExitCode code, List<String> lines, Optional<Rejection> rejection) {
+        super(String.join("\n", lines), null, false, false);
         this.code = code;
+        this.lines = List.copyOf(lines);
+        this.rejection = rejection;
+    }
+
+    /** Returns this failure with the details that the node sent. */
+    public CommandFailure withRejection(Rejection details) {
+        return new CommandFailure(code, lines, Optional.of(details));
+    }
+
+    /** Returns this failure with another exit code. */
+    public CommandFailure withCode(ExitCode other) {
+        return new CommandFailure(other, lines, rejection);
+    }
+
+    /** Returns the details, if a node rejected the request and sent them. */
+    public Optional<Rejection> rejection() {
+        return rejection;
+    }
+
+    /** Returns the lines to print. */
+    public List<String> lines() {
+        return lines;
     }
 
     /** Returns what the process ends with. */

@@ -1,0 +1,81 @@
+package io.quorumlb.lbctl.file;
+
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Collects the errors of one manifest, so that a single run reports all of them. */
+final class ManifestErrors {
+    private static final int ERRORS_MAX = 100;
+
+    /** Looks like a space but is none in YAML; it comes from word processors and web pages. */
+    private static final char NO_BREAK_SPACE = 0xa0;
+
+    private final String name;
+    private final String text;
+
+    /** The path at which each error was first seen: an error in an anchored value recurs at every alias. */
+    private final Map<YamlProblem, String> paths = new LinkedHashMap<>();
+
+    private boolean truncated;
+
+    ManifestErrors(String name, String text) {
+        this.name = name;
+        this.text = text;
+    }
+
+    /** Records an error; the path is empty for the document itself. */
+    void add(int line, String path, String message) {
+        var problem = new YamlProblem(line, message);
+        if (paths.size() < ERRORS_MAX) {
+            paths.putIfAbsent(problem, path);
+        } else if (!paths.containsKey(problem)) {
+            truncated = true;
+        }
+    }
+
+    /** Returns true if further errors are dropped, so that reading on is pointless. */
+    boolean isFull() {
+        return truncated;
+    }
+
+    /** Returns the text of a line, counted from 1; empty beyond the last one. */
+    String line(int number) {
+        return text.lines().skip(number - 1L).findFirst().orElse("");
+    }
+
+    /**
+     * Returns normally if there is no error.
+     *
+     * @throws CommandFailure with one line for each error, in the order of the file
+     */
+    void throwIfAny() {
+        if (paths.isEmpty()) {
+            return;
+        }
+        List<String> lines = new ArrayList<>();
+        paths.entrySet().stream()
+                .sorted(Comparator.comparingInt(error -> error.getKey().line()))
+                .forEach(error -> lines.add(format(error.getKey(), error.getValue())));
+        if (truncated) {
+            lines.add("%s: only the first %d errors are shown".formatted(name, ERRORS_MAX));
+        }
+        throw new CommandFailure(ExitCode.USAGE, lines);
+    }
+
+    private String format(YamlProblem problem, String path) {
+        return "%s:%d: %s%s%s"
+                .formatted(
+                        name,
+                        problem.line(),
+                        path.isEmpty() ? "" : path + ": ",
+                        problem.what(),
+                        line(problem.line()).indexOf(NO_BREAK_SPACE) >= 0
+                                ? " (the line has a no-break space: type an ordinary one)"
+                                : "");
+    }
+}

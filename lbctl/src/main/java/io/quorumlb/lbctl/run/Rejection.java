@@ -1,0 +1,21 @@
+package io.quorumlb.lbctl.run;
+
+import java.util.List;
+
+/**
+ * The machine-readable details of a node's error.
+ *
+ * @param reason as in google.rpc.ErrorInfo, for example {@code CHANGED}
+ * @param errors the rejected fields; at least one
+ */
+public record Rejection(String reason, List<FieldError> errors) {
+    /** Copies the list. */
+    public Rejection {
+        errors = List.copyOf(errors);
+    }
+
+    /** Returns true if the request expected another revision than the current one. */
+    public boolean isConflict() {
+        return reason.equals("CHANGED");
+    }
+}
