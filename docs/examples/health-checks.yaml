@@ -1,15 +1,13 @@
-# What pools can ask of their members, and names as hosts have them.
+# HTTPS, gRPC and TLS health checks; members named like their hosts.
 segments:
-- name: p2
-  prefix: 10.20.0.0/24
-  prefix6: fd00:20::/64
-  gateways:
-  - {node: n1, address: 10.20.0.251}
+- name: backend
+  prefix: 10.42.0.0/24
+  gateways: [n1=10.42.0.251]
 pools:
-- name: Shop_web
+- name: store
   slots: 256
   monitor:
-    type: MONITOR_TYPE_HTTPS
+    type: https
     path: /health
     headers: {Host: shop.example.com, X-Probe: quorumlb}
     expectStatus: 200-299,401
@@ -27,34 +25,18 @@ pools:
       AL51IfXL4BR74/lIezmPf9vtr8JtQUFRYxoJoKhhfbGAAiEAw1pmqCswkDJFXu2Y
       I8PxnfVmZC16XxCAGsTAXa5RJFk=
       -----END CERTIFICATE-----
-    intervalMillis: 1000
-    timeoutMillis: 500
-    rise: 2
-    fall: 3
 - name: cart
   slots: 256
-  monitor:
-    type: MONITOR_TYPE_GRPC
-    service: shop.Cart
-    intervalMillis: 1000
-    timeoutMillis: 500
-    rise: 2
-    fall: 3
-- name: mail
+  monitor: {type: grpc, service: shop.Cart}
+- name: imap
   slots: 256
-  monitor:
-    type: MONITOR_TYPE_TLS
-    tls: PROBE_TLS_ANY
-    intervalMillis: 5000
-    timeoutMillis: 1000
-    rise: 1
-    fall: 2
+  monitor: {type: tls, tls: any, interval: 5s, timeout: 1s, rise: 1, fall: 2}
 members:
-- {name: web-01.example.com, pool: Shop_web, segment: p2, address: "10.20.0.2:8443", weight: 100}
-- {name: web-02.example.com, pool: Shop_web, segment: p2, address: "10.20.0.3:8443", weight: 100}
-- {name: cart-01.example.com, pool: cart, segment: p2, address: "10.20.0.2:9090", weight: 100}
-- {name: mail-01.example.com, pool: mail, segment: p2, address: "10.20.0.2:993", weight: 100}
+- {name: web-01.example.com, pool: store, segment: backend, address: 10.42.0.2:8443}
+- {name: web-02.example.com, pool: store, segment: backend, address: 10.42.0.3:8443}
+- {name: cart-01.example.com, pool: cart, segment: backend, address: 10.42.0.2:9090}
+- {name: mail-01.example.com, pool: imap, segment: backend, address: 10.42.0.2:993}
 listeners:
-- {name: Shop_web, vip: 10.99.0.10, protocol: PROTOCOL_TCP, port: 443, pool: Shop_web}
-- {name: cart, vip: 10.99.0.10, protocol: PROTOCOL_TCP, port: 9090, pool: cart}
-- {name: mail, vip: 10.99.0.10, protocol: PROTOCOL_TCP, port: 993, pool: mail}
+- {name: store, vip: 10.99.0.22, port: 443, pool: store}
+- {name: cart, vip: 10.99.0.22, port: 9090, pool: cart}
+- {name: imap, vip: 10.99.0.22, port: 993, pool: imap}

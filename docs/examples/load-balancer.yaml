@@ -1,32 +1,30 @@
-# A load balancer with one VIP of each version of IP, and labels to find objects by: lbctl member list -l rack=7
+# A load balancer with an IPv4 and an IPv6 VIP, and labels to select objects by: lbctl member list -l rack=7
+# Top-level keys that begin with x- are ignored; they can hold anchors.
+x-pool: &pool
+  labels: {team: shop, tier: web}
+  monitor: {type: http, path: /health, interval: 2s}
 segments:
-- name: p2
-  prefix: 10.20.0.0/24
-  prefix6: fd00:20::/64
+- name: shop
+  prefix: 10.43.0.0/24
+  prefix6: fd00:43::/64
   labels: {site: a}
   gateways:
-  - {node: n1, address: 10.20.0.251}
-  - {node: n1, address: "fd00:20::251"}
+  - {node: n1, address: 10.43.0.251}
+  - {node: n1, address: "fd00:43::251"}
 pools:
-- name: web
-  slots: 1024
-  labels: {team: shop, tier: web}
-  monitor: {type: MONITOR_TYPE_HTTP, path: /health, intervalMillis: 1000, timeoutMillis: 500, rise: 2, fall: 3}
-- name: web6
-  slots: 1024
-  labels: {team: shop, tier: web}
-  monitor: {type: MONITOR_TYPE_HTTP, path: /health, intervalMillis: 1000, timeoutMillis: 500, rise: 2, fall: 3}
+- {<<: *pool, name: shop}
+- {<<: *pool, name: shop6}
 members:
-- {name: be1, pool: web, segment: p2, address: "10.20.0.2:8080", labels: {rack: "7"}}
-- {name: be2, pool: web, segment: p2, address: "10.20.0.3:8080", labels: {rack: "8"}}
-- {name: be1, pool: web6, segment: p2, address: "[fd00:20::2]:8080", labels: {rack: "7"}}
-- {name: be2, pool: web6, segment: p2, address: "[fd00:20::3]:8080", labels: {rack: "8"}}
+- {name: be1, pool: shop, segment: shop, address: 10.43.0.2:8080, labels: {rack: 7}}
+- {name: be2, pool: shop, segment: shop, address: 10.43.0.3:8080, labels: {rack: 8}}
+- {name: be1, pool: shop6, segment: shop, address: "[fd00:43::2]:8080", labels: {rack: 7}}
+- {name: be2, pool: shop6, segment: shop, address: "[fd00:43::3]:8080", labels: {rack: 8}}
 loadBalancers:
 - name: shop
   vip: 10.99.0.30
   vip6: fd00:99::30
-  description: all that sells
+  description: the web shop
   labels: {team: shop}
 listeners:
-- {name: shop-http, loadBalancer: shop, vip: 10.99.0.30, protocol: PROTOCOL_TCP, port: 80, pool: web}
-- {name: shop-http6, loadBalancer: shop, vip: "fd00:99::30", protocol: PROTOCOL_TCP, port: 80, pool: web6}
+- {name: shop-http, loadBalancer: shop, vip: 10.99.0.30, port: 80, pool: shop}
+- {name: shop-http6, loadBalancer: shop, vip: "fd00:99::30", port: 80, pool: shop6}

@@ -22,6 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 class SiteSchemaTest {
     private static final Path DOCS = Path.of("..", "docs");
@@ -49,7 +53,16 @@ class SiteSchemaTest {
     @MethodSource("examples")
     void anExampleIsValidAndReadable(Path example) throws IOException {
         String text = Files.readString(example);
-        assertEquals(List.of(), schema.validate(text, InputFormat.YAML));
+        // Editors resolve aliases before they validate; this validator's own YAML parser does not.
+        Object resolved = new Load(LoadSettings.builder().build()).loadFromString(text);
+        assertEquals(
+                List.of(),
+                schema.validate(
+                        new Dump(DumpSettings.builder()
+                                        .setDereferenceAliases(true)
+                                        .build())
+                                .dumpToString(resolved),
+                        InputFormat.YAML));
         Site site = SiteReader.read(example.toString(), text);
         assertEquals(site, SiteReader.read("written", SiteWriter.write(site)));
         assertEquals(List.of(), schema.validate(SiteWriter.write(site), InputFormat.YAML));

@@ -169,6 +169,7 @@ public final class ApiServer implements AutoCloseable {
                             .maxConnectionIdle(5, TimeUnit.MINUTES)
                             .addServices(clients.services().stream()
                                     .map(clientRequests::of)
+                                    .map(ErrorDetailSchema::addTo)
                                     .toList())
                             .addService(
                                     clientRequests.of(health.getHealthService().bindService())));

@@ -78,7 +78,7 @@ final class Commands {
         if (message.getAlgorithm() == HashAlgorithm.HASH_ALGORITHM_UNSPECIFIED) {
             message.setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(ALGORITHM_DEFAULT));
         }
-        return new Command.CreatePool(valid("pool", () -> ModelCodec.fromWire(message.build())));
+        return new Command.CreatePool(valid("pool", () -> ModelCodec.fromWire(RequestDefaults.fill(message.build()))));
     }
 
     static Command of(DeletePoolRequest request) {
@@ -170,7 +170,7 @@ final class Commands {
                 "listener",
                 request.getListener().toBuilder().clearId().clearRevision().build(),
                 LoadBalancerCalls.vips(state.cluster().model()));
-        Listener listener = valid("listener", () -> ModelCodec.fromWire(message));
+        Listener listener = valid("listener", () -> ModelCodec.fromWire(RequestDefaults.fill(message)));
         VipCheck.objection(state, listener.vip()).ifPresent(objection -> {
             throw Refusals.invalid("listener.vip", objection);
         });
@@ -209,7 +209,8 @@ final class Commands {
             throw Refusals.invalid("monitor", "monitor is not set: all of the pool's health monitor expected");
         }
         return new Command.SetPoolMonitor(
-                named("pool", request.getPool()), valid("monitor", () -> MonitorCodec.fromWire(request.getMonitor())));
+                named("pool", request.getPool()),
+                valid("monitor", () -> MonitorCodec.fromWire(RequestDefaults.fill(request.getMonitor()))));
     }
 
     static Command of(SetLabelsRequest request) {

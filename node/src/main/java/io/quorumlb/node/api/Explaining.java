@@ -1,10 +1,12 @@
 package io.quorumlb.node.api;
 
+import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.FlapPenalty;
 import io.quorumlb.consensus.plan.Plan;
+import io.quorumlb.consensus.plan.Ruling;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
@@ -115,8 +117,9 @@ final class Explaining {
     private void decision() {
         FlapPenalty penalty = state.penalty(member, now);
         Plan plan = GenerationProposals.plan(state, pool, now);
-        response.setRuling(RulingText.WORDS.toWire(HealthHistory.ruling(state, pool, member, now)))
-                .setRulingDetail(RulingText.of(HealthHistory.ruling(state, pool, member, now), pool))
+        Ruling ruling = HealthHistory.ruling(state, pool, member, now);
+        response.setRuling(RulingText.WORDS.toWire(ruling))
+                .setRulingDetail(isHeld(ruling, plan) ? RulingText.held(ruling, pool) : RulingText.of(ruling, pool))
                 .addAllHolds(plan.holds().stream().map(ReportCodec::toWire).toList())
                 .setPenalty(penalty.points())
                 .setHeldDown(penalty.heldDown())
@@ -130,6 +133,18 @@ final class Explaining {
         if (plan instanceof Plan.Commit commit) {
             response.setNextEffectiveWeight(commit.command().effectiveWeights().getOrDefault(member.id(), 0));
         }
+    }
+
+    /** Returns true if the disruption guard keeps the member in although it should be out, or the reverse. */
+    private boolean isHeld(Ruling ruling, Plan plan) {
+        boolean serves =
+                state.cluster().generation(pool.id()).map(this::effective).orElse(0) > 0;
+        boolean differs = switch (ruling) {
+            case DRAINED, WEIGHT_ZERO, CEILING_ZERO, HELD_DOWN -> serves;
+            case MAJORITY_UP, HELD_UP -> !serves;
+            default -> false;
+        };
+        return differs && plan.holds().stream().anyMatch(hold -> hold.code().equals(Guard.DISRUPTION.code()));
     }
 
     private void history() {

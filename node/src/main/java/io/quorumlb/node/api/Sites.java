@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 final class Sites {
     private final NodeState state;
     private final SortedMap<String, HashAlgoVersion> algorithms = new TreeMap<>();
+    private final SortedMap<String, Integer> slots = new TreeMap<>();
     private final SortedMap<String, AdminState> admins = new TreeMap<>();
     private final SortedMap<String, Integer> weights = new TreeMap<>();
     private final SortedMap<String, LoadBalancerState> states = new TreeMap<>();
@@ -43,6 +44,7 @@ final class Sites {
         this.state = state;
         Site present = Site.withCopies(state.cluster().model());
         present.pools().forEach(pool -> algorithms.put(pool.name(), pool.algorithm()));
+        present.pools().forEach(pool -> slots.put(pool.name(), pool.slots()));
         present.loadBalancers()
                 .forEach(owner -> states.put(owner.name(), WireEnums.LOAD_BALANCER_STATE.toWire(owner.service())));
         vips.putAll(LoadBalancerCalls.vips(state.cluster().model()));
@@ -88,7 +90,12 @@ final class Sites {
             cleared.setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(
                     algorithms.getOrDefault(message.getName(), Commands.ALGORITHM_DEFAULT)));
         }
-        return valid("pools[%s]".formatted(message.getName()), () -> ModelCodec.fromWire(cleared.build()));
+        if (message.getSlots() == 0) {
+            cleared.setSlots(slots.getOrDefault(message.getName(), RequestDefaults.SLOTS));
+        }
+        return valid(
+                "pools[%s]".formatted(message.getName()),
+                () -> ModelCodec.fromWire(RequestDefaults.fill(cleared.build())));
     }
 
     private CreateMember member(io.quorumlb.proto.v1.Member message) {
@@ -132,7 +139,7 @@ final class Sites {
         String path = "listeners[%s]".formatted(message.getName());
         var cleared = LoadBalancerCalls.placed(
                 path, message.toBuilder().clearId().clearRevision().build(), vips);
-        Listener listener = valid(path, () -> ModelCodec.fromWire(cleared));
+        Listener listener = valid(path, () -> ModelCodec.fromWire(RequestDefaults.fill(cleared)));
         VipCheck.objection(state, listener.vip()).ifPresent(objection -> {
             throw Refusals.invalid(path + ".vip", path + ": " + objection);
         });

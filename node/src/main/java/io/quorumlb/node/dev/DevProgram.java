@@ -20,7 +20,7 @@ public final class DevProgram {
               --log      show what the nodes log
             'lbctl dev' has its parts fail and heal. Nothing is kept when it ends: 'lbctl export' saves a site.""";
 
-    private static final Duration START_MAX = Duration.ofSeconds(20);
+    private static final Duration NOTICE_INTERVAL = Duration.ofSeconds(10);
 
     private DevProgram() {}
 
@@ -42,12 +42,10 @@ public final class DevProgram {
         out.println("starting three nodes ...");
         try (DevCluster cluster = DevCluster.start(options.ports())) {
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "dev-end"));
-            if (!cluster.await(NodeState::ready, START_MAX)) {
-                throw new IOException("the nodes are not ready after %d s: this machine may be too busy"
-                        .formatted(START_MAX.toSeconds()));
-            }
+            var wait = new StartupWait(out, NOTICE_INTERVAL);
+            wait.until("the nodes", () -> cluster.await(NodeState::ready, Duration.ofSeconds(1)));
             if (options.start() == DevOptions.Start.EXAMPLE) {
-                ExampleSite.apply(options.ports().api(1));
+                ExampleSite.apply(options.ports().api(1), wait);
             }
             out.println(welcome(options));
             Thread.currentThread().join();

@@ -4,6 +4,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
@@ -15,16 +16,20 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** The site that a cluster begins with, so that there is something to look at. */
 final class ExampleSite {
     private static final String FILE = "example.json";
     private static final Duration CALL_MAX = Duration.ofSeconds(10);
-    private static final Duration SERVED_MAX = Duration.ofSeconds(10);
-    private static final Duration LOOK = Duration.ofMillis(20);
+
+    /** Errors of a cluster that is slow or between leaders. Applying the same site again changes nothing. */
+    private static final Set<Status.Code> TRANSIENT = EnumSet.of(
+            Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE, Status.Code.UNKNOWN, Status.Code.ABORTED);
 
     private ExampleSite() {}
 
@@ -32,16 +37,18 @@ final class ExampleSite {
      * Configures it as any client would, and returns once it is served.
      *
      * @param api port of a node for gRPC
-     * @throws IOException if the cluster does not take it, or does not serve it in time
+     * @throws IOException if the cluster rejects it
      */
-    static void apply(int api) throws IOException {
+    static void apply(int api, StartupWait wait) throws IOException, InterruptedException {
         ManagedChannel channel = Grpc.newChannelBuilderForAddress("127.0.0.1", api, InsecureChannelCredentials.create())
                 .build();
         try {
             var request = ApplyRequest.newBuilder();
             read(request);
-            var _ = node(channel).apply(request.build());
-            awaitService(channel);
+            wait.until(
+                    "the example site to be committed",
+                    () -> attempt(() -> node(channel).apply(request.build()).getRevision() > 0));
+            wait.until("the example site to be served", () -> attempt(() -> isServed(channel)));
         } catch (StatusRuntimeException e) {
             throw new IOException("the example site was not taken: " + e.getMessage(), e);
         } finally {
@@ -55,20 +62,25 @@ final class ExampleSite {
         }
     }
 
-    private static void awaitService(ManagedChannel channel) throws IOException {
-        long end = System.nanoTime() + SERVED_MAX.toNanos();
-        while (!isServed(channel)) {
-            if (System.nanoTime() > end) {
-                throw new IOException("the example site is not served after %d s: this machine may be too busy"
-                        .formatted(SERVED_MAX.toSeconds()));
+    private static boolean attempt(BooleanSupplier call) {
+        try {
+            return call.getAsBoolean();
+        } catch (StatusRuntimeException e) {
+            // gRPC reports an interrupt as CANCELLED; the wait ends with it.
+            if (TRANSIENT.contains(e.getStatus().getCode())
+                    || Thread.currentThread().isInterrupted()) {
+                return false;
             }
-            LockSupport.parkNanos(LOOK.toNanos());
+            throw e;
         }
     }
 
     private static boolean isServed(ManagedChannel channel) {
-        return node(channel).listServices(ListServicesRequest.getDefaultInstance()).getServicesList().stream()
-                .allMatch(service -> service.getState() == ServiceState.SERVICE_STATE_SERVING);
+        var services = node(channel)
+                .listServices(ListServicesRequest.getDefaultInstance())
+                .getServicesList();
+        return !services.isEmpty()
+                && services.stream().allMatch(service -> service.getState() == ServiceState.SERVICE_STATE_SERVING);
     }
 
     private static ControlServiceBlockingStub node(ManagedChannel channel) {

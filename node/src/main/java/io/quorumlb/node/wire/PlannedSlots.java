@@ -34,18 +34,23 @@ public final class PlannedSlots {
             Optional<PoolGeneration> present, ClusterState planned, Plan plan, IntFunction<String> name) {
         SortedMap<Integer, Integer> before = slots(present);
         if (!(plan instanceof Plan.Commit commit)) {
-            return listed(before, before, _ -> Movement.Share.NONE, name);
+            return listed(before, before, _ -> Movement.Share.NONE, name, planned.model());
         }
         Optional<PoolGeneration> next = StateMachine.apply(planned, commit.command())
                 .state()
                 .generation(commit.command().poolId());
-        return listed(before, slots(next), commit.movement()::of, name);
+        return listed(before, slots(next), commit.movement()::of, name, planned.model());
     }
 
     /** Returns the slots of the members of a pool that goes. */
     public static List<MemberSlots> gone(Optional<PoolGeneration> present, IntFunction<String> name) {
         SortedMap<Integer, Integer> before = slots(present);
-        return listed(before, new TreeMap<>(), id -> new Movement.Share(0, before.getOrDefault(id, 0), 0), name);
+        return listed(
+                before,
+                new TreeMap<>(),
+                id -> new Movement.Share(0, before.getOrDefault(id, 0), 0),
+                name,
+                Model.empty());
     }
 
     /** Returns the names of the listeners that reach the members of a pool. */
@@ -68,14 +73,22 @@ public final class PlannedSlots {
             SortedMap<Integer, Integer> before,
             SortedMap<Integer, Integer> after,
             IntFunction<Movement.Share> shares,
-            IntFunction<String> name) {
+            IntFunction<String> name,
+            Model model) {
         SortedSet<Integer> ids = new TreeSet<>(before.keySet());
         ids.addAll(after.keySet());
         List<MemberSlots> members = new ArrayList<>();
         for (int id : ids) {
+            // A deleted member stays in the table's base until that is compacted; without slots it is of no interest.
+            boolean deleted =
+                    model.members().find(id).filter(member -> !member.retired()).isEmpty();
+            if (deleted && before.getOrDefault(id, 0) == 0) {
+                continue;
+            }
             Movement.Share share = shares.apply(id);
             members.add(MemberSlots.newBuilder()
                     .setMember(name.apply(id))
+                    .setDeleted(deleted)
                     .setBefore(before.getOrDefault(id, 0))
                     .setAfter(after.getOrDefault(id, 0))
                     .setGained(share.gained())

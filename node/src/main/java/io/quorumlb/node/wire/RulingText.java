@@ -12,7 +12,16 @@ public final class RulingText {
 
     private RulingText() {}
 
-    /** Returns a sentence. */
+    /**
+     * Returns a sentence for a member whose table still differs from its ruling because the disruption guard holds the
+     * pool's configuration back.
+     */
+    public static String held(io.quorumlb.consensus.plan.Ruling ruling, Pool pool) {
+        return "%s, but the disruption guard holds the change back: 'lbctl pool plan %s' shows it"
+                .formatted(of(ruling, pool).split(": ", 2)[0], pool.name());
+    }
+
+    /** Returns a sentence: the cause, a colon, and the effect. */
     public static String of(io.quorumlb.consensus.plan.Ruling ruling, Pool pool) {
         return switch (ruling) {
             case GONE -> "it was deleted";
@@ -29,10 +38,15 @@ public final class RulingText {
             case NO_MAJORITY -> "neither up nor down has a majority of all nodes: it stays as it was committed";
             case SETTLING -> "the leader is new and does not hear a majority yet: it stays as it was committed";
             case DISPUTED ->
-                "a majority sees it down and another node sees it up: it stays as it was committed, for a moment";
+                pool.monitorUntried()
+                        ? "the changed health monitor fails it: it stays as it was committed until the others have been probed too"
+                        : "a majority sees it down and another node sees it up: it stays as it was committed, for a moment";
             case MASS_FAILURE ->
-                "more than %d %% of the pool would be down and not every fresh node agrees: it stays as it was committed"
-                        .formatted(pool.guards().massFailure());
+                pool.monitorUntried()
+                        ? "the changed health monitor fails more than %d %% of the pool: the mass-failure guard keeps it in until it passes, the monitor is changed again or the guard is overridden"
+                                .formatted(pool.guards().massFailure())
+                        : "more than %d %% of the pool would be down and not every fresh node agrees: it stays as it was committed"
+                                .formatted(pool.guards().massFailure());
             case FLAPPING ->
                 "it is up and has changed too often: it stays out until its penalty is below %d"
                         .formatted(pool.guards().flapping().reuse());

@@ -32,10 +32,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** The examples, and whatever becomes of them by bending: applied whole, or refused without a trace. */
+/** Sample sites in plain proto3 JSON spelling, and whatever becomes of them by bending: applied whole, or refused without a trace. */
 @Tag("slow")
 class ApplyFuzzTest {
-    private static final Path EXAMPLES = Path.of("..", "docs", "examples");
+    private static final Path EXAMPLES = Path.of("src", "test", "resources", "sites");
 
     /** What a caller may do wrong; never a defect. */
     private static final Set<Code> REFUSALS = EnumSet.of(

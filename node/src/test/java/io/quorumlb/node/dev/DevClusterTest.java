@@ -63,7 +63,7 @@ class DevClusterTest {
     void start() throws Exception {
         cluster = DevCluster.start(ports);
         assertTrue(cluster.await(NodeState::ready, PATIENCE));
-        ExampleSite.apply(ports.api(1));
+        ExampleSite.apply(ports.api(1), new StartupWait(System.out, PATIENCE));
     }
 
     @AfterAll
