@@ -10,6 +10,7 @@ services:
     tmpfs: [/var/lib/prometheus]
     volumes:
       - ../observe:/opt/observe:ro
+      - ../docs:/opt/docs:ro
       - ./.state/access/ca.crt:/etc/quorumlb/ca.crt:ro
       - ./.state/access/viewer.token:/etc/quorumlb/viewer.token:ro
     networks:

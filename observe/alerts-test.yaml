@@ -28,6 +28,7 @@ tests:
       - {expr: "ALERTS{alertname=\"QuorumlbNodeOutOfService\"}", eval_time: 3m, exp_samples: [{labels: 'ALERTS{alertname="QuorumlbNodeOutOfService",alertstate="pending",job="quorumlb",node="n2",severity="warning"}', value: 1}]}
 
   - name: one that stays away does
+    external_labels: {quorumlb_runbook: "https://wiki.example.com/lb/runbook"}
     interval: 15s
     input_series:
       - {series: 'up{job="quorumlb",instance="a"}', values: "1+0x80"}
@@ -45,11 +46,12 @@ tests:
           - exp_labels: {severity: warning, job: quorumlb, node: n2}
             exp_annotations:
               summary: "Node n2 takes no traffic: the other nodes do not hear it. The other nodes have its part."
-              runbook_url: docs/runbook.md#quorumlb-node-out-of-service
+              runbook_url: https://wiki.example.com/lb/runbook#quorumlb-node-out-of-service
       # One sentence is enough.
       - {eval_time: 19m, alertname: QuorumlbNotWatched}
 
   - name: who tells that nobody serves may die; as long as anybody answers it is told
+    external_url: http://prometheus.example.com:9090
     interval: 15s
     input_series:
       - {series: 'up{job="quorumlb",instance="a"}', values: "1+0x40"}
@@ -66,5 +68,31 @@ tests:
           - exp_labels: {severity: critical, job: quorumlb, listener: web, vip: 10.99.0.10}
             exp_annotations:
               summary: "Nobody serves web (10.99.0.10): 'lbctl status' says why."
-              runbook_url: docs/runbook.md#quorumlb-service-down
+              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-service-down
       - {<<: *told, eval_time: 8m}
+
+  - name: a probe that keeps throwing raises both of its alerts
+    external_url: http://prometheus.example.com:9090
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_role{job="quorumlb",instance="a",role="searching"}', values: "0+0x40"}
+      - {series: 'quorumlb_node_identity{job="quorumlb",instance="a",node="n1"}', values: "1+0x40"}
+      - {series: 'quorumlb_events_total{job="quorumlb",instance="a",code="effect-failed"}', values: "0+0x3 15+15x36"}
+      - {series: 'quorumlb_pool_members_unobserved{job="quorumlb",instance="a",pool="1",pool_name="web"}', values: "0+0x3 2+0x36"}
+    alert_rule_test:
+      - {eval_time: 1m45s, alertname: QuorumlbEffectFails}
+      - {eval_time: 2m45s, alertname: QuorumlbMembersUnobserved}
+      - eval_time: 3m
+        alertname: QuorumlbEffectFails
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, instance: a}
+            exp_annotations:
+              summary: "A probe or another I/O operation of node n1 failed with an internal error: see event=effect-failed in its log."
+              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-effect-fails
+      - eval_time: 3m
+        alertname: QuorumlbMembersUnobserved
+        exp_alerts:
+          - exp_labels: {severity: critical, job: quorumlb, pool_name: web}
+            exp_annotations:
+              summary: "Pool web has members without fresh health check results (2): one that dies keeps its traffic."
+              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-members-unobserved

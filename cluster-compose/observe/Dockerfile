@@ -2,4 +2,4 @@
 FROM quorumlb/base
 RUN apt-get update && apt-get install -y --no-install-recommends prometheus && apt-get clean && rm -rf /var/lib/apt/lists/*
 COPY prometheus.yaml /opt/site/
-ENTRYPOINT ["prometheus", "--config.file=/opt/site/prometheus.yaml", "--storage.tsdb.path=/var/lib/prometheus", "--web.listen-address=172.30.0.20:9090"]
+ENTRYPOINT ["prometheus", "--config.file=/opt/site/prometheus.yaml", "--web.user-assets=/opt/docs", "--web.external-url=http://172.30.0.20:9090", "--storage.tsdb.path=/var/lib/prometheus", "--web.listen-address=172.30.0.20:9090"]

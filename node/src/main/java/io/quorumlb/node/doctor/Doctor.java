@@ -1,6 +1,7 @@
 package io.quorumlb.node.doctor;
 
 import io.quorumlb.node.core.query.Symptoms;
+import io.quorumlb.node.core.report.UnobservedMembers;
 import io.quorumlb.node.core.report.UnservedListeners;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.record.CertificateReport;
@@ -131,6 +132,9 @@ public final class Doctor implements AutoCloseable {
     private static List<Judgement> ofState(NodeState now, MonotonicTime time) {
         List<Judgement> found = new ArrayList<>(LocalJudge.of(Symptoms.of(now, time)));
         found.addAll(LocalJudge.ofService(UnservedListeners.of(now.cluster())));
+        new UnobservedMembers(now, time)
+                .describeAll()
+                .forEach(problem -> found.add(new Judgement("", FindingCode.MEMBERS_UNOBSERVED, problem)));
         return found;
     }
 

@@ -110,6 +110,11 @@ enum FindingCode {
             "Mend what the sentence names on the node itself: its limit of open files (LimitNOFILE, ulimit -n), memory,"
                     + " addresses, routes, its own firewall. Until a minute after the last time it may have no word on who"
                     + " is up; the others decide."),
+    MEMBERS_UNOBSERVED(
+            "members-unobserved",
+            Severity.ERROR,
+            "Run lbctl member explain POOL/MEMBER to see which nodes have no result, and fix their other findings. Until then"
+                    + " a member that dies keeps its traffic."),
     DEAF_LEADER(
             "deaf-leader",
             Severity.ERROR,

@@ -79,6 +79,11 @@ final class StandingMeters {
         meters.gauge("quorumlb.pool.members.serving", "Members that take the pool's traffic", tags, pool.serving());
         meters.gauge(
                 "quorumlb.pool.members.wanted", "Members that are to take the pool's traffic", tags, pool.wanted());
+        meters.gauge(
+                "quorumlb.pool.members.unobserved",
+                "Members without fresh check results from a majority of the nodes",
+                tags,
+                pool.unobserved());
         changed(
                 "quorumlb.pool.changed.seconds",
                 "the pool has been served by the same members",

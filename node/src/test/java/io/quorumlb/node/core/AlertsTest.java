@@ -29,7 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("slow")
 class AlertsTest {
     private static final Path OBSERVE = Path.of("../observe");
-    private static final Pattern RUNBOOK = Pattern.compile("runbook_url: docs/runbook\\.md#(\\S+)");
+    private static final Pattern RUNBOOK =
+            Pattern.compile("runbook_url: '\\{\\{ or \\$externalLabels\\.quorumlb_runbook .*}}#(\\S+)'");
 
     @TempDir
     static Path directory;

@@ -87,8 +87,10 @@ class ServiceMetersTest {
                 web,
                 Optional.of(false),
                 List.of(new PoolStanding.OfMember(be1, false, false, Optional.of(true), 1_700_000_000_000L)),
-                0)));
+                0,
+                1)));
         String text = node.meters.scrape();
+        assertLine(text, "quorumlb_pool_members_unobserved{pool=\"1\",pool_name=\"web\"} 1.0");
         assertLine(text, "quorumlb_pool_up{pool=\"1\",pool_name=\"web\"} 0.0");
         assertLine(text, "quorumlb_pool_members_serving{pool=\"1\",pool_name=\"web\"} 0.0");
         assertLine(text, "quorumlb_pool_refused_packets_total{pool=\"1\",pool_name=\"web\"} 11.0");

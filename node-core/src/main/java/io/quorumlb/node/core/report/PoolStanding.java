@@ -12,8 +12,9 @@ import java.util.Optional;
  * @param up true if somebody takes its traffic; empty if it never had a member that did
  * @param members all that are configured, by id
  * @param sinceMillis since when the same members serve, since 1970; 0 if that is not known
+ * @param unobserved the number of {@link UnobservedMembers}
  */
-public record PoolStanding(Pool pool, Optional<Boolean> up, List<OfMember> members, long sinceMillis) {
+public record PoolStanding(Pool pool, Optional<Boolean> up, List<OfMember> members, long sinceMillis, int unobserved) {
     /** Copies the list. */
     public PoolStanding {
         members = List.copyOf(members);

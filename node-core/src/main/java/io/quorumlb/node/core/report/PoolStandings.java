@@ -16,11 +16,13 @@ public final class PoolStandings {
     private final NodeState state;
     private final ClusterState cluster;
     private final Observations observations;
+    private final UnobservedMembers unobserved;
 
     private PoolStandings(NodeState state, MonotonicTime now) {
         this.state = state;
         this.cluster = state.cluster();
         this.observations = new Observations(state, now);
+        this.unobserved = new UnobservedMembers(state, now);
     }
 
     /** Returns the pools as this node sees them, by id. */
@@ -38,7 +40,11 @@ public final class PoolStandings {
                 .toList();
         boolean someone = past.anybodyServes() && !cluster.empty(pool.id());
         return new PoolStanding(
-                pool, past.everServed() ? Optional.of(someone) : Optional.empty(), members, past.sinceMillis());
+                pool,
+                past.everServed() ? Optional.of(someone) : Optional.empty(),
+                members,
+                past.sinceMillis(),
+                unobserved.of(pool).size());
     }
 
     private OfMember of(Pool pool, Member member, ServingPast past) {

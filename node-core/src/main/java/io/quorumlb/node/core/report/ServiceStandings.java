@@ -37,6 +37,7 @@ public final class ServiceStandings {
     private final NodeState state;
     private final ClusterState cluster;
     private final Observations observations;
+    private final UnobservedMembers unobserved;
     private final SortedMap<Integer, SortedSet<NodeId>> carriers;
     private final SortedMap<Integer, OfPool> pools = new TreeMap<>();
 
@@ -48,6 +49,7 @@ public final class ServiceStandings {
         this.state = state;
         this.cluster = state.cluster();
         this.observations = new Observations(state, now);
+        this.unobserved = new UnobservedMembers(state, now);
         this.carriers = carriers(state, now);
     }
 
@@ -162,6 +164,7 @@ public final class ServiceStandings {
             out.add("%s still %s: %s; 'lbctl pool plan %s' says why"
                     .formatted(names(ill), ill.size() == 1 ? "serves" : "serve", why(ill.getFirst()), poolName(id)));
         }
+        cluster.model().pools().find(id).flatMap(unobserved::describe).ifPresent(out::add);
         return new OfPool(
                 serving.size(),
                 wanted.size(),

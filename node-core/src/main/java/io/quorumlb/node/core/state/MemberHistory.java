@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param penaltyAt when the verdict last changed
  * @param seen what each voter sees, as long as it is fresh
  * @param wantedAt since when operators want it to take traffic; empty while they do not
+ * @param undecidedSince since when neither up nor down has a majority; empty while one has
  */
 public record MemberHistory(
         Optional<Health> decided,
@@ -30,7 +31,8 @@ public record MemberHistory(
         FlapPenalty penalty,
         MonotonicTime penaltyAt,
         SortedMap<NodeId, Seen> seen,
-        Optional<MonotonicTime> wantedAt) {
+        Optional<MonotonicTime> wantedAt,
+        Optional<MonotonicTime> undecidedSince) {
     /**
      * What one voter sees.
      *
@@ -44,7 +46,8 @@ public record MemberHistory(
     }
 
     static MemberHistory first(MonotonicTime now) {
-        return new MemberHistory(Optional.empty(), now, FlapPenalty.NONE, now, new TreeMap<>(), Optional.empty());
+        return new MemberHistory(
+                Optional.empty(), now, FlapPenalty.NONE, now, new TreeMap<>(), Optional.empty(), Optional.empty());
     }
 
     public FlapPenalty penalty(MonotonicTime now, Flapping settings) {
@@ -52,7 +55,7 @@ public record MemberHistory(
     }
 
     public MemberHistory withoutPenalty(MonotonicTime now) {
-        return new MemberHistory(decided, decidedAt, FlapPenalty.NONE, now, seen, wantedAt);
+        return new MemberHistory(decided, decidedAt, FlapPenalty.NONE, now, seen, wantedAt, undecidedSince);
     }
 
     /** Returns how long the voter has seen what it sees. */
@@ -96,7 +99,9 @@ public record MemberHistory(
             case Verdict.Undecided _ -> decided;
         };
         Optional<MonotonicTime> wanted = counted.isEmpty() ? Optional.empty() : wantedAt.or(() -> Optional.of(now));
-        if (health.equals(decided) && isSeen(fresh) && wanted.equals(wantedAt)) {
+        Optional<MonotonicTime> undecided =
+                verdict instanceof Verdict.Undecided ? undecidedSince.or(() -> Optional.of(now)) : Optional.empty();
+        if (health.equals(decided) && isSeen(fresh) && wanted.equals(wantedAt) && undecided.equals(undecidedSince)) {
             return this;
         }
         SortedMap<NodeId, Seen> next = new TreeMap<>();
@@ -109,11 +114,12 @@ public record MemberHistory(
                             : new Seen(observation.health(), now));
         });
         if (health.equals(decided)) {
-            return new MemberHistory(decided, decidedAt, penalty, penaltyAt, next, wanted);
+            return new MemberHistory(decided, decidedAt, penalty, penaltyAt, next, wanted, undecided);
         }
         boolean flip = decided.isPresent() && counted.isPresent();
         return flip
-                ? new MemberHistory(health, now, penalty(now, counted.get()).flipped(counted.get()), now, next, wanted)
-                : new MemberHistory(health, now, penalty, penaltyAt, next, wanted);
+                ? new MemberHistory(
+                        health, now, penalty(now, counted.get()).flipped(counted.get()), now, next, wanted, undecided)
+                : new MemberHistory(health, now, penalty, penaltyAt, next, wanted, undecided);
     }
 }
