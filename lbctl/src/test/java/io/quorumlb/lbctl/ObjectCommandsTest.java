@@ -16,6 +16,7 @@ import io.quorumlb.lbctl.segment.SegmentCreate;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ChangeVerb;
+import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.ListMembersRequest;
@@ -190,6 +191,41 @@ class ObjectCommandsTest {
                         """
                         site { listeners { name: "www" vip: "10.99.0.10" pool: "db" hash: HASH_FIELDS_SOURCE_ADDRESS
                           when_empty: EMPTY_POLICY_FALLBACK_POOL fallback_pool: "sorry" } }"""),
+                set(
+                        "segment set p2 --prefix6 fd00:20::/64 --gateway n1=fd00:20::251",
+                        "ListSegments",
+                        ListSegmentsResponse.newBuilder()
+                                .setRevision(17)
+                                .addSegments(Segment.newBuilder()
+                                        .setName("p2")
+                                        .setPrefix("10.20.0.0/24")
+                                        .addGateways(Gateway.newBuilder()
+                                                .setNode("n1")
+                                                .setAddress("10.20.0.251")))
+                                .build(),
+                        """
+                        site { segments { name: "p2" prefix: "10.20.0.0/24"
+                          gateways { node: "n1" address: "10.20.0.251" }
+                          prefix6: "fd00:20::/64" gateways { node: "n1" address: "fd00:20::251" } } }"""),
+                set(
+                        "segment set p2 --prefix6 none",
+                        "ListSegments",
+                        ListSegmentsResponse.newBuilder()
+                                .setRevision(17)
+                                .addSegments(Segment.newBuilder()
+                                        .setName("p2")
+                                        .setPrefix("10.20.0.0/24")
+                                        .addGateways(Gateway.newBuilder()
+                                                .setNode("n1")
+                                                .setAddress("10.20.0.251"))
+                                        .setPrefix6("fd00:20::/64")
+                                        .addGateways(Gateway.newBuilder()
+                                                .setNode("n1")
+                                                .setAddress("fd00:20::251")))
+                                .build(),
+                        """
+                        site { segments { name: "p2" prefix: "10.20.0.0/24"
+                          gateways { node: "n1" address: "10.20.0.251" } } }"""),
                 set(
                         "segment set p2 --gateway n1=10.20.0.250 --label a=b=c",
                         "ListSegments",
