@@ -16,6 +16,8 @@ import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.node.core.query.AddedNetworkCheck;
 import io.quorumlb.node.core.query.VipCheck;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.AdminState;
@@ -69,7 +71,7 @@ final class Sites {
                     .toList();
             loadBalancers.forEach(owner -> sites.vips.put(owner.name(), owner.vips()));
             return new Site(
-                    message.getSegmentsList().stream().map(Sites::segment).toList(),
+                    message.getSegmentsList().stream().map(sites::segment).toList(),
                     message.getPoolsList().stream().map(sites::pool).toList(),
                     message.getMembersList().stream().map(sites::member).toList(),
                     message.getListenersList().stream().map(sites::listener).toList(),
@@ -79,9 +81,17 @@ final class Sites {
         }
     }
 
-    private static Segment segment(io.quorumlb.proto.v1.Segment message) {
+    private Segment segment(io.quorumlb.proto.v1.Segment message) {
         var cleared = message.toBuilder().clearId().clearRevision().build();
-        return valid("segments[%s]".formatted(message.getName()), () -> ModelCodec.fromWire(cleared));
+        Segment segment = valid("segments[%s]".formatted(message.getName()), () -> ModelCodec.fromWire(cleared));
+        AddedNetworkCheck.withoutLocalAddress(state, segment).ifPresent(prefix -> {
+            String path = "segments[%s]".formatted(segment.name());
+            throw Refusals.invalid(
+                    path + (prefix.family() == IpFamily.IPV4 ? ".prefix" : ".prefix6"),
+                    "%s: node '%s' has no address in %s and would withdraw all its %s VIPs: give every node an address there first (links in node.yaml)"
+                            .formatted(path, state.settings().self(), prefix, prefix.family()));
+        });
+        return segment;
     }
 
     private Pool pool(io.quorumlb.proto.v1.Pool message) {
