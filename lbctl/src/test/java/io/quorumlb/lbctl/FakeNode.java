@@ -20,6 +20,7 @@ import io.quorumlb.node.http.LocalEndpoint;
 import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.ListGuardHoldsResponse;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -117,6 +118,12 @@ final class FakeNode implements AutoCloseable {
     }
 
     private void answer(String method, Message request, StreamObserver<Message> observer) {
+        if (method.equals("ListGuardHolds") && !answers.containsKey(method)) {
+            // Follows most writes; tests that prepare no answer for it see a cluster without holds.
+            observer.onNext(ListGuardHoldsResponse.getDefaultInstance());
+            observer.onCompleted();
+            return;
+        }
         note(request);
         switch (next(method)) {
             case Answer.Response(var message) -> {

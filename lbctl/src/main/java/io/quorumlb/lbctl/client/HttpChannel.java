@@ -108,7 +108,9 @@ final class HttpChannel extends Channel {
     private static Status status(HttpReply reply) {
         try {
             var status = com.google.rpc.Status.parseFrom(reply.body());
-            return Status.fromCodeValue(status.getCode()).withDescription(status.getMessage());
+            return Status.fromCodeValue(status.getCode())
+                    .withDescription(status.getMessage())
+                    .withCause(new ErrorDetails(status));
         } catch (InvalidProtocolBufferException _) {
             return Status.INTERNAL.withDescription(
                     "it answered HTTP %d and nothing readable".formatted(reply.status()));

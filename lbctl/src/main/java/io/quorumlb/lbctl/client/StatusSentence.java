@@ -13,6 +13,11 @@ public final class StatusSentence {
 
     /** Returns the failure that a node's refusal ends the command with. */
     public static CommandFailure failure(Status status) {
+        CommandFailure failure = describe(status);
+        return status.getCause() instanceof ErrorDetails details ? failure.withRejection(details.rejection()) : failure;
+    }
+
+    private static CommandFailure describe(Status status) {
         String what = description(status);
         return switch (status.getCode()) {
             case INVALID_ARGUMENT, OUT_OF_RANGE -> no(what, "correct the value and try again");
@@ -28,7 +33,10 @@ public final class StatusSentence {
             case FAILED_PRECONDITION ->
                 // Most say themselves what to do.
                 what.contains(": ") ? no(what) : no(what, "remove the obstacle and try again");
-            case ABORTED, RESOURCE_EXHAUSTED -> no(what, "try again in a moment");
+            // Waiting never resolves a revision conflict, and the node names the next step itself.
+            case ABORTED ->
+                what.contains(": ") ? no(what) : no(what, "read the current state, then run the command again");
+            case RESOURCE_EXHAUSTED -> no(what, "try again in a moment");
             case PERMISSION_DENIED -> no(what, "or ask somebody who may");
             case UNAUTHENTICATED -> no(what, "'lbctl config set-context' keeps them for later");
             case UNIMPLEMENTED -> no(UNKNOWN_CALL, "use the lbctl of its version");

@@ -7,6 +7,7 @@ import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -14,6 +15,7 @@ import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ChangeVerb;
 import io.quorumlb.proto.v1.ListRevisionsRequest;
 import io.quorumlb.proto.v1.ObjectKind;
+import io.quorumlb.proto.v1.Revision;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.UndoResponse;
 import java.util.List;
@@ -63,7 +65,14 @@ public final class Undo implements SessionCommand {
         }
         WaitLevel wanted = wait.level(WaitLevel.COMMITTED);
         ExitCode ended = switch (wanted) {
-            case NONE, COMMITTED -> session.write(stub -> stub.undo(request), this::done);
+            case NONE, COMMITTED -> {
+                session.writeAndCheckGuards(
+                        stub -> stub.undo(request),
+                        response -> ApplyView.proving(response.getChangesList()),
+                        UndoResponse::getRevision,
+                        this::done);
+                yield ExitCode.YES;
+            }
             case INSTALLED, SERVING, GONE ->
                 session.writeAndProveAll(
                         stub -> stub.undo(request),
@@ -93,11 +102,33 @@ public final class Undo implements SessionCommand {
                 return;
             }
             RevisionLines.list(response, page);
-            String newest = Long.toUnsignedString(response.getRevisions(0).getRevision());
-            page.line("'lbctl undo %s --dry-run' shows what taking back the newest would do, 'lbctl undo %s' does it"
-                    .formatted(newest, newest));
+            page.line(response.getRevisionsList().stream()
+                    .map(Revision::getRevision)
+                    .filter(number -> canUndo(session, number))
+                    .findFirst()
+                    .map(number ->
+                            "'lbctl undo %1$d --dry-run' shows what taking back the newest%2$s would do, 'lbctl undo %1$d' does it"
+                                    .formatted(
+                                            number,
+                                            number == response.getRevisions(0).getRevision()
+                                                    ? ""
+                                                    : " reversible change"))
+                    .orElse("none of these can be undone: 'lbctl undo REVISION --dry-run' shows why"));
         });
         return ExitCode.YES;
+    }
+
+    /** Overrides, expired timers and monitor trials make revisions too, but cannot be undone. */
+    private static boolean canUndo(Session session, long revision) {
+        var request =
+                UndoRequest.newBuilder().setRevision(revision).setDryRun(true).build();
+        try {
+            UndoResponse plan = session.ask(stub -> stub.undo(request));
+            return plan.getObstaclesCount() == 0 && plan.getChangesCount() > 0;
+        } catch (CommandFailure e) {
+            // Only a rejection rules it out; the list is still useful if the check itself is impossible.
+            return e.code() != ExitCode.NO;
+        }
     }
 
     private static void planned(UndoResponse response, Page page) {

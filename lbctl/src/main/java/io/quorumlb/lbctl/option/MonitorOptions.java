@@ -63,7 +63,8 @@ public final class MonitorOptions {
             names = "--probe-timeout",
             paramLabel = "TIME",
             converter = TimeConverter.Probe.class,
-            description = "Time for one probe, 10ms up to the interval; 500ms for a new pool.")
+            description =
+                    "Time for one probe, 10ms up to the interval; 500ms for a new pool, or the interval if that is shorter.")
     private Optional<Duration> timeout = Optional.empty();
 
     @Option(
@@ -90,7 +91,12 @@ public final class MonitorOptions {
 
     /** Returns the monitor of a new pool. */
     public HealthMonitor ofNew() {
-        return of(NEW);
+        HealthMonitor monitor = of(NEW);
+        return timeout.isPresent()
+                ? monitor
+                : monitor.toBuilder()
+                        .setTimeoutMillis(Math.min(monitor.getTimeoutMillis(), monitor.getIntervalMillis()))
+                        .build();
     }
 
     /**

@@ -29,6 +29,11 @@ public final class ProvableWait {
         return level.orElse(otherwise);
     }
 
+    /** Returns true if the user chose a level. */
+    public boolean isGiven() {
+        return level.isPresent();
+    }
+
     /** Returns true if the command is to wait until nothing goes to a drained member any more. */
     public boolean untilGone() {
         return level.equals(Optional.of(WaitLevel.GONE));

@@ -20,7 +20,7 @@ public final class SharesTable {
         for (MemberSlots member : members) {
             Cell collateral = Cell.of(member.getCollateral());
             table.row(
-                    Cell.of(member.getMember()),
+                    Cell.of(member.getMember() + (member.getDeleted() ? " (deleted)" : "")),
                     Cell.of(member.getBefore()),
                     Cell.of(member.getAfter()),
                     share(member.getBefore(), before),

@@ -46,7 +46,9 @@ public final class PoolPlan implements SessionCommand {
         plan.getHoldsList()
                 .forEach(hold -> page.line(
                         new Cell("held: %s: %s".formatted(hold.getCode(), hold.getDetail()), Cell.Tone.DOUBTFUL)));
-        if (plan.getHoldsCount() > 0 && plan.hasUnguarded()) {
+        if (plan.getHoldsCount() > 0
+                && plan.hasUnguarded()
+                && !plan.getUnguarded().equals(plan.getNext())) {
             page.line("without guards: " + sentence(plan.getUnguarded()));
             page.line("to let it pass once: lbctl pool override %s --generation %d"
                     .formatted(pool, plan.getGeneration()));

@@ -11,6 +11,7 @@ import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.UpgradePoolRequest;
 import io.quorumlb.proto.v1.UpgradePoolResponse;
+import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,6 +26,9 @@ import picocli.CommandLine.Parameters;
             "With neither: show what was asked for, and whom it waits for."
         })
 public final class PoolUpgrade implements SessionCommand {
+    /** The cluster gives up an upgrade after this time; only then is its outcome certain. */
+    private static final Duration UPGRADE_MAX = Duration.ofMinutes(10);
+
     @Parameters(paramLabel = "NAME", description = "Name of the pool.")
     private String name = "";
 
@@ -84,6 +88,7 @@ public final class PoolUpgrade implements SessionCommand {
             session.say("nothing is changed: connections would break; the same with --yes does it");
             return ExitCode.NO;
         }
+        session.allowLongerWaits(UPGRADE_MAX);
         WaitLevel level = wait.level(WaitLevel.INSTALLED);
         ExitCode ended = session.writeProvable(
                 level,

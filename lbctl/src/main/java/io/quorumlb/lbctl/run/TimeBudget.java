@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** The time that one command may take, counted on the monotonic clock. */
 public final class TimeBudget {
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private final Duration limit;
 
     /**
@@ -13,7 +13,17 @@ public final class TimeBudget {
      * @param limit whole time, above zero
      */
     public TimeBudget(Duration limit) {
+        this(System.nanoTime(), limit);
+    }
+
+    private TimeBudget(long startNanos, Duration limit) {
+        this.startNanos = startNanos;
         this.limit = limit;
+    }
+
+    /** Returns a budget with the same start and a longer limit. */
+    public TimeBudget plus(Duration extra) {
+        return new TimeBudget(startNanos, limit.plus(extra));
     }
 
     /** Returns what was granted. */

@@ -123,7 +123,10 @@ public final class GlobalOptions {
                         "--token-file",
                         "FILE",
                         "File with a token that says who asks. Default: LBCTL_TOKEN_FILE, or the context's."),
-                time(timeout, "--timeout", "Time for the whole command, 1ms..24h. Default: 5s."),
+                time(
+                        timeout,
+                        "--timeout",
+                        "Time for the whole command, 1ms..24h. Default: 5s; 60s for commands that wait for the nodes, 11m for pool upgrade."),
                 option(output, OutputFormat.class, "-o", "--output")
                         .paramLabel("FORMAT")
                         .description(
@@ -219,6 +222,11 @@ public final class GlobalOptions {
     /** Returns the time for the whole command, for one that has more of it unless somebody says how much. */
     Duration timeout(Duration otherwise) {
         return timeout.value().orElse(otherwise);
+    }
+
+    /** Returns true if the user chose the timeout. */
+    boolean hasTimeout() {
+        return timeout.value().isPresent();
     }
 
     /** Returns how data is written. */

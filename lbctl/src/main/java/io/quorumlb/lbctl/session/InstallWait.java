@@ -7,6 +7,7 @@ import io.quorumlb.lbctl.run.TimeBudget;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** Waits until the nodes have proven a pool's table, and tells who is missing whenever that changes. */
 final class InstallWait {
@@ -33,6 +34,15 @@ final class InstallWait {
      * @throws CommandFailure if nobody could say, or the node refused; a write stays committed
      */
     WaitForGenerationResponse await(AwaitedProof proof) {
+        return await(proof, () -> false);
+    }
+
+    /**
+     * Waits as {@link #await(AwaitedProof)}, but prints no progress while a guard holds the change.
+     *
+     * @param held checks for such a guard, and reports it
+     */
+    WaitForGenerationResponse await(AwaitedProof proof, BooleanSupplier held) {
         String told = "";
         while (true) {
             Duration slice = budget.remaining().compareTo(SLICE) < 0 ? budget.remaining() : SLICE;
@@ -42,13 +52,18 @@ final class InstallWait {
                 return answer;
             }
             String now = ProofView.progress(answer, proof);
-            if (!now.equals(told)) {
+            if (!held.getAsBoolean() && !now.equals(told)) {
                 console.say(now);
                 told = now;
             }
             // A node that answers before its time is not asked in a busy loop.
             LockSupport.parkNanos(turn.remaining().toNanos());
         }
+    }
+
+    /** Returns the state of the proof without waiting. */
+    WaitForGenerationResponse peek(AwaitedProof proof) {
+        return ask(proof, Duration.ZERO);
     }
 
     private WaitForGenerationResponse ask(AwaitedProof proof, Duration slice) {

@@ -14,6 +14,7 @@ import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Waits until members take traffic on every node, and says what keeps them from it whenever that changes. */
@@ -21,11 +22,19 @@ final class ServingWait {
     private static final Duration PERIOD = Duration.ofMillis(500);
 
     private final ClusterClient control;
-    private final TimeBudget budget;
+    private final UnaryOperator<Duration> extension;
+    private final TimeBudget initial;
+    private TimeBudget budget;
     private final Console console;
 
-    /** Creates the wait; it ends with the budget. */
-    ServingWait(ClusterClient control, TimeBudget budget, Console console) {
+    /**
+     * Creates the wait; it ends with the budget.
+     *
+     * @param extension returns by how much to extend the budget, given the time that a member needs to pass its probes
+     */
+    ServingWait(ClusterClient control, TimeBudget budget, Console console, UnaryOperator<Duration> extension) {
+        this.extension = extension;
+        this.initial = budget;
         this.control = control;
         this.budget = budget;
         this.console = console;
@@ -59,6 +68,8 @@ final class ServingWait {
             if (found.getEffectiveWeight() > 0) {
                 return proven(member, found.getGeneration());
             }
+            budget = initial.plus(extension.apply(
+                    Duration.ofMillis(found.getMonitor().getIntervalMillis()).multipliedBy(found.getRise())));
             boolean last = budget.remaining().compareTo(PERIOD) < 0;
             String reason = "%s does not serve%s: %s%s"
                     .formatted(member, staysOut(found) ? "" : " yet", found.getRulingDetail(), lastFailure(found));

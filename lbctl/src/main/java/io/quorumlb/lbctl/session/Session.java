@@ -7,6 +7,7 @@ import io.quorumlb.lbctl.context.Contexts;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
+import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.JsonOutput;
 import io.quorumlb.lbctl.output.Output;
 import io.quorumlb.lbctl.output.Page;
@@ -24,11 +25,13 @@ import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -37,13 +40,38 @@ public final class Session {
     private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(500);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
+    /** Default time for commands that wait for the nodes to install a table or to probe a member. */
+    private static final Duration WAIT_DEFAULT = Duration.ofSeconds(60);
+
     private final GlobalOptions options;
     private final Console console;
+    private final GuardReport guards;
+    private Duration requestTime = Duration.ZERO;
+    private Duration waitTime = Duration.ZERO;
 
     /** Creates the session; options are read when the command runs, after they are parsed. */
     public Session(GlobalOptions options, Console console) {
         this.options = options;
         this.console = console;
+        this.guards = new GuardReport(console);
+    }
+
+    /** Extends the default timeout of requests, for a large one; {@code --timeout} still takes precedence. */
+    public void allowLongerRequests(Duration extra) {
+        requestTime = extra;
+    }
+
+    /** Extends the default timeout of waits, for a slow operation; {@code --timeout} still takes precedence. */
+    public void allowLongerWaits(Duration extra) {
+        waitTime = extra;
+    }
+
+    private TimeBudget requestBudget() {
+        return new TimeBudget(options.timeout(options.timeout().plus(requestTime)));
+    }
+
+    private TimeBudget waitBudget() {
+        return new TimeBudget(options.timeout(WAIT_DEFAULT.plus(requestTime).plus(waitTime)));
     }
 
     /** Asks, shows the answer and returns it. */
@@ -56,7 +84,7 @@ public final class Session {
         try {
             return show(call, view);
         } catch (CommandFailure e) {
-            throw e.code() == ExitCode.NO ? new CommandFailure(ExitCode.UNKNOWN, e.sentence()) : e;
+            throw e.code() == ExitCode.NO ? e.withCode(ExitCode.UNKNOWN) : e;
         }
     }
 
@@ -65,7 +93,7 @@ public final class Session {
         if (options.interval().isPresent()) {
             return new RepeatedView(console, options).show(list, view);
         }
-        try (ClusterClient control = connect(new TimeBudget(options.timeout()))) {
+        try (ClusterClient control = connect(requestBudget())) {
             R all = list.all(control::read);
             output().print(all, view);
             return all;
@@ -83,15 +111,19 @@ public final class Session {
             Function<ControlServiceBlockingStub, R> read,
             Function<R, Long> revision,
             BiConsumer<R, Site.Builder> wanted) {
-        return readAndWrite(read, present -> {
+        try (ClusterClient control = connect(requestBudget())) {
+            R present = control.read(read);
             var site = Site.newBuilder();
             wanted.accept(present, site);
             var request = ApplyRequest.newBuilder()
                     .setSite(site)
                     .setOptions(WriteOptions.newBuilder().setExpectedRevision(revision.apply(present)))
                     .build();
-            return new Write<ApplyResponse>(stub -> stub.apply(request), ApplyView.DONE);
-        });
+            ApplyResponse response = control.write(stub -> stub.apply(request));
+            output().print(response, ApplyView.DONE);
+            guards.check(control, ApplyView.proving(response.getChangesList()), response.getRevision());
+            return ExitCode.YES;
+        }
     }
 
     /**
@@ -109,7 +141,7 @@ public final class Session {
      */
     public <R extends Message, W extends Message> ExitCode readAndWrite(
             Function<ControlServiceBlockingStub, R> read, Function<R, Write<W>> wanted) {
-        try (ClusterClient control = connect(new TimeBudget(options.timeout()))) {
+        try (ClusterClient control = connect(requestBudget())) {
             Write<W> write = wanted.apply(control.read(read));
             output().print(control.write(write.call()), write.view());
             return ExitCode.YES;
@@ -159,9 +191,27 @@ public final class Session {
 
     /** Writes, shows the answer, and returns what the command ends with. */
     public <R extends Message> ExitCode write(Function<ControlServiceBlockingStub, R> call, View<? super R> view) {
-        try (ClusterClient control = connect(new TimeBudget(options.timeout()))) {
+        try (ClusterClient control = connect(requestBudget())) {
             output().print(control.write(call), view);
             return ExitCode.YES;
+        }
+    }
+
+    /**
+     * Writes, shows the response, and reports the guards that hold back changes in the affected pools.
+     *
+     * @param pools reads their names from the response
+     * @return true if a guard keeps the configuration of one of them from taking effect
+     */
+    public <R extends Message> boolean writeAndCheckGuards(
+            Function<ControlServiceBlockingStub, R> call,
+            Function<R, ? extends Collection<String>> pools,
+            Function<R, Long> revision,
+            View<? super R> view) {
+        try (ClusterClient control = connect(requestBudget())) {
+            R response = control.write(call);
+            output().print(response, view);
+            return guards.check(control, pools.apply(response), revision.apply(response));
         }
     }
 
@@ -191,7 +241,10 @@ public final class Session {
             View<? super R> view) {
         return switch (level) {
             case INSTALLED, SERVING, GONE -> writeAndProve(call, pool, revision, done);
-            case NONE, COMMITTED -> write(call, view);
+            case NONE, COMMITTED -> {
+                writeAndCheckGuards(call, _ -> List.of(pool), revision, view);
+                yield ExitCode.YES;
+            }
         };
     }
 
@@ -204,8 +257,9 @@ public final class Session {
      */
     private <R extends Message> ExitCode writeAndProve(
             Function<ControlServiceBlockingStub, R> call, String pool, Function<R, Long> revision, String done) {
-        TimeBudget budget = new TimeBudget(options.timeout());
-        try (ClusterClient control = connect(budget)) {
+        TimeBudget budget = waitBudget();
+        // The write keeps the short timeout, so that a silent node is given up soon.
+        try (ClusterClient control = connect(requestBudget())) {
             long written = revision.apply(control.write(call));
             console.say("%s, committed with revision %d".formatted(done, written));
             return prove(control, budget, AwaitedProof.ofRevision(pool, written));
@@ -225,33 +279,52 @@ public final class Session {
             Function<R, List<MemberPath>> members,
             Function<R, Long> revision,
             View<? super R> view) {
-        TimeBudget budget = new TimeBudget(options.timeout());
-        try (ClusterClient control = connect(budget)) {
+        TimeBudget budget = waitBudget();
+        try (ClusterClient control = connect(requestBudget())) {
             R response = control.write(call);
             output().print(response, view);
+            guards.check(control, pools.apply(response), revision.apply(response));
             ExitCode worst = ExitCode.YES;
             for (String pool : pools.apply(response)) {
                 ExitCode ended = prove(control, budget, AwaitedProof.ofRevision(pool, revision.apply(response)));
                 worst = ended.status() > worst.status() ? ended : worst;
             }
-            return worst == ExitCode.YES
-                    ? new ServingWait(control, budget, console).await(members.apply(response))
-                    : worst;
+            return worst == ExitCode.YES ? servingWait(control, budget).await(members.apply(response)) : worst;
         }
     }
 
     /** Waits until the nodes have proven a pool's table, and shows who has. */
     public ExitCode prove(AwaitedProof awaited) {
-        TimeBudget budget = new TimeBudget(options.timeout());
+        TimeBudget budget = waitBudget();
         try (ClusterClient control = connect(budget)) {
             return prove(control, budget, awaited);
         }
     }
 
     private ExitCode prove(ClusterClient control, TimeBudget budget, AwaitedProof awaited) {
-        var proof = new InstallWait(control, budget, console).await(awaited);
-        output().print(proof, new ProofView(awaited.pool()));
+        var wait = new InstallWait(control, budget, console);
+        BooleanSupplier held =
+                () -> awaited.generation() == 0 && guards.check(control, List.of(awaited.pool()), awaited.revision());
+        // Only an operator ends a hold, so waiting for that takes an explicit --timeout.
+        boolean heldAtStart = held.getAsBoolean();
+        if (heldAtStart && options.hasTimeout()) {
+            console.say("waiting for an override until --timeout");
+        }
+        var proof = heldAtStart && !options.hasTimeout() ? wait.peek(awaited) : wait.await(awaited, held);
+        if (!proof.getProven() && held.getAsBoolean()) {
+            output().print(
+                            proof,
+                            (_, page) -> page.line(
+                                    new Cell("NOT PROVEN", Cell.Tone.BAD),
+                                    Cell.of(": pool %s, a guard holds the change back".formatted(awaited.pool()))));
+        } else {
+            output().print(proof, new ProofView(awaited.pool()));
+        }
         return ProofView.exitCode(proof);
+    }
+
+    private ServingWait servingWait(ClusterClient control, TimeBudget budget) {
+        return new ServingWait(control, budget, console, probing -> options.hasTimeout() ? Duration.ZERO : probing);
     }
 
     /** Checks that {@link #awaitQuiet} has time enough. */
@@ -261,7 +334,7 @@ public final class Session {
 
     /** Waits until no node has sent anything to a member for a while, and says so. */
     public ExitCode awaitQuiet(String pool, String member) {
-        TimeBudget budget = new TimeBudget(options.timeout());
+        TimeBudget budget = waitBudget();
         try (ClusterClient control = connect(budget)) {
             return new QuietWait(control, budget, console).await(pool, member);
         }
@@ -269,9 +342,9 @@ public final class Session {
 
     /** Waits until members take traffic on every node, and says so. */
     public ExitCode awaitServing(List<MemberPath> members) {
-        TimeBudget budget = new TimeBudget(options.timeout());
+        TimeBudget budget = waitBudget();
         try (ClusterClient control = connect(budget)) {
-            return new ServingWait(control, budget, console).await(members);
+            return servingWait(control, budget).await(members);
         }
     }
 
@@ -315,14 +388,14 @@ public final class Session {
 
     /** Asks for all pages of a list and shows nothing. */
     public <R extends Message> R read(PagedList<R> list) {
-        try (ClusterClient control = connect(new TimeBudget(options.timeout()))) {
+        try (ClusterClient control = connect(requestBudget())) {
             return list.all(control::read);
         }
     }
 
     /** Follows committed changes and writes what each log entry changed as it comes. */
     public ExitCode follow(Function<ChangeFollower, ExitCode> work) {
-        try (ClusterClient control = connect(new TimeBudget(options.timeout()))) {
+        try (ClusterClient control = connect(requestBudget())) {
             var lines = new ChangeLines(console, options.output());
             return work.apply(new ChangeFollower(control, console, options.timeout(), lines::write));
         }

@@ -6,12 +6,15 @@ import io.quorumlb.lbctl.option.ProvableWait;
 import io.quorumlb.lbctl.option.RevisionConverter;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
+import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.run.Rejection;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.WriteOptions;
@@ -27,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
         description =
                 "Make the configuration what a file asks for, all of it or nothing. What the file does not have is"
-                        + " left alone unless --prune is given; with -l that deletes only objects with such labels.")
+                        + " left alone unless --prune is given; with -l that deletes only objects with such labels. Exits with 1 if a guard holds the change back, unless --wait committed is given.")
 public final class Apply implements SessionCommand {
     @Mixin
     private final SiteFile file = new SiteFile();
@@ -72,9 +75,29 @@ public final class Apply implements SessionCommand {
                 .setLabelSelector(part.selector())
                 .setOptions(options)
                 .build();
+        session.allowLongerRequests(SiteFile.extraTime(request.getSite()));
+        try {
+            return apply(session, request);
+        } catch (CommandFailure e) {
+            boolean stale = e.rejection().filter(Rejection::isConflict).isPresent()
+                    && expectedRevision.isEmpty()
+                    && request.getSite().getRevision() != 0;
+            if (stale) {
+                var one = ListPoolsRequest.newBuilder().setPageSize(1).build();
+                throw file.stale(
+                        request.getSite(),
+                        session.ask(stub -> stub.listPools(one)).getRevision());
+            }
+            throw file.withLines(e);
+        }
+    }
+
+    private ExitCode apply(Session session, ApplyRequest request) {
         if (dryRun) {
             var planned = session.show(stub -> stub.apply(request), ApplyView.PLANNED);
-            file.warnIfOlder(request.getSite(), planned, session);
+            if (expectedRevision.isEmpty()) {
+                file.warnIfOlder(request.getSite(), planned, session);
+            }
             return ExitCode.YES;
         }
         if (prune && !outageAllowed && !emptyAllowed) {
@@ -82,7 +105,15 @@ public final class Apply implements SessionCommand {
         }
         WaitLevel wanted = wait.level(WaitLevel.COMMITTED);
         ExitCode ended = switch (wanted) {
-            case NONE, COMMITTED -> session.write(stub -> stub.apply(request), file.applied(request.getSite()));
+            case NONE, COMMITTED -> {
+                boolean held = session.writeAndCheckGuards(
+                        stub -> stub.apply(request),
+                        response -> affectedPools(response, request.getSite()),
+                        ApplyResponse::getRevision,
+                        file.applied(request.getSite()));
+                // An explicit --wait committed asks for no more than the commit.
+                yield held && !wait.isGiven() ? ExitCode.NO : ExitCode.YES;
+            }
             case INSTALLED, SERVING, GONE ->
                 session.writeAndProveAll(
                         stub -> stub.apply(request),
@@ -92,6 +123,13 @@ public final class Apply implements SessionCommand {
                         file.applied(request.getSite()));
         };
         return ended;
+    }
+
+    /** Includes pools whose members are unchanged: applying a held manifest a second time must not look like success. */
+    private static SortedSet<String> affectedPools(ApplyResponse response, Site site) {
+        SortedSet<String> pools = ApplyView.proving(response.getChangesList());
+        site.getMembersList().forEach(member -> pools.add(member.getPool()));
+        return pools;
     }
 
     /** Returns the members that the change has made or altered and that are to take traffic. */

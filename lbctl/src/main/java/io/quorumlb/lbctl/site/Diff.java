@@ -9,6 +9,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.DiffRevisionsRequest;
 import io.quorumlb.proto.v1.DiffRevisionsResponse;
 import picocli.CommandLine.Command;
@@ -72,7 +73,13 @@ public final class Diff implements SessionCommand {
                 .setPrune(prune)
                 .setLabelSelector(part.selector())
                 .build();
-        var response = session.compare(stub -> stub.apply(request), ApplyView.PLANNED);
+        session.allowLongerRequests(SiteFile.extraTime(request.getSite()));
+        ApplyResponse response;
+        try {
+            response = session.compare(stub -> stub.apply(request), ApplyView.PLANNED);
+        } catch (CommandFailure e) {
+            throw file.withLines(e);
+        }
         file.warnIfOlder(request.getSite(), response, session);
         return response.getChangesCount() == 0 ? ExitCode.YES : ExitCode.NO;
     }

@@ -6,9 +6,15 @@ import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.run.FieldError;
+import io.quorumlb.lbctl.run.Rejection;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.Site;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,6 +30,9 @@ final class SiteFile {
 
     @Parameters(paramLabel = "FILE", arity = "0..1", description = "The same.")
     private String word = "";
+
+    /** Kept to locate the cluster's errors: standard input can be read only once. */
+    private String text = "";
 
     private String file() {
         if (!option.isEmpty() && !word.isEmpty()) {
@@ -43,7 +52,41 @@ final class SiteFile {
      * @throws CommandFailure if it cannot be read, naming the line
      */
     Site read() {
-        return SiteReader.read(input().name(), input().text(BYTES_MAX));
+        text = input().text(BYTES_MAX);
+        return SiteReader.read(input().name(), text);
+    }
+
+    /** Returns the default time that a request with this site gets beyond the usual: the cluster's work grows with it. */
+    static Duration extraTime(Site site) {
+        return Duration.ofMillis(5L * (site.getPoolsCount() + site.getMembersCount() + site.getListenersCount()));
+    }
+
+    /** Returns the cluster's rejection with one line for each error, in the order of the file; other failures unchanged. */
+    CommandFailure withLines(CommandFailure failure) {
+        List<FieldError> errors = failure.rejection().map(Rejection::errors).orElse(List.of());
+        Map<String, Integer> lines = errors.isEmpty()
+                ? Map.of()
+                : SiteReader.locate(text, errors.stream().map(FieldError::field).toList());
+        if (lines.isEmpty()) {
+            return failure;
+        }
+        return new CommandFailure(
+                failure.code(),
+                errors.stream()
+                        .sorted(Comparator.comparingInt(error -> lines.getOrDefault(error.field(), Integer.MAX_VALUE)))
+                        .map(error -> lines.containsKey(error.field())
+                                ? "refused: %s:%d: %s"
+                                        .formatted(input().name(), lines.get(error.field()), error.message())
+                                : "refused: " + error.message())
+                        .toList());
+    }
+
+    /** Returns the failure for an exported file whose revision is no longer the current one. */
+    CommandFailure stale(Site site, long current) {
+        return new CommandFailure(
+                ExitCode.NO,
+                "refused: %s was exported at revision %d, the configuration is at %d, so it could revert later changes; export again, or check 'lbctl diff -f %s' and apply with --expected-revision %d"
+                        .formatted(input().name(), site.getRevision(), current, file(), current));
     }
 
     /**

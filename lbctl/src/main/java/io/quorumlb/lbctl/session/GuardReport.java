@@ -1,0 +1,73 @@
+package io.quorumlb.lbctl.session;
+
+import io.quorumlb.lbctl.client.StatusSentence;
+import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.Console;
+import io.quorumlb.proto.v1.Guard;
+import io.quorumlb.proto.v1.GuardHold;
+import io.quorumlb.proto.v1.ListGuardHoldsRequest;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Reports the guards that hold back changes in the pools of a write, each one once per command. */
+final class GuardReport {
+    /** Per node; it may wait 2 s for the write's revision. */
+    private static final Duration LIMIT = Duration.ofSeconds(5);
+
+    private final Console console;
+    private final Set<String> reported = new HashSet<>();
+
+    GuardReport(Console console) {
+        this.console = console;
+    }
+
+    /**
+     * Prints the holds that are new, and returns true if a guard holds back the configuration of one of the pools. The write
+     * is committed by now, so a failed check does not fail the command.
+     */
+    boolean check(ClusterClient control, Collection<String> pools, long revision) {
+        if (pools.isEmpty()) {
+            return false;
+        }
+        var request = ListGuardHoldsRequest.newBuilder()
+                .addAllPools(pools)
+                .setRevision(revision)
+                .build();
+        List<GuardHold> holds;
+        try {
+            holds = control.readEach(LIMIT, stub -> stub.listGuardHolds(request))
+                    .getHoldsList();
+        } catch (CommandFailure e) {
+            if (!e.sentence().contains(StatusSentence.UNKNOWN_CALL) && reported.add("")) {
+                console.say("could not check whether a guard holds the change back: 'lbctl status' shows it");
+            }
+            return false;
+        }
+        holds.stream()
+                .filter(hold -> reported.add(hold.getPool() + " " + hold.getGuardValue()))
+                .forEach(this::print);
+        return holds.stream().anyMatch(hold -> hold.getGuard() == Guard.GUARD_DISRUPTION);
+    }
+
+    private void print(GuardHold hold) {
+        String guard = EnumWord.lower(Guard.class, hold.getGuardValue()).replace('_', '-');
+        boolean configuration = hold.getGuard() == Guard.GUARD_DISRUPTION;
+        console.say("pool %s: %s by the %s guard: %s"
+                .formatted(
+                        hold.getPool(),
+                        configuration ? "committed, but NOT IN EFFECT, blocked" : "a health change is blocked",
+                        guard,
+                        hold.getDetail()));
+        console.say(
+                "review it with 'lbctl pool plan %1$s'; let it pass with 'lbctl pool override %1$s --guard %2$s --generation %3$d'%4$s"
+                        .formatted(
+                                hold.getPool(),
+                                guard,
+                                hold.getGeneration(),
+                                configuration ? ", or revert it with 'lbctl undo'" : ""));
+    }
+}
