@@ -27,6 +27,6 @@ public interface Announcer {
      */
     AnnounceResult restore();
 
-    /** Has nothing announced. */
+    /** Withdraws all routes. They stay withdrawn when the daemon reloads its configuration or restarts. */
     AnnounceResult withdraw();
 }

@@ -58,11 +58,13 @@ public final class BirdAnnouncer implements Announcer {
         } catch (BirdException e) {
             return new AnnounceResult(false, e.getMessage());
         } catch (IOException e) {
-            return new AnnounceResult(
-                    false,
-                    "routes cannot be written (%s): check the directory and its permissions".formatted(e.getMessage()));
+            return new AnnounceResult(false, unwritable(e));
         }
         return confirmed();
+    }
+
+    private static String unwritable(IOException e) {
+        return "routes cannot be written (%s): check the directory and its permissions".formatted(e.getMessage());
     }
 
     private AnnounceResult confirmed() {
@@ -106,11 +108,20 @@ public final class BirdAnnouncer implements Announcer {
 
     @Override
     public AnnounceResult withdraw() {
+        // Files first, and even if BIRD is not running: a reload or a start enables the protocols with their content.
+        String problem = "";
+        for (BirdRoutes protocol : protocols) {
+            try {
+                protocol.settle(new TreeSet<>());
+            } catch (IOException e) {
+                problem = unwritable(e);
+            }
+        }
         try (BirdSession bird = BirdSession.open(socket, LIMIT)) {
             for (BirdRoutes protocol : protocols) {
                 protocol.bringDown(bird);
             }
-            return new AnnounceResult(false, "");
+            return new AnnounceResult(false, problem);
         } catch (BirdException e) {
             return new AnnounceResult(false, e.getMessage() + "; routes it may still announce could not be withdrawn");
         }
