@@ -39,24 +39,17 @@ final class JoiningMachineIT {
     void boot(Site site) {
         site.container("client").run("rm", "-f", "/run/four");
         SiteScript.run(FOURTH, "cluster-compose/compose", "up", "-d", "--no-deps", "n4");
-        // The operator's part: the folder of the authority where lbctl is used, and the router's neighbour.
+        // The operator's part: the folder of the authority where lbctl is used.
         site.container("n1").shell("mkdir -p /root/quorumlb-ca");
         for (String file : List.of("ca.crt", "ca.key")) {
             site.container("n1").take(SiteAccess.file(file), "/root/quorumlb-ca");
         }
-        site.container("router").shell("""
-                { cat /opt/site/router.conf
-                  echo 'protocol bgp n4 from node { neighbor 10.10.0.14 as 65001; }'
-                  echo 'protocol bgp n4v6 from node6 { neighbor fd00:10::14 as 65001; }'
-                } > /run/four.conf
-                birdc -s /run/bird/bird.ctl 'configure "/run/four.conf"'""");
     }
 
     @AfterEach
     void discard(Site site) {
         site.container("n1").exec("lbctl", "node", "remove", "n4");
         SiteScript.run(FOURTH, "cluster-compose/compose", "rm", "--stop", "--force", "--volumes", "n4");
-        site.container("router").shell("birdc -s /run/bird/bird.ctl 'configure \"/opt/site/router.conf\"'");
         site.container("n1").run("rm", "-r", "/root/quorumlb-ca");
     }
 
