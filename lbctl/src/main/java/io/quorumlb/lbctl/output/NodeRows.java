@@ -155,7 +155,10 @@ public final class NodeRows {
                     Cell.Tone.DOUBTFUL);
         }
         if (report.getAnnounced()) {
-            return Cell.of("announced");
+            return report.getRoutes().getGapsCount() == 0
+                    ? Cell.of("announced")
+                    : new Cell(
+                            "partly announced: " + report.getRoutes().getGaps(0).getReason(), Cell.Tone.BAD);
         }
         String why = report.getNotAnnouncedReason().isEmpty() ? "" : ": " + report.getNotAnnouncedReason();
         return new Cell("withdrawn" + why, Cell.Tone.BAD);

@@ -24,6 +24,7 @@ import io.quorumlb.node.core.state.record.NodeReport;
 import io.quorumlb.node.core.state.record.PoolReport;
 import io.quorumlb.node.core.state.record.RecordDelta;
 import io.quorumlb.node.core.state.record.RecordEntry;
+import io.quorumlb.node.core.state.record.RouteReport;
 import io.quorumlb.node.core.state.record.UnknownBytes;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -130,6 +131,7 @@ class DigestAgreementTest {
                 List.of(pool),
                 true,
                 "",
+                RouteReport.NONE,
                 "",
                 false,
                 new TreeMap<>(),

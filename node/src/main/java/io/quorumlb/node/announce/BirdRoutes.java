@@ -3,9 +3,12 @@ package io.quorumlb.node.announce;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -20,6 +23,7 @@ record BirdRoutes(IpFamily family, SmallFile include) {
     private static final int STATIC_ROW = 1009;
     private static final int MESSAGE_ROW = 1006;
     private static final int STATE_COLUMN = 3;
+    private static final Pattern HOST_ROUTE = Pattern.compile("([0-9.]+/32|[0-9a-f:.]+/128)(?!\\S)");
     private static final String UP = "up";
     private static final String DOWN = "down";
     /** What the watchdog tells BIRD when it disables the protocol because no controller has confirmed it. */
@@ -34,7 +38,7 @@ record BirdRoutes(IpFamily family, SmallFile include) {
         };
     }
 
-    private String spare() {
+    String spare() {
         return protocol() + "_spare";
     }
 
@@ -53,10 +57,29 @@ record BirdRoutes(IpFamily family, SmallFile include) {
     /** Returns true if BIRD holds exactly these routes, announced or not. */
     boolean held(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException {
         var _ = requireState(bird);
-        return bird.require("show static " + protocol()).texts(STATIC_ROW).stream()
-                .map(row -> row.strip().split("\\s+", -1)[0])
-                .collect(Collectors.toCollection(TreeSet::new))
-                .equals(vips.stream().map(this::prefix).collect(Collectors.toCollection(TreeSet::new)));
+        return routes(bird, protocol()).equals(vips);
+    }
+
+    /** Returns the VIPs in the configuration of a static protocol. */
+    static SortedSet<IpAddress> routes(BirdSession bird, String protocol) throws BirdException {
+        return addresses(bird.require("show static " + protocol).texts(STATIC_ROW));
+    }
+
+    /** Returns the addresses of the rows that begin with a host route. */
+    static SortedSet<IpAddress> addresses(List<String> rows) throws BirdException {
+        SortedSet<IpAddress> addresses = new TreeSet<>();
+        for (String row : rows) {
+            Matcher route = HOST_ROUTE.matcher(row.strip());
+            if (route.lookingAt()) {
+                try {
+                    addresses.add(IpAddress.parse(
+                            route.group().substring(0, route.group().indexOf('/'))));
+                } catch (IllegalArgumentException e) {
+                    throw new BirdException("BIRD lists the invalid route '%s'".formatted(route.group()), e);
+                }
+            }
+        }
+        return addresses;
     }
 
     /**

@@ -14,6 +14,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.access.Access;
 import io.quorumlb.node.access.PeerAccess;
 import io.quorumlb.node.announce.BirdAnnouncer;
+import io.quorumlb.node.announce.BirdExports;
 import io.quorumlb.node.api.ApiServer;
 import io.quorumlb.node.api.ControlEndpoint;
 import io.quorumlb.node.api.FencedLog;
@@ -369,13 +370,19 @@ final class Node {
             NodeMeters meters,
             KernelNetwork kernel,
             NeighbourWatch neighbours) {
+        var exports = new BirdExports(
+                configuration.announce().birdSocket(), configuration.announce().vips());
         return new EffectPerformer.Ports(
                 meters.timing(new Prober()::probe),
                 new PathLook(Node::hasNeighbour)::look,
                 gossip -> links.send(gossip.to(), gossip.message()),
                 log,
                 datapath,
-                kernel,
+                () -> {
+                    // BIRD first: it may be slow, and the kernel's neighbours must be fresh.
+                    var routes = exports.read();
+                    return kernel.get().map(view -> view.withRoutes(routes));
+                },
                 neighbours::ask,
                 kernel::correct,
                 kernel::join,

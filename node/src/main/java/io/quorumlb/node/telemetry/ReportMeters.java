@@ -34,7 +34,10 @@ final class ReportMeters {
                 "Highest term of the log",
                 report -> report.leadership().term());
         gauge("quorumlb.applied.index", "Last entry of the log that was applied", NodeReport::appliedIndex);
-        gauge("quorumlb.announced", "1 while the routes to the VIPs are announced", report -> flag(report.announced()));
+        gauge(
+                "quorumlb.announced",
+                "1 while at least one VIP is exported over an Established BGP session",
+                report -> flag(report.announced()));
         gauge(
                 "quorumlb.problems",
                 "Things that an operator should look at",
@@ -94,6 +97,13 @@ final class ReportMeters {
                             "Age of the last record of each other node that was heard of",
                             Tags.of("peer", peer.value()),
                             seconds(age)));
+            present.routes()
+                    .sessions()
+                    .forEach(session -> objects.gauge(
+                            "quorumlb.bgp.session.up",
+                            "1 while the BGP session is Established",
+                            Tags.of("session", session.name()),
+                            flag(session.established())));
             show(present.certificates());
             objects.sweep();
         });

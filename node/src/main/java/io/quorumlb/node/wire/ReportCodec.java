@@ -51,6 +51,7 @@ public final class ReportCodec {
                 .setDatapath(toWire(report.datapath()))
                 .setAnnounced(report.announced())
                 .setNotAnnouncedReason(report.notAnnouncedReason())
+                .setRoutes(RouteReportCodec.toWire(report.routes()))
                 .setWantsOut(report.wantsOut())
                 .setWantsIn(report.wantsIn())
                 .addAllAnswering(report.gateways().answering().stream()
@@ -99,6 +100,7 @@ public final class ReportCodec {
                 WireField.distinct("report.pools.pool_id", pools, PoolReport::poolId),
                 message.getAnnounced(),
                 message.getNotAnnouncedReason(),
+                RouteReportCodec.fromWire(message.getRoutes()),
                 message.getWantsOut(),
                 message.getWantsIn(),
                 peers("report.peers.node", message.getPeersList()),

@@ -19,6 +19,7 @@ import io.quorumlb.node.core.state.record.GatewayReport;
 import io.quorumlb.node.core.state.record.NodeRecord;
 import io.quorumlb.node.core.state.record.NodeReport;
 import io.quorumlb.node.core.state.record.RepairCounts;
+import io.quorumlb.node.core.state.record.RouteReport;
 import io.quorumlb.node.core.state.record.SwitchReport;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.proto.v1.DiagnoseResponse;
@@ -94,6 +95,7 @@ class DiagnosisTest {
                 List.of(),
                 true,
                 "",
+                RouteReport.NONE,
                 "",
                 false,
                 leads ? leaderHears : new TreeMap<>(),

@@ -20,6 +20,7 @@ import io.quorumlb.node.core.state.record.InstallState;
 import io.quorumlb.node.core.state.record.NodeReport;
 import io.quorumlb.node.core.state.record.PoolReport;
 import io.quorumlb.node.core.state.record.RepairCounts;
+import io.quorumlb.node.core.state.record.RouteReport;
 import io.quorumlb.node.core.state.record.SwitchReport;
 import java.time.Duration;
 import java.util.List;
@@ -114,6 +115,7 @@ class NodeMetersTest {
                 List.of(),
                 false,
                 "no pool",
+                RouteReport.NONE,
                 "",
                 false,
                 new TreeMap<>(),
@@ -240,6 +242,7 @@ class NodeMetersTest {
                 List.of(pool),
                 true,
                 "",
+                RouteReport.NONE,
                 "",
                 false,
                 peers,

@@ -9,6 +9,7 @@ import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.state.record.BgpSession;
 import io.quorumlb.node.core.state.record.CertificateReport;
 import io.quorumlb.node.core.state.record.CommittedDigest;
 import io.quorumlb.node.core.state.record.EntryContent;
@@ -23,6 +24,8 @@ import io.quorumlb.node.core.state.record.RecordDelta;
 import io.quorumlb.node.core.state.record.RecordEntry;
 import io.quorumlb.node.core.state.record.RecordVersion;
 import io.quorumlb.node.core.state.record.RepairCounts;
+import io.quorumlb.node.core.state.record.RouteGap;
+import io.quorumlb.node.core.state.record.RouteReport;
 import io.quorumlb.node.core.state.record.SwitchReport;
 import io.quorumlb.node.core.state.record.UnknownBytes;
 import io.quorumlb.ovs.hash.Fingerprint;
@@ -204,6 +207,7 @@ public final class Messages {
                 pools,
                 random.nextBoolean(),
                 text(random),
+                routes(random),
                 text(random),
                 random.nextBoolean(),
                 peers(random),
@@ -215,6 +219,15 @@ public final class Messages {
                 random.nextInt(3),
                 text(random),
                 List.of(text(random), text(random)));
+    }
+
+    private static RouteReport routes(RandomGenerator random) {
+        IpAddress vip = IpAddress.parse(random.nextBoolean() ? "10.99.0.10" : "fd00:99::10");
+        var vips = new TreeSet<IpAddress>(random.nextBoolean() ? List.of(vip) : List.of());
+        return new RouteReport(
+                List.of(new BgpSession(text(random), random.nextBoolean(), text(random))),
+                List.of(new RouteGap(vip.family(), vips, random.nextBoolean(), text(random))),
+                random.nextBoolean());
     }
 
     private static Optional<Instant> end(RandomGenerator random) {

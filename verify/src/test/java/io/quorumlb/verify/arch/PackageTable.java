@@ -222,7 +222,7 @@ final class PackageTable {
         shell("node.http", "node.connection", "maglev", "net").with("io.netty", SLF4J);
         shell("node.page", "node.http");
         shell("node.json", "node.connection", "node.http").with(PROTOBUF, "com.google.rpc", GRPC, JACKSON, SLF4J);
-        shell("node.announce", "maglev", "net");
+        shell("node.announce", "node.core", "maglev", "net");
         shell("node.setup", "ovs.flow", "ovs.install", "ovs.linux", "ovs.ovsdb", "ovs.unixctl", "net")
                 .with(SLF4J);
         shell(

@@ -12,6 +12,10 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.RouteState;
 import io.quorumlb.node.core.state.RouteState.Wish;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.network.NetworkView;
+import io.quorumlb.node.core.state.network.RouteExports;
+import io.quorumlb.node.core.state.record.BgpSession;
+import io.quorumlb.node.core.state.record.RouteReport;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
@@ -33,9 +37,39 @@ public final class RouteAnnouncement {
 
     private RouteAnnouncement() {}
 
-    public static void answered(StepContext step, boolean announced, String problem) {
+    public static void answered(StepContext step, boolean accepted, String problem) {
         RouteState before = step.announcement;
-        step.announcement = before.answered(announced, problem);
+        step.announcement = before.answered(accepted, problem);
+        logChange(step, before);
+        boolean changed = before.wish() != Wish.UNDECIDED
+                && problem.isEmpty()
+                && before.exports()
+                        .filter(seen -> !seen.offered().equals(before.vips()))
+                        .isPresent();
+        if (changed) {
+            // Observe the new routes now instead of at the next poll.
+            step.network = step.network.readingAt(step.now);
+        }
+        if (!before.problem().equals(problem) && !problem.isEmpty()) {
+            step.say(Severity.WARNING, "announcer-problem", "announcer has a problem: %s", problem);
+            step.news = true;
+        }
+    }
+
+    /** Takes BIRD's exports from the latest network poll and compares them with the committed configuration. */
+    private static void observe(StepContext step) {
+        RouteState before = step.announcement;
+        Optional<RouteExports> exports = step.network.view().flatMap(NetworkView::routes);
+        RouteReport report =
+                RouteGaps.report(step.log.cluster(), exports.orElseGet(() -> RouteExports.all(before.vips())));
+        step.announcement = before.with().exports(exports).report(report).build();
+        step.news |= !report.equals(before.report());
+        logSessions(step, before.report().sessions(), report.sessions());
+        logChange(step, before);
+    }
+
+    private static void logChange(StepContext step, RouteState before) {
+        boolean announced = step.announcement.announced();
         if (before.announced() != announced) {
             step.say(
                     Severity.INFO,
@@ -45,9 +79,21 @@ public final class RouteAnnouncement {
                     before.vips());
             step.news = true;
         }
-        if (!before.problem().equals(problem) && !problem.isEmpty()) {
-            step.say(Severity.WARNING, "announcer-problem", "announcer has a problem: %s", problem);
-            step.news = true;
+    }
+
+    private static void logSessions(StepContext step, List<BgpSession> before, List<BgpSession> sessions) {
+        for (BgpSession session : sessions) {
+            boolean changed = before.stream()
+                    .anyMatch(old -> old.name().equals(session.name()) && old.established() != session.established());
+            if (changed) {
+                step.say(
+                        session.established() ? Severity.INFO : Severity.WARNING,
+                        "bgp-session-changed",
+                        "BGP session %s session=%s state=\"%s\"",
+                        session.established() ? "up" : "down",
+                        session.name(),
+                        session.state());
+            }
         }
     }
 
@@ -113,7 +159,8 @@ public final class RouteAnnouncement {
                 leaves);
         if (!inputs.isSameAs(step.announcement.decidedBy())) {
             decide(step, leaves);
-            step.announcement = step.announcement.decided(inputs);
+            observe(step);
+            step.announcement = step.announcement.withDecidedBy(inputs);
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.query;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.report.Carriers;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.NodeStanding;
 import io.quorumlb.node.core.report.NodeStandings;
@@ -29,14 +30,21 @@ public record Remainder(SortedSet<NodeId> staying, int needed, List<String> miss
         missing = List.copyOf(missing);
     }
 
-    /** Returns who carries traffic without the node, which keeps its vote: a majority of all has to. */
+    /**
+     * Returns the voters that carry traffic without the node, which keeps its vote; a majority of all must. A voter
+     * counts only if it carries every listener that the node carries.
+     */
     public static Remainder without(NodeState state, NodeId node, MonotonicTime now) {
         SortedSet<NodeId> staying = new TreeSet<>();
         List<String> missing = new ArrayList<>();
+        Carriers carriers = Carriers.of(state, now);
         for (NodeStanding standing : NodeStandings.of(state, now)) {
             if (!standing.node().equals(node)) {
+                Optional<String> lacks = carriers.lacks(standing.node(), new TreeSet<>(List.of(node)));
                 if (!standing.serving()) {
                     missing.add("%s carries no traffic (%s)".formatted(standing.node(), standing.reason()));
+                } else if (lacks.isPresent()) {
+                    missing.add(lacks.get());
                 } else if (state.settings().voters().contains(standing.node())) {
                     staying.add(standing.node());
                 }

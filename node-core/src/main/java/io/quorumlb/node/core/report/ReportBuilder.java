@@ -62,7 +62,8 @@ public final class ReportBuilder {
                 datapath(state, now),
                 pools(state, now),
                 announcement.announced(),
-                announcement.announced() ? "" : announcement.reason(),
+                announcement.announced() ? "" : announcement.notAnnouncedReason(),
+                announcement.report(),
                 state.service().wantsOut(),
                 state.service().returning(),
                 peers,
@@ -302,6 +303,7 @@ public final class ReportBuilder {
                 state.network().view(),
                 state.datapath().snapshot()));
         problems.addAll(RouteAnnouncement.problems(state));
+        problems.addAll(state.announcement().report().exportProblems());
         NetworkPolling.unasked(state).ifPresent(problems::add);
         problems.addAll(state.certificates().problems());
         for (Segment segment : state.cluster().model().segments().values()) {

@@ -10,7 +10,7 @@ import java.util.List;
  * @param state in a word
  * @param serving members that take its traffic
  * @param wanted members that are to take traffic
- * @param nodes how many nodes announce its VIP and have proven its table
+ * @param nodes how many nodes export its VIP over an Established BGP session and have its table in their switch
  * @param reasons why it is not simply serving, a sentence each
  * @param sinceMillis since when the same members serve it, since 1970; 0 if that is not known
  */

@@ -12,14 +12,10 @@ import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.EmptyPolicy;
-import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ServiceStanding.State;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.record.InstallState;
-import io.quorumlb.node.core.state.record.PoolReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +34,7 @@ public final class ServiceStandings {
     private final ClusterState cluster;
     private final Observations observations;
     private final UnobservedMembers unobserved;
-    private final SortedMap<Integer, SortedSet<NodeId>> carriers;
+    private final Carriers carriers;
     private final SortedMap<Integer, OfPool> pools = new TreeMap<>();
 
     /** What all listeners of a pool share. */
@@ -50,7 +46,7 @@ public final class ServiceStandings {
         this.cluster = state.cluster();
         this.observations = new Observations(state, now);
         this.unobserved = new UnobservedMembers(state, now);
-        this.carriers = carriers(state, now);
+        this.carriers = Carriers.of(state, now);
     }
 
     /** Returns the listeners as this node sees them, by id. */
@@ -61,30 +57,9 @@ public final class ServiceStandings {
                 .toList();
     }
 
-    /** Returns the nodes that are announced and have proven a pool's table, by pool. */
-    private static SortedMap<Integer, SortedSet<NodeId>> carriers(NodeState state, MonotonicTime now) {
-        SortedMap<Integer, SortedSet<NodeId>> carriers = new TreeMap<>();
-        for (NodeView node : ClusterViews.of(state, now).nodes()) {
-            node.freshReport()
-                    .filter(report ->
-                            report.announced() && state.cluster().nodes().carries(node.node()))
-                    .ifPresent(report -> report.pools().stream()
-                            .filter(pool -> isCurrent(state.cluster(), pool))
-                            .forEach(pool -> carriers.computeIfAbsent(pool.poolId(), _ -> new TreeSet<>())
-                                    .add(node.node())));
-        }
-        return carriers;
-    }
-
-    private static boolean isCurrent(ClusterState cluster, PoolReport pool) {
-        // Where nobody leads the last generation is served on.
-        boolean proven = pool.state() == InstallState.CONVERGED || pool.state() == InstallState.FROZEN;
-        return proven && pool.generation() == cluster.generationNumber(pool.poolId());
-    }
-
     private ServiceStanding of(Listener listener) {
         OfPool pool = pools.computeIfAbsent(listener.poolId(), this::pool);
-        SortedSet<NodeId> nodes = carriers.getOrDefault(listener.poolId(), Collections.emptySortedSet());
+        SortedSet<NodeId> nodes = carriers.nodes(listener);
         List<String> reasons = new ArrayList<>();
         State found = judge(listener, pool, nodes, reasons);
         return new ServiceStanding(listener, found, pool.serving, pool.wanted, nodes.size(), reasons, pool.sinceMillis);
@@ -103,10 +78,16 @@ public final class ServiceStandings {
         if (pool.serving == 0 || cluster.empty(listener.poolId())) {
             reasons.add(instead(listener));
             reasons.addAll(pool.out);
-            return fallbackServes(listener) ? State.DEGRADED : State.DOWN;
+            if (!fallbackServes(listener)) {
+                return State.DOWN;
+            }
+            if (nodes.isEmpty()) {
+                reasons.addAll(0, noCarrier(listener));
+            }
+            return nodes.isEmpty() ? State.DOWN : State.DEGRADED;
         }
         if (nodes.isEmpty()) {
-            reasons.add("no node announces it with its table proven: 'lbctl cluster status' says why");
+            reasons.addAll(noCarrier(listener));
             return State.DOWN;
         }
         reasons.addAll(pool.out);
@@ -117,10 +98,26 @@ public final class ServiceStandings {
                 .toList();
         if (!missing.isEmpty()) {
             reasons.add("not over node " + String.join(", ", missing));
+            reasons.addAll(carriers.exportProblems(listener.vip()));
+        }
+        List<NodeId> outdated = carriers.outdated(listener);
+        if (!outdated.isEmpty()) {
+            reasons.add("node %s may forward by an outdated table".formatted(Carriers.names(outdated)));
         }
         State found = reasons.isEmpty() ? State.SERVING : State.DEGRADED;
         reasons.addAll(pool.kept);
         return found;
+    }
+
+    private List<String> noCarrier(Listener listener) {
+        List<String> reasons = new ArrayList<>(carriers.exportProblems(listener.vip()));
+        if (reasons.isEmpty()) {
+            reasons.add("no node announces it with its table proven: 'lbctl cluster status' says why");
+        }
+        if (!carriers.silent().isEmpty()) {
+            reasons.add("no report from node %s, which may still forward".formatted(Carriers.names(carriers.silent())));
+        }
+        return reasons;
     }
 
     private boolean fallbackServes(Listener listener) {

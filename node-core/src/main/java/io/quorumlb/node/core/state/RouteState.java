@@ -1,9 +1,13 @@
 package io.quorumlb.node.core.state;
 
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.state.network.RouteExports;
+import io.quorumlb.node.core.state.record.RouteReport;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -15,21 +19,27 @@ import java.util.TreeSet;
  * @param wish what it wants
  * @param vips the VIPs to announce
  * @param reason why it wants nothing announced; empty if it wants something
- * @param announced true if the announcer last said so
+ * @param accepted true if the announcer last reported that BIRD has the routes
+ * @param exports what BIRD was last seen to export; empty without BIRD
+ * @param report the exports compared with the committed configuration
  * @param problem what the announcer could not do; empty if nothing
  * @param nextAsk when the announcer is asked again
  * @param leavesAt when the routes of this node, which is in maintenance, are to go; empty if it is not
  * @param decidedBy what the wish was last decided by
  */
+@RecordBuilder
 public record RouteState(
         Wish wish,
         SortedSet<IpAddress> vips,
         String reason,
-        boolean announced,
+        boolean accepted,
+        Optional<RouteExports> exports,
+        RouteReport report,
         String problem,
         MonotonicTime nextAsk,
         Optional<MonotonicTime> leavesAt,
-        DecidedBy decidedBy) {
+        DecidedBy decidedBy)
+        implements RouteStateBuilder.With {
     public RouteState {
         vips = Collections.unmodifiableSortedSet(new TreeSet<>(vips));
     }
@@ -48,30 +58,62 @@ public record RouteState(
                 new TreeSet<>(),
                 "starting: nothing proven yet",
                 false,
+                Optional.empty(),
+                RouteReport.NONE,
                 "",
                 now,
                 Optional.empty(),
                 DecidedBy.NOTHING);
     }
 
+    /** Returns true if at least one VIP is exported over an Established session. */
+    public boolean announced() {
+        // A call that failed leaves the earlier routes in place; one that withdrew them is newer than the exports.
+        return exports.map(seen -> seen.announced() && (accepted || !problem.isEmpty()))
+                .orElse(accepted);
+    }
+
+    /** Returns why the node announces nothing or is withdrawing; meaningless in any other state. */
+    public String notAnnouncedReason() {
+        if (!reason.isEmpty()) {
+            return reason;
+        }
+        if (!problem.isEmpty()) {
+            return problem;
+        }
+        return report.exportProblems().isEmpty()
+                ? "BIRD has no routes yet"
+                : String.join("; ", report.exportProblems());
+    }
+
     public RouteState wanting(Wish other, SortedSet<IpAddress> wanted, String why, MonotonicTime askAt) {
-        return new RouteState(other, wanted, why, announced, problem, askAt, leavesAt, decidedBy);
+        return with().wish(other).vips(wanted).reason(why).nextAsk(askAt).build();
     }
 
     public RouteState asked(MonotonicTime next) {
-        return new RouteState(wish, vips, reason, announced, problem, next, leavesAt, decidedBy);
+        return withNextAsk(next);
     }
 
-    public RouteState answered(boolean isAnnounced, String whatFailed) {
-        return new RouteState(wish, vips, reason, isAnnounced, whatFailed, nextAsk, leavesAt, decidedBy);
+    public RouteState answered(boolean hasRoutes, String whatFailed) {
+        return with().accepted(hasRoutes).problem(whatFailed).build();
     }
 
     public RouteState leaving(Optional<MonotonicTime> at) {
-        return new RouteState(wish, vips, reason, announced, problem, nextAsk, at, decidedBy);
+        return withLeavesAt(at);
     }
 
-    public RouteState decided(DecidedBy by) {
-        return new RouteState(wish, vips, reason, announced, problem, nextAsk, leavesAt, by);
+    /** Returns the VIPs that a node in service should announce: those with a listener that has a table and does not withdraw. */
+    public static SortedSet<IpAddress> requiredVips(ClusterState cluster) {
+        SortedSet<IpAddress> vips = new TreeSet<>();
+        cluster.model().listeners().values().stream()
+                .filter(listener -> cluster.generation(listener.poolId()).isPresent() && !withdraws(cluster, listener))
+                .forEach(listener -> vips.add(listener.vip()));
+        vips.removeAll(cluster.model().disabledVips());
+        return vips;
+    }
+
+    private static boolean withdraws(ClusterState cluster, Listener listener) {
+        return listener.whenEmpty() instanceof EmptyPolicy.Withdraw && cluster.empty(listener.poolId());
     }
 
     /**
@@ -83,8 +125,6 @@ public record RouteState(
         SortedSet<IpAddress> disabled = cluster.model().disabledVips();
         return !listeners.isEmpty()
                 && listeners.stream()
-                        .allMatch(listener -> disabled.contains(listener.vip())
-                                || (listener.whenEmpty() instanceof EmptyPolicy.Withdraw
-                                        && cluster.empty(listener.poolId())));
+                        .allMatch(listener -> disabled.contains(listener.vip()) || withdraws(cluster, listener));
     }
 }

@@ -3,23 +3,38 @@ package io.quorumlb.node.core.state.network;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The kernel's side of the node's attachments, read at once.
+ * The kernel's side of the node's attachments and BIRD's exports, read at once.
  *
  * @param interfaces by interface name; an interface that is absent or has no routable address is left out
  * @param neighbours usable neighbours by interface name
+ * @param routes what BIRD exports to the routers; empty on a node without BIRD, as in the development cluster
  */
 public record NetworkView(
         SortedMap<String, InterfaceAddress> interfaces,
-        SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours) {
+        SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours,
+        Optional<RouteExports> routes) {
     /** Copies the maps. */
     public NetworkView {
         interfaces = Collections.unmodifiableSortedMap(new TreeMap<>(interfaces));
         SortedMap<String, SortedMap<IpAddress, MacAddress>> copy = new TreeMap<>();
         neighbours.forEach((name, macs) -> copy.put(name, Collections.unmodifiableSortedMap(new TreeMap<>(macs))));
         neighbours = Collections.unmodifiableSortedMap(copy);
+    }
+
+    /** Creates a view of the kernel alone. */
+    public NetworkView(
+            SortedMap<String, InterfaceAddress> interfaces,
+            SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours) {
+        this(interfaces, neighbours, Optional.empty());
+    }
+
+    /** Returns this view with what was read from BIRD. */
+    public NetworkView withRoutes(RouteExports exports) {
+        return new NetworkView(interfaces, neighbours, Optional.of(exports));
     }
 }

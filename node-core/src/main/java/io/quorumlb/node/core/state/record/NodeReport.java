@@ -2,6 +2,7 @@ package io.quorumlb.node.core.state.record;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,8 +19,9 @@ import java.util.TreeMap;
  * @param committed what all that is committed amounted to when the node looked last
  * @param datapath its switch
  * @param pools each pool, by id
- * @param announced true while its routes are announced
+ * @param announced true while it exports at least one VIP over an Established BGP session
  * @param notAnnouncedReason why not, or empty
+ * @param routes its BGP sessions and the VIPs that they do not export
  * @param wantsOut why the node wants to be taken out of service; empty if it wants to serve
  * @param wantsIn true while the node is out of service and has seen enough to return
  * @param peers age of the last record of each other node that was heard of
@@ -38,6 +40,7 @@ public record NodeReport(
         List<PoolReport> pools,
         boolean announced,
         String notAnnouncedReason,
+        RouteReport routes,
         String wantsOut,
         boolean wantsIn,
         SortedMap<NodeId, Duration> peers,
@@ -64,6 +67,11 @@ public record NodeReport(
     /** Returns why the node has ended, if it could still say so. */
     public Optional<String> stopped() {
         return problems.stream().filter(problem -> problem.startsWith(STOPPED)).findFirst();
+    }
+
+    /** Returns true if the node exports the VIP, which must be one that the committed configuration announces. */
+    public boolean announces(IpAddress vip) {
+        return announced && routes.gap(vip).isEmpty();
     }
 
     /** Returns what of it does not change by time alone, without the pools. */

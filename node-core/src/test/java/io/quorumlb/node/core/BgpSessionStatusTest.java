@@ -1,0 +1,177 @@
+package io.quorumlb.node.core;
+
+import static io.quorumlb.node.core.Site.N1;
+import static io.quorumlb.node.core.Site.N2;
+import static io.quorumlb.node.core.Site.N3;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.query.Remainder;
+import io.quorumlb.node.core.report.ServiceStanding;
+import io.quorumlb.node.core.report.ServiceStanding.State;
+import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.network.RouteExports;
+import io.quorumlb.node.core.state.record.BgpSession;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Status, readiness and the maintenance guard follow what BIRD exports, not what the controller asked for. */
+@Tag("slow")
+class BgpSessionStatusTest {
+    private static final Duration NOTICED = Duration.ofSeconds(2);
+    private static final Ipv4Address OTHER_VIP = Ipv4Address.parse("10.99.0.11");
+    private static final String NO_SESSION = "no Established BGP session exports the IPv4 VIPs (down: router)";
+
+    private final SimCluster cluster = SimCluster.converged();
+
+    private final Map<NodeId, Predicate<IpAddress>> unexported = new TreeMap<>();
+    private final Map<NodeId, List<BgpSession>> sessions = new TreeMap<>();
+    private final SortedSet<IpAddress> offered = new TreeSet<>(List.of(Site.VIP));
+
+    /** Lets the next network polls find the current state of each node's BIRD. */
+    private void observe() {
+        for (NodeDriver node : cluster.nodes()) {
+            SortedSet<IpAddress> exported = new TreeSet<>(offered);
+            exported.removeIf(unexported.getOrDefault(node.self, _ -> false));
+            node.network = node.network.withRoutes(
+                    new RouteExports(offered, exported, false, sessions.getOrDefault(node.self, List.of())));
+        }
+        cluster.run(NOTICED);
+    }
+
+    private void setSessions(boolean established, NodeId... nodes) {
+        for (NodeId node : nodes) {
+            unexported.put(node, _ -> !established);
+            sessions.put(node, List.of(new BgpSession("router", established, "")));
+        }
+        observe();
+    }
+
+    private List<ServiceStanding> services() {
+        return ServiceStandings.of(cluster.node(N2).state(), cluster.now());
+    }
+
+    private Optional<String> objection(NodeId node) {
+        return Remainder.without(cluster.node(N2).state(), node, cluster.now()).objection(node);
+    }
+
+    private void addOtherVip() {
+        cluster.log.operator(
+                new Command.CreateListener("web", Plain.listener(0, "other", OTHER_VIP, Protocol.TCP, 80, 0)));
+    }
+
+    @Test
+    void serviceIsDownWithoutSessionsAndReturnsWithThem() {
+        setSessions(false, N1, N2, N3);
+        assertEquals(State.DOWN, services().getFirst().state());
+        assertEquals(
+                List.of("on n1, n2, n3 " + NO_SESSION), services().getFirst().reasons());
+        NodeDriver n1 = cluster.node(N1);
+        assertFalse(n1.report().announced());
+        assertEquals(NO_SESSION, n1.report().notAnnouncedReason());
+        assertEquals(List.of(), n1.wanted(NodeEffect.Withdraw.class), "a returning session must find the routes");
+
+        setSessions(true, N1, N2, N3);
+        assertEquals(State.SERVING, services().getFirst().state());
+        assertTrue(n1.state().ready());
+        assertEquals(1, n1.said("BGP session up session=router").size());
+    }
+
+    @Test
+    void oneLostSessionDegradesTheService() {
+        setSessions(false, N3);
+        ServiceStanding web = services().getFirst();
+        assertEquals(List.of(State.DEGRADED, 2), List.of(web.state(), web.nodes()));
+        assertEquals(List.of("not over node n3", "on n3 " + NO_SESSION), web.reasons());
+        assertEquals(Optional.empty(), objection(N3));
+    }
+
+    @Test
+    void maintenanceOfTheLastAnnouncingNodeIsRejected() {
+        setSessions(false, N1, N2);
+        assertEquals(
+                Optional.of(
+                        "without n3 nobody else would be left: n1 carries no traffic (%1$s); n2 carries no traffic (%1$s)"
+                                .formatted(NO_SESSION)),
+                objection(N3));
+    }
+
+    @Test
+    void eachVipHasItsOwnStatusAndGuard() {
+        addOtherVip();
+        offered.add(OTHER_VIP);
+        unexported.put(N1, OTHER_VIP::equals);
+        unexported.put(N2, OTHER_VIP::equals);
+        observe();
+        assertEquals(
+                List.of(3, 1), services().stream().map(ServiceStanding::nodes).toList());
+        String objection = objection(N3).orElseThrow();
+        assertTrue(
+                objection.contains(
+                        "n1 does not carry listener other: no Established BGP session exports VIP 10.99.0.11"),
+                objection);
+
+        unexported.put(N3, OTHER_VIP::equals);
+        observe();
+        assertEquals(
+                List.of(State.SERVING, State.DOWN),
+                services().stream().map(ServiceStanding::state).toList());
+        assertEquals(Optional.empty(), objection(N3), "n3 carries nothing that the others do not");
+    }
+
+    @Test
+    void vipThatBirdNeverReceivedIsDown() {
+        addOtherVip();
+        observe();
+        assertEquals(
+                List.of(State.SERVING, State.DOWN),
+                services().stream().map(ServiceStanding::state).toList());
+    }
+
+    @Test
+    void fallbackPoolDoesNotServeAnUnannouncedVip() {
+        cluster.log.operator(new Command.CreatePool(Plain.pool(0, "spare", HashAlgoVersion.V2, 256, Site.MONITOR)));
+        var member = (Command.CreateMember) Site.createMember("spare1", "p2", MemberKey.parse("10.20.0.2:8081"));
+        cluster.log.operator(new Command.CreateMember("spare", "p2", member.member()));
+        cluster.log.operator(new Command.SetWhenEmpty("web-http", new EmptyPolicy.FallbackPool("spare")));
+        cluster.answers(5, true);
+        List.of(1, 2, 3, 4).forEach(dead -> cluster.answers(dead, false));
+        cluster.until(() -> cluster.log.state().empty(Site.WEB), Duration.ofSeconds(30));
+        observe();
+        assertEquals(State.DEGRADED, services().getFirst().state(), services()::toString);
+
+        setSessions(false, N1, N2, N3);
+        assertEquals(State.DOWN, services().getFirst().state());
+    }
+
+    @Test
+    void nodeThatCannotConfirmItsRoutesStillNoticesALostSession() {
+        NodeDriver n1 = cluster.node(N1);
+        n1.muted.add(NodeEffect.ChangeSwitch.class);
+        cluster.log.operator(new Command.SetMemberWeight("web", "be1", 3));
+        cluster.run(Duration.ofMillis(500));
+        n1.forget();
+        setSessions(false, N1);
+        assertEquals(List.of(), n1.wanted(NodeEffect.Announce.class));
+        assertFalse(n1.report().announced());
+    }
+}

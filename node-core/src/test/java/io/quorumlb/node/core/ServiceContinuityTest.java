@@ -1,0 +1,79 @@
+package io.quorumlb.node.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.node.core.report.ServiceStanding;
+import io.quorumlb.node.core.report.ServiceStanding.State;
+import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.state.NodeEffect;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node that forwards by an earlier generation still serves. */
+@Tag("slow")
+class ServiceContinuityTest {
+    private static final Duration TICK = Duration.ofMillis(20);
+
+    private final SimCluster cluster = SimCluster.converged();
+
+    private ServiceStanding web(NodeId asked) {
+        return ServiceStandings.of(cluster.node(asked).state(), cluster.now()).getFirst();
+    }
+
+    /** Checks the status on every node after every step until a new generation has been committed and installed. */
+    private void assertServingThroughout() {
+        long before = cluster.generation();
+        for (int tick = 0; tick < 100; tick++) {
+            cluster.tick(TICK);
+            for (NodeId node : Site.NODES) {
+                ServiceStanding web = web(node);
+                assertEquals(List.of(State.SERVING, 3), List.of(web.state(), web.nodes()), web::toString);
+            }
+        }
+        assertTrue(cluster.generation() > before);
+    }
+
+    @Test
+    void weightChangeNeverInterruptsServing() {
+        cluster.log.operator(new Command.SetMemberWeight("web", "be1", 3));
+        assertServingThroughout();
+    }
+
+    @Test
+    void poolUpgradeNeverInterruptsServing() {
+        cluster.log.operator(new Command.PreparePoolUpgrade("web", HashAlgoVersion.V2, 4096));
+        assertServingThroughout();
+    }
+
+    @Test
+    void slowInstallationStillServes() {
+        cluster.nodes().forEach(node -> node.muted.add(NodeEffect.ChangeSwitch.class));
+        cluster.log.operator(new Command.SetMemberWeight("web", "be1", 3));
+        assertServingThroughout();
+    }
+
+    @Test
+    void controllersRestartedWithoutQuorumReportTheirSwitchesAsServing() {
+        cluster.log.loseLeader();
+        cluster.restartControllers(Site.N1, Site.N2, Site.N3);
+        cluster.run(Duration.ofSeconds(6));
+        ServiceStanding web = web(Site.N1);
+        assertEquals(List.of(State.DEGRADED, 3), List.of(web.state(), web.nodes()), web::toString);
+        assertEquals(List.of("node n1, n2, n3 may forward by an outdated table"), web.reasons());
+    }
+
+    @Test
+    void emptiedSwitchDoesNotCount() {
+        NodeDriver n3 = cluster.node(Site.N3);
+        n3.muted.add(NodeEffect.ChangeSwitch.class);
+        n3.ovs.flows.clear();
+        cluster.run(Duration.ofSeconds(4));
+        assertEquals(List.of("not over node n3"), web(Site.N1).reasons());
+    }
+}
