@@ -7,11 +7,12 @@
 
   <turboFilter class="io.quorumlb.node.main.LogQuota"/>
 
-  <!-- One line per event, also when an exception comes with it; what others have worded may be long. -->
+  <!-- One line per event, also when an exception comes with it; what others have worded may be long.
+       Control and bidi characters become question marks. -->
   <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
       <charset>UTF-8</charset>
-      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSX", UTC} %-5level %logger{0} %replace(%.-4000msg){'[\r\n]+\s*', ' | '}%replace(%replace(%ex{full}){'[\r\n]+\s*(?=\S)', ' | '}){'(?s)(\S.*?)\s*$', ' $1'}%nopex%n</pattern>
+      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSX", UTC} %-5level %logger{0} %replace(%replace(%.-4000msg){'[\r\n]+\s*', ' | '}%replace(%replace(%ex{full}){'[\r\n]+\s*(?=\S)', ' | '}){'(?s)(\S.*?)\s*$', ' $1'}){'[\p{Cc}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]', '?'}%nopex%n</pattern>
     </encoder>
   </appender>
 

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.file;
 
+import io.quorumlb.lbctl.run.PlainText;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.Dump;
@@ -43,7 +44,7 @@ public final class YamlText {
                 .setSplitLines(false)
                 .setSchema(new CoreSchema())
                 .build();
-        return new Dump(settings, new Quoting(settings)).dumpToString(tree);
+        return PlainText.ofDocument(new Dump(settings, new Quoting(settings)).dumpToString(tree));
     }
 
     /** Quotes texts that would be something else elsewhere; all others are written as the library does. */
@@ -51,8 +52,14 @@ public final class YamlText {
         Quoting(DumpSettings settings) {
             super(settings);
             var usual = Objects.requireNonNull(representers.get(String.class));
-            representers.put(
-                    String.class, text -> quoted(text.toString()) ? quote(text.toString()) : usual.representData(text));
+            representers.put(String.class, value -> {
+                String text = value.toString();
+                if (!PlainText.isPlainLines(text)) {
+                    // Only this style has escapes.
+                    return representScalar(Tag.STR, text, ScalarStyle.DOUBLE_QUOTED);
+                }
+                return quoted(text) ? quote(text) : usual.representData(value);
+            });
         }
 
         private Node quote(String text) {

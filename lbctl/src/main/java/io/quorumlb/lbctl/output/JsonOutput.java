@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.quorumlb.lbctl.run.Console;
+import io.quorumlb.lbctl.run.PlainText;
 
 /** Writes the proto3 JSON of a response, default values too. */
 public record JsonOutput(Console console) implements Output {
@@ -15,10 +16,10 @@ public record JsonOutput(Console console) implements Output {
     /** Returns the JSON of a response without Any. */
     static String json(Message response) {
         try {
-            return JsonFormat.printer()
+            return PlainText.ofDocument(JsonFormat.printer()
                     .alwaysPrintFieldsWithNoPresence()
                     .sortingMapKeys()
-                    .print(response);
+                    .print(response));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("only Any can fail to print, and no response has one", e);
         }

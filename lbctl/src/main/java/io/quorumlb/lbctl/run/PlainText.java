@@ -1,5 +1,8 @@
 package io.quorumlb.lbctl.run;
 
+import java.util.Arrays;
+import java.util.stream.Collectors;
+
 /** Text of others, made fit for a line of a terminal: what would move the cursor, end the line or turn letters round is shown, not done. */
 public final class PlainText {
     private PlainText() {}
@@ -22,9 +25,26 @@ public final class PlainText {
         return plain.toString();
     }
 
+    /** Returns true if the text has no character that {@link #of} would escape, except line feeds. */
+    public static boolean isPlainLines(String text) {
+        return text.codePoints().noneMatch(letter -> letter != '\n' && isActive(letter));
+    }
+
+    /**
+     * Escapes a document in which such characters occur only in double-quoted strings, as in JSON. Parsers read the same values.
+     */
+    public static String ofDocument(String document) {
+        return isPlainLines(document)
+                ? document
+                : Arrays.stream(document.split("\n", -1)).map(PlainText::of).collect(Collectors.joining("\n"));
+    }
+
     /** Controls of C0 and C1, ends of lines and paragraphs, and what changes the direction of writing. */
     private static boolean isActive(int letter) {
         return Character.isISOControl(letter)
+                || letter == 0x061c
+                || letter == 0x200e
+                || letter == 0x200f
                 || letter == 0x2028
                 || letter == 0x2029
                 || (letter >= 0x202a && letter <= 0x202e)

@@ -36,7 +36,7 @@ final class ChangeLines {
         for (ClusterEvent event : entry.getChange().getEventsList()) {
             switch (format) {
                 case TABLE, WIDE -> console.out().println(PlainText.of(line(entry, event)));
-                case JSON -> console.out().println(json(alone(entry, event)));
+                case JSON -> console.out().println(PlainText.ofDocument(json(alone(entry, event))));
                 case YAML -> {
                     console.out().println("---");
                     new YamlOutput(console).print(alone(entry, event), (_, _) -> {});

@@ -43,12 +43,20 @@ export function part(whole, name) {
 }
 
 /**
+ * Returns the text with escapes for control characters, line separators and whatever changes the direction of writing.
+ * @param {string} text
+ */
+export function plain(text) {
+  return text.replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+/**
  * Sets the text of an element, if it is another one: what has not changed is not drawn anew.
  * @param {Element} place
  * @param {string | number} text
  */
 export function say(place, text) {
-  const wanted = String(text);
+  const wanted = plain(String(text));
   if (place.textContent !== wanted) place.textContent = wanted;
 }
 

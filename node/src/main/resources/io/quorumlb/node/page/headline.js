@@ -1,4 +1,4 @@
-import { element, say } from './dom.js';
+import { element, plain, say } from './dom.js';
 import { count, word } from './words.js';
 
 /** The first thing to see: whether everybody is served. */
@@ -11,7 +11,7 @@ export function showHeadline({ services: { services, verdict, answeredBy }, stat
   if (headline.className !== state) headline.className = state;
   say(element('cluster', HTMLElement), status.clusterId);
   say(element('source', HTMLElement), `${verdict} · told by ${answeredBy}`);
-  document.title = `${text} · ${status.clusterId}`;
+  document.title = plain(`${text} · ${status.clusterId}`);
 }
 
 /** @param {Api.Service[]} services */

@@ -174,6 +174,20 @@ class PageInBrowserTest {
     }
 
     @Test
+    void bidiControlsAreShownAsEscapes() throws IOException {
+        var _ = node.api()
+                .holdMember(HoldMemberRequest.newBuilder()
+                        .setPool("web")
+                        .setMember("be1")
+                        .setHeldAs(HeldAs.HELD_AS_DOWN)
+                        .setDurationMillis(600_000)
+                        .setReason("disk" + Character.toString(0x202e) + "full")
+                        .build());
+        browser.await("#troubled", "disk.u202efull");
+        browser.await("#changes", "disk.u202efull");
+    }
+
+    @Test
     void textOfPeopleIsTextAndNothingElse() throws IOException {
         var _ = node.api()
                 .setLabels(SetLabelsRequest.newBuilder()
