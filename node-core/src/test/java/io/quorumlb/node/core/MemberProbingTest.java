@@ -146,6 +146,18 @@ class MemberProbingTest {
         assertEquals(List.of(), n1.report().problems());
     }
 
+    @Test
+    void pastReasonDoesNotHideThePresentOne() {
+        serve();
+        n1.trouble = Optional.of("too many open files");
+        cluster.run(Duration.ofSeconds(2));
+        n1.trouble = Optional.of("internal error");
+        cluster.run(Duration.ofSeconds(17));
+        assertEquals(
+                List.of("this node cannot ask who is up, for a reason of its own: internal error"),
+                n1.report().problems());
+    }
+
     private List<Observation> fresh(NodeId observer) {
         return new Observations(cluster.node(observer).state(), cluster.now())
                 .own().stream()

@@ -16,6 +16,9 @@ public final class NetworkPolling {
     /** Questions that are seldom asked must not make it come and go. */
     private static final Duration UNASKED_KEPT = Duration.ofMinutes(1);
 
+    /** Another reason replaces one that has not recurred for this long, so that a past one hides no present one. */
+    private static final Duration REASON_KEPT = Duration.ofSeconds(15);
+
     private NetworkPolling() {}
 
     public static void read(StepContext step, NetworkView view) {
@@ -30,12 +33,15 @@ public final class NetworkPolling {
     /** A question never left this node. */
     public static void cannotAsk(StepContext step, String trouble) {
         Optional<Unasked> before = step.network.unasked();
-        if (before.isEmpty()) {
+        if (before.filter(known -> known.trouble().equals(trouble)).isEmpty()) {
+            if (before.filter(known -> !step.now.reached(known.last().plus(REASON_KEPT)))
+                    .isPresent()) {
+                return;
+            }
             step.say(Severity.WARNING, "cannot-ask", "%s", sentence(trouble));
             step.news = true;
         }
-        step.network = step.network.with(
-                Optional.of(new Unasked(before.map(Unasked::trouble).orElse(trouble), step.now)));
+        step.network = step.network.with(Optional.of(new Unasked(trouble, step.now)));
     }
 
     /** Returns what keeps this node from asking others, for people; empty if nothing does. */
