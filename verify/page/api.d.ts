@@ -7,7 +7,6 @@ declare namespace Api {
     ListMembers: [{ pool?: string; troubled?: boolean; pageSize?: number; pageToken?: string }, Members];
     GetPoolSlots: [{ pool: string }, Slots];
     ListChanges: [{ afterIndex?: string }, Changes];
-    ListAuditRecords: [{ outcome: 'AUDIT_OUTCOME_DONE'; pageSize: number }, { records: AuditRecord[] }];
   }
 
   interface Listener {
@@ -141,6 +140,7 @@ declare namespace Api {
   interface CommittedChange {
     change: { index: string; revision: string; events: Event[] };
     appliedMillis: string;
+    write?: AuditRecord;
   }
   interface Changes {
     changes: CommittedChange[];

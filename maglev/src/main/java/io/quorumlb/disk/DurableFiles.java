@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /** File operations whose result is on disk when they return. A new name is durable only after an fsync of its directory. */
 public final class DurableFiles {
@@ -20,6 +23,23 @@ public final class DurableFiles {
     /** Writes a file's content in place and forces it. The name of a new file becomes durable with {@link #move} or {@link #forceName}. */
     public static void write(Path file, byte[] content) throws IOException {
         force(Files.write(file, content));
+    }
+
+    /** Like {@link #write}, for secrets: the file has mode 0600 before it has any content. */
+    public static void writeOwnerOnly(Path file, byte[] content) throws IOException {
+        Files.deleteIfExists(file);
+        write(
+                Files.createFile(
+                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
+                content);
+    }
+
+    /** Removes all permissions of group and others from a directory, which covers the files that libraries create in it. */
+    public static void restrictToOwner(Path directory) throws IOException {
+        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(directory);
+        if (permissions.retainAll(PosixFilePermissions.fromString("rwx------"))) {
+            Files.setPosixFilePermissions(directory, permissions);
+        }
     }
 
     /** Creates or replaces a file atomically: after a crash it has the old content or the new one. */

@@ -181,7 +181,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
 
     private static void write(Path file, byte[] content) throws IOException {
         Path written = file.resolveSibling(file.getFileName() + ".new");
-        DurableFiles.write(written, content);
+        DurableFiles.writeOwnerOnly(written, content);
         Path data = file.toAbsolutePath().getParent();
         if (data != null
                 && data.getParent() != null

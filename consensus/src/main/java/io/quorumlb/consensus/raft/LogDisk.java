@@ -12,9 +12,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The disk that a log is on: says in a sentence why it cannot be written, and what to do. */
 public final class LogDisk {
+    private static final Logger LOG = LoggerFactory.getLogger(LogDisk.class);
+
     /** A new file of the log, and what is written beside it. */
     private static final int ROOM = 2 << 20;
 
@@ -35,9 +39,19 @@ public final class LogDisk {
             } finally {
                 Files.delete(probe);
             }
+            restrict(directory);
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(sentence(directory, e));
+        }
+    }
+
+    /** The log holds the secrets of probe headers. A directory that is writable but belongs to another user must not keep the node from starting. */
+    private static void restrict(Path directory) {
+        try {
+            DurableFiles.restrictToOwner(directory);
+        } catch (IOException e) {
+            LOG.warn("other users may be able to read the Raft log: run 'chmod 700 {}' ({})", directory, e.toString());
         }
     }
 

@@ -137,7 +137,7 @@ final class SnapshotStore {
         File file =
                 storage.getSnapshotFile(snapshot.at().getTerm(), snapshot.at().getIndex());
         Path temporary = file.toPath().resolveSibling(file.getName() + ".tmp");
-        DurableFiles.write(temporary, bytes);
+        DurableFiles.writeOwnerOnly(temporary, bytes);
         // The checksum first: a snapshot that has its name has its checksum too.
         MD5Hash digest = digest(bytes);
         MD5FileUtil.saveMD5File(file, digest);

@@ -176,6 +176,7 @@ public final class StoppedLog {
         if (Files.isDirectory(group)) {
             Path aside = free(directory);
             DurableFiles.createDirectories(aside);
+            DurableFiles.restrictToOwner(aside);
             DurableFiles.move(group, aside.resolve(UUID.fromString(name).toString()));
         }
     }

@@ -10,6 +10,7 @@ import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.AuditChange;
 import io.quorumlb.proto.v1.AuditOutcome;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.ListAuditRecordsRequest;
@@ -18,6 +19,8 @@ import io.quorumlb.proto.v1.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,6 +32,7 @@ import picocli.CommandLine.Option;
                         + "be asked what it has refused.")
 public final class Audit implements SessionCommand {
     private static final int LIMIT = 100;
+    private static final int FIELDS_SHOWN = 2;
     private static final String DONE = "OK";
 
     @Option(names = "--who", paramLabel = "NAME", description = "Only what this caller has done or tried.")
@@ -73,7 +77,8 @@ public final class Audit implements SessionCommand {
     }
 
     private static void show(ListAuditRecordsResponse response, Page page) {
-        Table table = new Table("TIME", "CALLER", "ROLE", "FROM", "NODE", "CALL", "OBJECT", "OUTCOME", ">TIMES");
+        Table table =
+                new Table("TIME", "CALLER", "ROLE", "FROM", "NODE", "CALL", "OBJECT", "OUTCOME", ">TIMES", "CHANGES");
         for (AuditRecord record : response.getRecordsList()) {
             boolean done = record.getStatus().equals(DONE);
             table.row(
@@ -90,9 +95,10 @@ public final class Audit implements SessionCommand {
                     plain(record.getMethod()),
                     plain(record.getObject()),
                     done
-                            ? Cell.of("revision " + record.getRevision())
+                            ? Cell.of(record.getConfigurationUnchanged() ? "done" : "revision " + record.getRevision())
                             : plain(record.getStatus()).toned(Cell.Tone.BAD),
-                    Cell.of(record.getCount()));
+                    Cell.of(record.getCount()),
+                    plain(changes(record)));
         }
         page.table(table);
         response.getSilentList()
@@ -104,6 +110,28 @@ public final class Audit implements SessionCommand {
         if (!response.getNextPageToken().isEmpty()) {
             page.line("there are older ones: --limit, --since or --who show others");
         }
+    }
+
+    /** Returns the first changed fields with their old and new values; JSON output has more. */
+    private static String changes(AuditRecord record) {
+        List<String> parts = new ArrayList<>();
+        String object = "";
+        for (AuditChange change :
+                record.getChangesList().subList(0, Math.min(FIELDS_SHOWN, record.getChangesCount()))) {
+            parts.add("%s%s %s -> %s"
+                    .formatted(
+                            change.getObject().equals(object) ? "" : change.getObject() + ": ",
+                            change.getField(),
+                            value(change.getBefore()),
+                            value(change.getAfter())));
+            object = change.getObject();
+        }
+        int more = record.getChangesCount() - parts.size() + record.getChangesOmitted();
+        return String.join(", ", parts) + (more == 0 ? "" : ", and %d more".formatted(more));
+    }
+
+    private static String value(String text) {
+        return text.isEmpty() ? "(none)" : text;
     }
 
     /** What somebody else wrote moves no cursor. */

@@ -1,5 +1,7 @@
 package io.quorumlb.lbctl.session;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.quorumlb.lbctl.client.CallAttempt.Answered;
 import io.quorumlb.lbctl.client.CallAttempt.Lost;
@@ -122,6 +124,7 @@ final class ClusterClient implements AutoCloseable {
             switch (line.ask(call, connect, answer)) {
                 case Answered<R>(R response) -> {
                     first = index;
+                    printWarnings(response);
                     return response;
                 }
                 case Refused<R>(var status) -> {
@@ -141,6 +144,18 @@ final class ClusterClient implements AutoCloseable {
             }
         }
         throw nobodyAnswered(failed, outcome(kind, lost));
+    }
+
+    /** Prints the warnings of any response that has the field. */
+    private void printWarnings(Object response) {
+        if (response instanceof Message message) {
+            FieldDescriptor field = message.getDescriptorForType().findFieldByName("warnings");
+            if (field != null
+                    && field.getJavaType() == FieldDescriptor.JavaType.STRING
+                    && message.getField(field) instanceof List<?> warnings) {
+                warnings.forEach(warning -> console.say("warning: " + warning));
+            }
+        }
     }
 
     private static String outcome(Kind kind, boolean lost) {

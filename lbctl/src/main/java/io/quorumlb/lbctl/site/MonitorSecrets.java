@@ -1,13 +1,12 @@
 package io.quorumlb.lbctl.site;
 
+import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.SnapshotRevision;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * What probes say to members that may be for them alone: values of headers, but of those that never are.
@@ -16,9 +15,6 @@ import java.util.regex.Pattern;
  * @param without the state without them
  */
 record MonitorSecrets(List<String> names, ClusterSnapshot without) {
-    private static final Pattern HARMLESS =
-            Pattern.compile("host|user-agent|accept(-.*)?|connection|cache-control|content-type|range|x-forwarded-.*");
-
     MonitorSecrets {
         names = List.copyOf(names);
     }
@@ -36,7 +32,7 @@ record MonitorSecrets(List<String> names, ClusterSnapshot without) {
 
     private static void strip(Pool.Builder pool, SortedSet<String> found) {
         for (String header : new TreeSet<>(pool.getMonitor().getHeadersMap().keySet())) {
-            if (!HARMLESS.matcher(header.toLowerCase(Locale.ROOT)).matches()) {
+            if (SecretHeaders.isSecret(header)) {
                 found.add("pool %s: header %s of its monitor".formatted(pool.getName(), header));
                 pool.getMonitorBuilder().removeHeaders(header);
             }

@@ -10,7 +10,8 @@ import java.util.Optional;
 
 /** Reads from any request what it is about, for records: names only, nothing else of its content. */
 final class RequestSubject {
-    private static final List<String> NAMES = List.of("pool", "member", "listener", "segment", "name");
+    private static final List<String> NAMES =
+            List.of("pool", "member", "listener", "segment", "name", "node", "id", "to");
     private static final String OPTIONS = "options";
     private static final String REVISION = "revision";
 

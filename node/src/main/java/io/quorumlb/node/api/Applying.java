@@ -8,12 +8,13 @@ import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.LabelSelector;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.site.Site;
+import io.quorumlb.consensus.site.SiteChange;
 import io.quorumlb.consensus.site.SiteDiff;
 import io.quorumlb.consensus.site.SiteDiff.Absent;
 import io.quorumlb.consensus.site.SitePlan;
 import io.quorumlb.consensus.wire.EntryCodec;
-import io.quorumlb.consensus.wire.OriginCodec;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.state.StateWatch;
@@ -33,41 +34,38 @@ final class Applying {
     private static final Duration CATCH_UP_MAX = Duration.ofSeconds(1);
 
     private final StateWatch watch;
-    private final Writes writes;
     private final LongSupplier nanoTime;
     private final RoleThreads threads = new RoleThreads("apply-");
 
-    Applying(StateWatch watch, Writes writes, LongSupplier nanoTime) {
+    Applying(StateWatch watch, LongSupplier nanoTime) {
         this.watch = watch;
-        this.writes = writes;
         this.nanoTime = nanoTime;
     }
 
     /** What was found at one revision. */
     private record Found(NodeState state, SitePlan.Changes plan, Command.Requested write, Applied applied) {}
 
-    ApplyResponse answer(ApplyRequest request) throws InterruptedException {
-        // What is asked for, not what has to change for it: that is another thing when it is asked again.
-        Origin origin = Commands.origin(
-                request.getOptions(),
-                OriginCodec.content(
-                        request.toBuilder().clearOptions().clearDryRun().build()));
+    ApplyResponse dryRun(ApplyRequest request, Origin origin) throws InterruptedException {
+        catchUp(request, origin);
+        return threads.compute(() -> foretold(find(request, origin)));
+    }
+
+    WritePlan plan(ApplyRequest request, Origin origin) throws InterruptedException {
+        catchUp(request, origin);
+        return threads.compute(() -> {
+            Found found = find(request, origin);
+            long revision = found.state().cluster().revision();
+            ApplyResponse response = response(found, revision).build();
+            return WritePlan.of(found.write().command(), response)
+                    .validAt(revision)
+                    .about(AuditChanges.objects(response.getChangesList()));
+        });
+    }
+
+    private void catchUp(ApplyRequest request, Origin origin) throws InterruptedException {
         Commands.requireRevision("site.revision", request.getSite().getRevision());
-        for (int attempt = 1; ; attempt++) {
-            long expected = origin.expectedRevision().orElse(request.getSite().getRevision());
-            boolean _ = watch.await(state -> state.cluster().revision() >= expected, CATCH_UP_MAX);
-            if (request.getDryRun()) {
-                return threads.compute(() -> foretold(find(request, origin)));
-            }
-            Found found = threads.compute(() -> find(request, origin));
-            switch (writes.outcome(found.write())) {
-                case Outcome.Done done -> {
-                    return response(found, done.revision()).build();
-                }
-                case Outcome.Refused refused ->
-                    writes.awaitNews(refused, origin, found.state().cluster().revision(), attempt);
-            }
-        }
+        long expected = origin.expectedRevision().orElse(request.getSite().getRevision());
+        boolean _ = watch.await(state -> state.cluster().revision() >= expected, CATCH_UP_MAX);
     }
 
     private Found find(ApplyRequest request, Origin origin) {
@@ -75,11 +73,12 @@ final class Applying {
         ClusterState cluster = state.cluster();
         Absent absent = request.getPrune() ? Absent.DELETED : Absent.KEPT;
         LabelSelector owned = ListQuery.selector(request.getLabelSelector());
-        Site site = Sites.of(request.getSite(), state);
+        Site site = Sites.of(ProbeSecrets.resolved(request.getSite(), cluster.model()), state);
         requireOwned(site, owned, request.getLabelSelector());
         return switch (SiteDiff.between(site, cluster.model(), absent, owned)) {
             case SitePlan.Fixed(var refused) -> throw Refusals.refused(refused);
             case SitePlan.Changes changes -> {
+                requireSelected(changes, cluster.model(), owned, request.getLabelSelector());
                 Command.Batch batch = changes.batch();
                 // A site that was exported and edited would undo what others have changed meanwhile.
                 long madeFrom = request.getSite().getRevision();
@@ -109,6 +108,26 @@ final class Applying {
         }
     }
 
+    /** An existing object that the selector does not match belongs to another team, whatever labels the manifest gives it. */
+    private static void requireSelected(SitePlan.Changes plan, Model model, LabelSelector owned, String text) {
+        if (owned.equals(LabelSelector.ALL)) {
+            return;
+        }
+        for (SiteChange change : plan.changes()) {
+            model.object(change.kind(), change.name())
+                    .filter(object -> change.verb() == SiteChange.Verb.SET
+                            && !owned.chooses(object.meta().labels()))
+                    .ifPresent(object -> {
+                        String path = "%s[%s]".formatted(change.kind().plural(), change.name());
+                        throw Refusals.refused(new Outcome.Refused(
+                                Cause.ALREADY_EXISTS,
+                                path + ".labels",
+                                "%s exists with the labels %s, which the selector '%s' does not match: choose another name, or relabel the existing object first to take it over"
+                                        .formatted(path, object.meta().labels().values(), text)));
+                    });
+        }
+    }
+
     private static void requireSize(Command.Batch batch) {
         int bytes = EntryCodec.toWire(batch).getSerializedSize();
         if (bytes > EntryCodec.ENTRY_BYTES_MAX) {
@@ -123,6 +142,8 @@ final class Applying {
     private static ApplyResponse.Builder response(Found found, long revision) {
         return ApplyResponse.newBuilder()
                 .setRevision(revision)
+                .addAllWarnings(Warnings.lostServices(
+                        found.state().cluster(), found.applied().state().model()))
                 .addAllChanges(ObjectChanges.of(
                         found.plan(),
                         found.state().cluster().model(),

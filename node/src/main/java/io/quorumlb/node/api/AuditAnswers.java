@@ -1,6 +1,8 @@
 package io.quorumlb.node.api;
 
 import io.grpc.Status;
+import io.quorumlb.consensus.machine.AuditChange;
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.AuditCodec;
 import io.quorumlb.node.core.state.NodeState;
@@ -26,6 +28,9 @@ final class AuditAnswers {
     private static final Duration LIMIT = Duration.ofSeconds(1);
     private static final int PAGE_DEFAULT = 100;
     private static final int PAGE_MAX = 1_000;
+
+    /** The most fields listed per record. */
+    private static final int CHANGES_MAX = 20;
 
     private AuditAnswers() {}
 
@@ -62,11 +67,48 @@ final class AuditAnswers {
                 .limit((size == 0 ? PAGE_DEFAULT : size) + 1)
                 .toList();
         int shown = (int) Math.min(page.size(), size == 0 ? PAGE_DEFAULT : size);
-        page.subList(0, shown).forEach(placed -> response.addRecords(placed.record()));
+        response.addAllRecords(detailed(state.cluster(), page.subList(0, shown)));
         if (page.size() > shown) {
             response.setNextPageToken(page.get(shown - 1).place().token());
         }
         return response.build();
+    }
+
+    /** Adds to each committed write the fields that its own revision changed, or notes that it created none. */
+    private static List<AuditRecord> detailed(ClusterState cluster, List<Placed> page) {
+        long oldest = page.stream()
+                .filter(Placed::isCommitted)
+                .mapToLong(placed -> placed.record().getRevision())
+                .min()
+                .orElse(cluster.revision());
+        var configurations = cluster.revisions().configurations(cluster.configuration(), oldest - 1);
+        List<AuditRecord> records = new ArrayList<>();
+        for (Placed placed : page) {
+            AuditRecord.Builder record = placed.record().toBuilder();
+            if (placed.isCommitted() && createdNoRevision(cluster, placed.record())) {
+                record.setConfigurationUnchanged(true);
+            } else if (placed.isCommitted()) {
+                List<AuditChange> fields =
+                        AuditChanges.fields(AuditChanges.ofRevision(configurations, record.getRevision()));
+                int listed = Math.clamp(CHANGES_MAX - record.getChangesCount(), 0, fields.size());
+                record.addAllChanges(AuditCodec.toWire(fields.subList(0, listed)))
+                        .setChangesOmitted(fields.size() - listed);
+            }
+            records.add(record.build());
+        }
+        return records;
+    }
+
+    /** Beyond the revision history, a write created none if the write before it ended with the same revision. */
+    private static boolean createdNoRevision(ClusterState cluster, AuditRecord record) {
+        return cluster.revisions()
+                .revision(record.getRevision())
+                .map(revision -> revision.write() != record.getSequence())
+                .or(() -> cluster.requests()
+                        .audit()
+                        .record(record.getSequence() - 1)
+                        .map(before -> before.revision() == record.getRevision()))
+                .orElse(record.getRevision() == 0);
     }
 
     private static Predicate<Placed> wanted(ListAuditRecordsRequest request) {
@@ -115,7 +157,11 @@ final class AuditAnswers {
     }
 
     /** A record and where it stands among all. */
-    private record Placed(Place place, AuditRecord record) {}
+    private record Placed(Place place, AuditRecord record) {
+        boolean isCommitted() {
+            return place.source().isEmpty();
+        }
+    }
 
     /**
      * Where a record stands: the newest first.

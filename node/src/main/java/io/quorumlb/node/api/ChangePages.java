@@ -1,5 +1,7 @@
 package io.quorumlb.node.api;
 
+import io.grpc.Status;
+import io.quorumlb.consensus.wire.AuditCodec;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.proto.v1.CommittedChange;
 import io.quorumlb.proto.v1.ListChangesRequest;
@@ -51,9 +53,15 @@ final class ChangePages {
                         .setRevision(last.getChange().getRevision())
                         .build();
             }
-            answer.addChanges(CommittedChange.newBuilder()
+            var committed = CommittedChange.newBuilder()
                     .setChange(WatchCodec.toWire(entry))
-                    .setAppliedMillis(entry.appliedMillis()));
+                    .setAppliedMillis(entry.appliedMillis());
+            entry.write()
+                    .ifPresent(write -> committed.setWrite(AuditCodec.toWire(write).toBuilder()
+                            .clearChanges()
+                            .setStatus(Status.Code.OK.name())
+                            .setCount(1)));
+            answer.addChanges(committed);
         }
         return answer.build();
     }

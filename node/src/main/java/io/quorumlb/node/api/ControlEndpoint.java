@@ -7,13 +7,16 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.log.GenerationLog;
+import io.quorumlb.consensus.machine.AuditChange;
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Compaction;
 import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.wire.OriginCodec;
+import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.node.access.JoinOffers;
 import io.quorumlb.node.access.RoleTurns;
 import io.quorumlb.node.backup.StateParts;
@@ -32,29 +35,41 @@ import io.quorumlb.node.wire.ServiceAnswers;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
+import io.quorumlb.proto.v1.CompactPoolRequest;
+import io.quorumlb.proto.v1.CompactPoolResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.DiagnoseResponse;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.OfferJoinResponse;
+import io.quorumlb.proto.v1.SetHealthMonitorRequest;
 import io.quorumlb.proto.v1.SetSlotFunctionRequest;
 import io.quorumlb.proto.v1.TracedPacket;
+import io.quorumlb.proto.v1.TransferLeadershipRequest;
+import io.quorumlb.proto.v1.TransferLeadershipResponse;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The service for orchestration and the command line. Any node answers: writes go to the leader, all else is answered
  * from what this node has applied and heard.
  */
 public final class ControlEndpoint implements BindableService {
+    private static final Logger LOG = LoggerFactory.getLogger(ControlEndpoint.class);
+
     private final ServiceCalls calls = new ServiceCalls(ControlServiceGrpc.getServiceDescriptor(), this::naming);
     private final StateWatch watch;
     private final LongSupplier nanoTime;
     private final PeerLinks links;
-    private final Writes writes;
+    private final ReadConsistency reads;
+    private final WriteExecutor writes;
     private final GenerationWait waits;
     private final Applying applying;
     private final RollingBack rollingBack;
@@ -97,15 +112,16 @@ public final class ControlEndpoint implements BindableService {
         this.nanoTime = nanoTime;
         this.links = links;
         var routes = new LeaderRoutes(log, links, () -> watch.current().leadership(), nanoTime);
-        this.writes = new Writes(watch, routes, nanoTime);
+        this.reads = new ReadConsistency(watch, journal::index, nanoTime);
+        this.writes = new WriteExecutor(watch, new Writes(watch, routes, reads, nanoTime));
         this.waits = new GenerationWait(watch, nanoTime);
-        this.applying = new Applying(watch, writes, nanoTime);
-        this.rollingBack = new RollingBack(watch, writes, computing, nanoTime);
-        this.takingBack = new TakingBack(watch, writes, computing, nanoTime);
+        this.applying = new Applying(watch, nanoTime);
+        this.rollingBack = new RollingBack(watch, computing, nanoTime);
+        this.takingBack = new TakingBack(watch, computing, nanoTime);
         this.offers = new JoinOffers(nanoTime);
         this.transferring = new LeadershipTransfer(watch, log, routes);
-        this.maintenance = new NodeMaintenanceCalls(watch, writes, links, nanoTime);
-        this.upgrading = new Upgrading(watch, writes, computing, nanoTime);
+        this.maintenance = new NodeMaintenanceCalls(watch, links, nanoTime);
+        this.upgrading = new Upgrading(watch, computing, nanoTime);
         this.tracer = tracer;
         this.examiner = examiner;
         this.watching = new Watching(journal);
@@ -135,7 +151,7 @@ public final class ControlEndpoint implements BindableService {
                 ControlServiceGrpc.getListSegmentsMethod(),
                 request -> Listings.segments(watch.current(), ListQuery.of(ObjectKind.SEGMENT, request)));
         write(ControlServiceGrpc.getDeleteSegmentMethod(), Commands::of);
-        write(ControlServiceGrpc.getCreatePoolMethod(), Commands::of);
+        write(ControlServiceGrpc.getCreatePoolMethod(), this::createPool);
         read(
                 ControlServiceGrpc.getListPoolsMethod(),
                 request -> Listings.pools(watch.current(), ListQuery.of(ObjectKind.POOL, request)));
@@ -145,7 +161,9 @@ public final class ControlEndpoint implements BindableService {
                 ControlServiceGrpc.getListListenersMethod(),
                 request -> Listings.listeners(watch.current(), ListQuery.of(ObjectKind.LISTENER, request)));
         write(ControlServiceGrpc.getSetListenerWhenEmptyMethod(), Commands::of);
-        write(ControlServiceGrpc.getDeleteListenerMethod(), Commands::of);
+        plan(
+                ControlServiceGrpc.getDeleteListenerMethod(),
+                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
         write(ControlServiceGrpc.getSetLabelsMethod(), Commands::of);
         write(
                 ControlServiceGrpc.getCreateLoadBalancerMethod(),
@@ -153,7 +171,9 @@ public final class ControlEndpoint implements BindableService {
         read(
                 ControlServiceGrpc.getListLoadBalancersMethod(),
                 request -> Listings.loadBalancers(watch.current(), ListQuery.of(ObjectKind.LOAD_BALANCER, request)));
-        write(ControlServiceGrpc.getSetLoadBalancerMethod(), LoadBalancerCalls::set);
+        plan(
+                ControlServiceGrpc.getSetLoadBalancerMethod(),
+                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
         write(
                 ControlServiceGrpc.getDeleteLoadBalancerMethod(),
                 request -> new Command.DeleteLoadBalancer(Commands.named("name", request.getName())));
@@ -173,8 +193,12 @@ public final class ControlEndpoint implements BindableService {
         write(ControlServiceGrpc.getDeleteMemberMethod(), Commands::of);
         write(ControlServiceGrpc.getDrainMemberMethod(), Timings::of);
         write(ControlServiceGrpc.getEnableMemberMethod(), Timings::of);
-        write(ControlServiceGrpc.getSetMemberWeightMethod(), Timings::of);
-        write(ControlServiceGrpc.getSetMemberCeilingMethod(), Commands::of);
+        plan(
+                ControlServiceGrpc.getSetMemberWeightMethod(),
+                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
+        plan(
+                ControlServiceGrpc.getSetMemberCeilingMethod(),
+                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
         write(ControlServiceGrpc.getSetMemberMacMethod(), Commands::of);
         fromApplied(
                 ControlServiceGrpc.getExplainMemberMethod(),
@@ -194,39 +218,24 @@ public final class ControlEndpoint implements BindableService {
         compute(
                 ControlServiceGrpc.getGetPoolPlanMethod(),
                 request -> GuardAnswers.plan(watch.current(), Commands.named("pool", request.getPool()), now()));
-        fromApplied(ControlServiceGrpc.getSetPoolGuardsMethod(), request -> {
-            Pool pool = Listings.pool(watch.current(), "pool", Commands.named("pool", request.getPool()));
-            Command.SetPoolGuards command = Commands.of(request, pool.guards());
-            return GuardAnswers.changed(command, writes.commit(command, request.getOptions()));
-        });
-        fromApplied(ControlServiceGrpc.getOverrideGuardsMethod(), request -> {
-            NodeState before = watch.current();
-            Pool pool = Listings.pool(before, "pool", Commands.named("pool", request.getPool()));
-            Command.OverrideGuards command =
-                    Commands.of(request, before.cluster().generationNumber(pool.id()));
-            return GuardAnswers.overridden(command, writes.commit(command, request.getOptions()));
-        });
-        fromApplied(ControlServiceGrpc.getCompactPoolMethod(), request -> {
-            NodeState before = watch.current();
-            Pool pool = Listings.pool(before, "pool", Commands.named("pool", request.getPool()));
-            Command command = Commands.of(request, pool.slots());
-            if (request.getDryRun()) {
-                return computing.compute(() -> Listings.compaction(before, pool.name()));
-            }
-            Outcome.Done done = writes.commit(command, request.getOptions());
-            return computing.compute(() -> Listings.compacted(Compaction.of(before.cluster(), pool), done.revision()));
-        });
+        plan(ControlServiceGrpc.getSetPoolGuardsMethod(), (request, _) -> GuardAnswers.set(request, applied()));
+        plan(ControlServiceGrpc.getOverrideGuardsMethod(), (request, _) -> GuardAnswers.override(request, applied()));
+        planOrDryRun(ControlServiceGrpc.getCompactPoolMethod(), (request, _) -> compact(request), (request, _) ->
+                (CompactPoolResponse) compact(request).response().orElseThrow());
         write(ControlServiceGrpc.getSetPoolMinEligibleMethod(), Commands::of);
         write(ControlServiceGrpc.getSetSlotFunctionMethod(), this::slotFunction);
         answer(ControlServiceGrpc.getWaitForGenerationMethod(), waits::answer);
         compute(ControlServiceGrpc.getDiffGenerationsMethod(), request -> GenerationDiff.of(watch.current(), request));
-        fromApplied(ControlServiceGrpc.getRollbackPoolMethod(), rollingBack::answer);
-        fromApplied(ControlServiceGrpc.getUpgradePoolMethod(), upgrading::answer);
+        planOrDryRun(ControlServiceGrpc.getRollbackPoolMethod(), rollingBack::plan, rollingBack::dryRun);
+        planOrDryRun(
+                ControlServiceGrpc.getUpgradePoolMethod(),
+                (request, _) -> upgrading.plan(request),
+                (request, _) -> upgrading.dryRun(request));
         // Each pool has one monitor: a page of the one list goes on with a page of the other.
         read(
                 ControlServiceGrpc.getListHealthMonitorsMethod(),
                 request -> Listings.monitors(watch.current(), ListQuery.of(ObjectKind.POOL, request)));
-        write(ControlServiceGrpc.getSetHealthMonitorMethod(), Commands::of);
+        plan(ControlServiceGrpc.getSetHealthMonitorMethod(), (request, _) -> setMonitor(request));
     }
 
     private void cluster() {
@@ -234,7 +243,7 @@ public final class ControlEndpoint implements BindableService {
         answer(
                 ControlServiceGrpc.getGetCountersMethod(),
                 request -> CounterAnswers.of(watch.current(), links, request, now()));
-        fromApplied(ControlServiceGrpc.getApplyMethod(), applying::answer);
+        planOrDryRun(ControlServiceGrpc.getApplyMethod(), applying::plan, applying::dryRun);
         compute(
                 ControlServiceGrpc.getExportMethod(),
                 request -> Sites.export(watch.current().cluster(), request));
@@ -248,8 +257,8 @@ public final class ControlEndpoint implements BindableService {
         compute(
                 ControlServiceGrpc.getDiffRevisionsMethod(),
                 request -> RevisionAnswers.of(watch.current().cluster(), request));
-        fromApplied(ControlServiceGrpc.getUndoMethod(), takingBack::answer);
-        answer(ControlServiceGrpc.getSetNodeMaintenanceMethod(), maintenance::set);
+        planOrDryRun(ControlServiceGrpc.getUndoMethod(), takingBack::plan, takingBack::dryRun);
+        plan(ControlServiceGrpc.getSetNodeMaintenanceMethod(), maintenance::set);
         answer(ControlServiceGrpc.getGetNodeMaintenanceMethod(), maintenance::get);
         calls.stream(ControlServiceGrpc.getWatchMethod(), watching::start);
         fromApplied(
@@ -273,11 +282,11 @@ public final class ControlEndpoint implements BindableService {
             return ServiceRates.added(computing.compute(() -> ServiceAnswers.of(state, now())), state, links, now());
         });
         read(ControlServiceGrpc.getListNodesMethod(), _ -> NodeCalls.list(watch.current()));
-        writeOnce(ControlServiceGrpc.getAddNodeMethod(), request -> NodeCalls.of(request, watch.current()));
-        writeOnce(ControlServiceGrpc.getSetNodeRoleMethod(), request -> NodeCalls.of(request, watch.current(), now()));
-        writeOnce(ControlServiceGrpc.getReplaceNodeMethod(), request -> NodeCalls.of(request, watch.current(), now()));
-        writeOnce(ControlServiceGrpc.getRemoveNodeMethod(), request -> NodeCalls.of(request, watch.current(), now()));
-        answer(ControlServiceGrpc.getTransferLeadershipMethod(), transferring::answer);
+        write(ControlServiceGrpc.getAddNodeMethod(), request -> NodeCalls.of(request, applied()));
+        write(ControlServiceGrpc.getSetNodeRoleMethod(), request -> NodeCalls.of(request, applied(), now()));
+        write(ControlServiceGrpc.getReplaceNodeMethod(), request -> NodeCalls.of(request, applied(), now()));
+        write(ControlServiceGrpc.getRemoveNodeMethod(), request -> NodeCalls.of(request, applied(), now()));
+        answer(ControlServiceGrpc.getTransferLeadershipMethod(), this::transferLeadership);
         answer(ControlServiceGrpc.getOfferJoinMethod(), request -> {
             Commands.valid("offer", () -> {
                 offers.keep(request.getName(), request.getLocked());
@@ -309,6 +318,47 @@ public final class ControlEndpoint implements BindableService {
         return backups.first(state, caveat);
     }
 
+    private Command createPool(CreatePoolRequest request) {
+        // A new pool has no values that masks could stand for.
+        var _ = ProbeSecrets.resolved(
+                "pool.monitor",
+                request.getPool().getMonitor(),
+                request.getPool().getName(),
+                ClusterState.empty().model());
+        return Commands.of(request);
+    }
+
+    private WritePlan setMonitor(SetHealthMonitorRequest request) throws InterruptedException {
+        if (request.getMonitor().getHeadersMap().values().stream().noneMatch(SecretHeaders::isMask)) {
+            return WritePlan.of(Commands.of(request));
+        }
+        ClusterState cluster = applied().cluster();
+        var monitor = ProbeSecrets.resolved("monitor", request.getMonitor(), request.getPool(), cluster.model());
+        return WritePlan.of(Commands.of(request.toBuilder().setMonitor(monitor).build()))
+                .validAt(cluster.revision());
+    }
+
+    private WritePlan compact(CompactPoolRequest request) throws InterruptedException {
+        NodeState state = applied();
+        Pool pool = Listings.pool(state, "pool", Commands.named("pool", request.getPool()));
+        return WritePlan.of(
+                Commands.of(request, pool.slots()), computing.compute(() -> Listings.compaction(state, pool.name())));
+    }
+
+    private TransferLeadershipResponse transferLeadership(TransferLeadershipRequest request)
+            throws InterruptedException {
+        String before = watch.current().leader().map(NodeId::value).orElse("");
+        TransferLeadershipResponse response = transferring.answer(request);
+        if (!response.getLeader().equals(before)) {
+            try {
+                writes.audit(new AuditChange("cluster", "leader", before, response.getLeader()));
+            } catch (StatusRuntimeException e) {
+                LOG.warn("leadership was transferred, but its audit record was not committed: {}", e.getMessage());
+            }
+        }
+        return response;
+    }
+
     private Command slotFunction(SetSlotFunctionRequest request) {
         Command.SetSlotFunction command = Commands.of(request);
         HashFingerprint.obstacle(watch.current(), command.function(), now()).ifPresent(reason -> {
@@ -317,19 +367,39 @@ public final class ControlEndpoint implements BindableService {
         return command;
     }
 
-    /** Commits a command, and answers with the revision, and with the id if something was made. */
+    /** Registers a write whose response has only the revision, and the id of what it created. */
     private <Q extends Message, A> void write(MethodDescriptor<Q, A> method, ServiceCalls.Answer<Q, Command> command) {
-        var writing = new WriteMethod<>(method);
-        calls.answer(method, request -> writing.done(writes.commit(command.of(request), writing.options(request))));
+        plan(method, (request, _) -> WritePlan.of(command.of(request)));
     }
 
-    /** For a write that is made from the state: see {@link Writes#commitOnce}. */
-    private <Q extends Message, A> void writeOnce(
-            MethodDescriptor<Q, A> method, ServiceCalls.Answer<Q, Command> command) {
+    /** Registers a write. */
+    private <Q extends Message, A> void plan(MethodDescriptor<Q, A> method, WriteExecutor.Planner<Q> planner) {
+        var writing = new WriteMethod<>(method);
+        calls.answer(method, request -> writes.execute(writing, request, planner));
+    }
+
+    /** Predicts the response to a write. */
+    private interface DryRun<Q, A> {
+        A of(Q request, Origin origin) throws InterruptedException;
+    }
+
+    /** Registers a write that is planned from the applied state and has a field {@code dry_run}. */
+    private <Q extends Message, A> void planOrDryRun(
+            MethodDescriptor<Q, A> method, WriteExecutor.Planner<Q> planner, DryRun<Q, A> dryRun) {
         var writing = new WriteMethod<>(method);
         calls.answer(method, request -> {
-            Origin origin = Commands.origin(writing.options(request), OriginCodec.content(writing.asked(request)));
-            return writing.done(writes.commitOnce(origin, () -> command.of(request)));
+            if (writing.isDryRun(request)) {
+                reads.awaitCurrent();
+                // A dry run is never a retry, whatever request ID it has.
+                Origin origin = Commands.origin(writing.options(request), "");
+                return dryRun.of(
+                        request,
+                        origin.withRequest(new RequestId(UUID.randomUUID().toString())));
+            }
+            return writes.execute(writing, request, (same, origin) -> {
+                reads.awaitCurrent();
+                return planner.plan(same, origin);
+            });
         });
     }
 
@@ -338,14 +408,14 @@ public final class ControlEndpoint implements BindableService {
     }
 
     private NodeState applied() throws InterruptedException {
-        writes.requireApplied();
+        reads.awaitCurrent();
         return watch.current();
     }
 
     /** Answers from a state that has all that was written through this node. */
     private <Q, A> void fromApplied(MethodDescriptor<Q, A> method, ServiceCalls.Answer<Q, A> answer) {
         calls.answer(method, request -> {
-            writes.requireApplied();
+            reads.awaitCurrent();
             return answer.of(request);
         });
     }

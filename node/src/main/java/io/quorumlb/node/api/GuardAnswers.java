@@ -2,7 +2,6 @@ package io.quorumlb.node.api;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -20,8 +19,10 @@ import io.quorumlb.proto.v1.GenerationEvidence;
 import io.quorumlb.proto.v1.GetPoolPlanResponse;
 import io.quorumlb.proto.v1.ListGenerationsRequest;
 import io.quorumlb.proto.v1.ListGenerationsResponse;
+import io.quorumlb.proto.v1.OverrideGuardsRequest;
 import io.quorumlb.proto.v1.OverrideGuardsResponse;
 import io.quorumlb.proto.v1.PlannedGeneration;
+import io.quorumlb.proto.v1.SetPoolGuardsRequest;
 import io.quorumlb.proto.v1.SetPoolGuardsResponse;
 import java.util.List;
 
@@ -104,17 +105,23 @@ final class GuardAnswers {
                 .build();
     }
 
-    static SetPoolGuardsResponse changed(Command.SetPoolGuards command, Outcome.Done done) {
-        return SetPoolGuardsResponse.newBuilder()
-                .setRevision(done.revision())
-                .setGuards(GuardCodec.toWire(command.guards()))
-                .build();
+    static WritePlan set(SetPoolGuardsRequest request, NodeState state) {
+        Pool pool = Listings.pool(state, "pool", Commands.named("pool", request.getPool()));
+        Command.SetPoolGuards command = Commands.of(request, pool.guards());
+        return WritePlan.of(
+                command,
+                SetPoolGuardsResponse.newBuilder()
+                        .setGuards(GuardCodec.toWire(command.guards()))
+                        .build());
     }
 
-    static OverrideGuardsResponse overridden(Command.OverrideGuards command, Outcome.Done done) {
-        return OverrideGuardsResponse.newBuilder()
-                .setRevision(done.revision())
-                .setOverride(GuardCodec.toWire(command.override()))
-                .build();
+    static WritePlan override(OverrideGuardsRequest request, NodeState state) {
+        Pool pool = Listings.pool(state, "pool", Commands.named("pool", request.getPool()));
+        Command.OverrideGuards command = Commands.of(request, state.cluster().generationNumber(pool.id()));
+        return WritePlan.of(
+                command,
+                OverrideGuardsResponse.newBuilder()
+                        .setOverride(GuardCodec.toWire(command.override()))
+                        .build());
     }
 }

@@ -10,7 +10,6 @@ import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.wire.NodesCodec;
-import io.quorumlb.consensus.wire.OriginCodec;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.query.Remainder;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
@@ -29,7 +28,6 @@ import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
 import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeGateway;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
-import io.quorumlb.proto.v1.SetNodeMaintenanceResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,34 +45,20 @@ final class NodeMaintenanceCalls {
             GetCountersRequest.newBuilder().setListenersOnly(true).build();
 
     private final StateWatch watch;
-    private final Writes writes;
     private final PeerLinks links;
     private final LongSupplier nanoTime;
 
-    NodeMaintenanceCalls(StateWatch watch, Writes writes, PeerLinks links, LongSupplier nanoTime) {
+    NodeMaintenanceCalls(StateWatch watch, PeerLinks links, LongSupplier nanoTime) {
         this.watch = watch;
-        this.writes = writes;
         this.links = links;
         this.nanoTime = nanoTime;
     }
 
-    SetNodeMaintenanceResponse set(SetNodeMaintenanceRequest request) throws InterruptedException {
+    WritePlan set(SetNodeMaintenanceRequest request, Origin origin) {
         NodeState state = watch.current();
         NodeId node = NodeNames.find("node", request.getNode(), state.settings().nodes());
         Timings.requireReason(request.getReason());
-        String content = OriginCodec.content(request.toBuilder().clearOptions().build());
-        Origin origin = Commands.origin(request.getOptions(), content);
-        Command command = command(state, node, request, origin);
-        return switch (writes.outcome(new Command.Requested(origin, command))) {
-            case Outcome.Done done -> {
-                boolean _ = watch.await(
-                        now -> now.cluster().nodes().maintenance(node).isPresent() == request.getMaintenance(), LIMIT);
-                yield SetNodeMaintenanceResponse.newBuilder()
-                        .setRevision(done.revision())
-                        .build();
-            }
-            case Outcome.Refused refused -> throw Refusals.refused(refused);
-        };
+        return WritePlan.of(command(state, node, request, origin));
     }
 
     private Command command(NodeState state, NodeId node, SetNodeMaintenanceRequest request, Origin origin) {

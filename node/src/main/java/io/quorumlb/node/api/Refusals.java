@@ -93,6 +93,13 @@ final class Refusals {
         return of(Code.UNAVAILABLE, "NO_LEADER", message);
     }
 
+    /** Returns the error for a rejection that no leader has confirmed: an earlier attempt under the request ID may be committed. */
+    static StatusRuntimeException unconfirmed(StatusRuntimeException rejection) {
+        return noLeader(
+                "no leader confirmed that this node's state is current, and this attempt wrote nothing: try another node. By that state: "
+                        + rejection.getStatus().getDescription());
+    }
+
     /**
      * Returns the error for a write that some node could not apply: nothing was written.
      *

@@ -13,7 +13,6 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.wire.ModelCodec;
-import io.quorumlb.consensus.wire.OriginCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -33,23 +32,28 @@ import java.util.function.LongSupplier;
  */
 final class RollingBack {
     private final StateWatch watch;
-    private final Writes writes;
     private final RoleThreads tables;
     private final LongSupplier nanoTime;
 
-    RollingBack(StateWatch watch, Writes writes, RoleThreads tables, LongSupplier nanoTime) {
+    RollingBack(StateWatch watch, RoleThreads tables, LongSupplier nanoTime) {
         this.tables = tables;
         this.watch = watch;
-        this.writes = writes;
         this.nanoTime = nanoTime;
     }
 
-    RollbackPoolResponse answer(RollbackPoolRequest request) throws InterruptedException {
-        // What is asked for, not what has to change for it: that is another thing when it is asked again.
-        Origin origin = Commands.origin(
-                request.getOptions(),
-                OriginCodec.content(
-                        request.toBuilder().clearOptions().clearDryRun().build()));
+    private record Found(Command command, RollbackPoolResponse response) {}
+
+    RollbackPoolResponse dryRun(RollbackPoolRequest request, Origin origin) throws InterruptedException {
+        return find(request, origin).response();
+    }
+
+    WritePlan plan(RollbackPoolRequest request, Origin origin) throws InterruptedException {
+        Found found = find(request, origin);
+        return WritePlan.of(found.command(), found.response())
+                .validAt(found.response().getRevision());
+    }
+
+    private Found find(RollbackPoolRequest request, Origin origin) throws InterruptedException {
         NodeState state = watch.current();
         ClusterState cluster = state.cluster();
         Pool pool = Listings.pool(state, "pool", Commands.named("pool", request.getPool()));
@@ -83,13 +87,9 @@ final class RollingBack {
         }
         if (request.getDryRun()) {
             var foreseen = new PoolChanges(state, applied.state(), new MonotonicTime(nanoTime.getAsLong()));
-            return response.setChange(tables.compute(() -> foreseen.of(pool.name())))
-                    .build();
+            response.setChange(tables.compute(() -> foreseen.of(pool.name())));
         }
-        return switch (writes.outcome(write)) {
-            case Outcome.Done done -> response.setRevision(done.revision()).build();
-            case Outcome.Refused refused -> throw Refusals.refused(refused);
-        };
+        return new Found(write.command(), response.build());
     }
 
     private static void requirePossible(ClusterState cluster, Pool pool, PoolGeneration target) {

@@ -64,7 +64,7 @@ final class ServiceCalls {
         // With a handler, an answer to a caller that has given up is dropped instead of thrown back.
         response.setOnCancelHandler(() -> {});
         try {
-            response.onNext(answer.of(request));
+            response.onNext(ProbeSecrets.forCaller(answer.of(request)));
             response.onCompleted();
         } catch (StatusRuntimeException e) {
             response.onError(explained.apply(e));

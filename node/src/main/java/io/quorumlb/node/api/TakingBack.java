@@ -6,7 +6,6 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.Outcome.Cause;
-import io.quorumlb.consensus.machine.Requests;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
@@ -14,7 +13,6 @@ import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.site.UndoPlan;
 import io.quorumlb.consensus.site.UndoPlan.Obstacle;
 import io.quorumlb.consensus.site.Undoing;
-import io.quorumlb.consensus.wire.OriginCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.node.access.AskedCall;
 import io.quorumlb.node.core.query.VipCheck;
@@ -42,13 +40,11 @@ import java.util.stream.Stream;
  */
 final class TakingBack {
     private final StateWatch watch;
-    private final Writes writes;
     private final RoleThreads threads;
     private final LongSupplier nanoTime;
 
-    TakingBack(StateWatch watch, Writes writes, RoleThreads threads, LongSupplier nanoTime) {
+    TakingBack(StateWatch watch, RoleThreads threads, LongSupplier nanoTime) {
         this.watch = watch;
-        this.writes = writes;
         this.threads = threads;
         this.nanoTime = nanoTime;
     }
@@ -59,50 +55,41 @@ final class TakingBack {
      * @param applied what would become of the state; the present one where something stands against it
      */
     private record Found(NodeState state, Command.Requested write, Applied applied, List<Obstacle> obstacles) {
+        List<String> warnings() {
+            return Warnings.lostServices(state.cluster(), applied.state().model());
+        }
+
         List<ObjectChange> changes() {
             return RevisionChanges.between(
                     state.cluster().configuration(), applied.state().configuration());
         }
     }
 
-    UndoResponse answer(UndoRequest request) throws InterruptedException {
+    UndoResponse dryRun(UndoRequest request, Origin origin) throws InterruptedException {
+        requireRevision(request);
+        return threads.compute(() -> foretold(find(request, origin)));
+    }
+
+    WritePlan plan(UndoRequest request, Origin origin) throws InterruptedException {
+        requireRevision(request);
+        Found found = threads.compute(() -> find(request, origin));
+        requirePossible(found);
+        UndoResponse response = threads.compute(() -> UndoResponse.newBuilder()
+                .addAllChanges(found.changes())
+                .addAllWarnings(found.warnings())
+                .build());
+        requireRole(response.getChangesList());
+        return WritePlan.of(found.write().command(), response)
+                .validAt(found.state().cluster().revision());
+    }
+
+    private static void requireRevision(UndoRequest request) {
         if (request.getRevision() == 0) {
             throw Refusals.invalid(
                     "revision",
                     "revision is not set: the number of the change to take back expected, as ListRevisions has it");
         }
         Commands.requireRevision("revision", request.getRevision());
-        Origin origin = Commands.origin(
-                request.getOptions(),
-                OriginCodec.content(
-                        request.toBuilder().clearOptions().clearDryRun().build()));
-        if (request.getDryRun()) {
-            return threads.compute(() -> foretold(find(request, origin)));
-        }
-        for (int attempt = 1; ; attempt++) {
-            Optional<Requests.Answer> before =
-                    watch.current().cluster().requests().answer(origin.request());
-            if (before.filter(answer -> answer.content().equals(origin.content()))
-                    .isPresent()) {
-                return UndoResponse.newBuilder()
-                        .setRevision(before.get().done().revision())
-                        .build();
-            }
-            Found found = threads.compute(() -> find(request, origin));
-            requirePossible(found);
-            List<ObjectChange> changes = threads.compute(found::changes);
-            requireRole(changes);
-            switch (writes.outcome(found.write())) {
-                case Outcome.Done done -> {
-                    return UndoResponse.newBuilder()
-                            .setRevision(done.revision())
-                            .addAllChanges(changes)
-                            .build();
-                }
-                case Outcome.Refused refused ->
-                    writes.awaitNews(refused, origin, found.state().cluster().revision(), attempt);
-            }
-        }
     }
 
     private Found find(UndoRequest request, Origin origin) {
@@ -207,7 +194,7 @@ final class TakingBack {
                         .setReason(text(cluster, obstacle))
                         .setRevision(obstacle.revision())));
         List<ObjectChange> changes = found.changes();
-        response.addAllChanges(changes);
+        response.addAllChanges(changes).addAllWarnings(found.warnings());
         SortedSet<String> pools = new TreeSet<>();
         changes.forEach(change -> {
             switch (change.getKind()) {

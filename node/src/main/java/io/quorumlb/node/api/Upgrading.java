@@ -30,18 +30,27 @@ import java.util.function.LongSupplier;
 /** Gives a pool that runs another algorithm or number of slots, and says beforehand what that does. */
 final class Upgrading {
     private final StateWatch watch;
-    private final Writes writes;
     private final RoleThreads tables;
     private final LongSupplier nanoTime;
 
-    Upgrading(StateWatch watch, Writes writes, RoleThreads tables, LongSupplier nanoTime) {
+    Upgrading(StateWatch watch, RoleThreads tables, LongSupplier nanoTime) {
         this.watch = watch;
-        this.writes = writes;
         this.tables = tables;
         this.nanoTime = nanoTime;
     }
 
-    UpgradePoolResponse answer(UpgradePoolRequest request) throws InterruptedException {
+    private record Found(Command command, UpgradePoolResponse response) {}
+
+    UpgradePoolResponse dryRun(UpgradePoolRequest request) throws InterruptedException {
+        return find(request).response();
+    }
+
+    WritePlan plan(UpgradePoolRequest request) throws InterruptedException {
+        Found found = find(request);
+        return WritePlan.of(found.command(), found.response());
+    }
+
+    private Found find(UpgradePoolRequest request) throws InterruptedException {
         NodeState state = watch.current();
         Pool pool = Listings.pool(state, "pool", Commands.named("pool", request.getPool()));
         boolean asks = request.getAlgorithm() != HashAlgorithm.HASH_ALGORITHM_UNSPECIFIED || request.getSlots() != 0;
@@ -58,17 +67,14 @@ final class Upgrading {
         var response =
                 UpgradePoolResponse.newBuilder().setRevision(state.cluster().revision());
         plan.ifPresent(response::setPlan);
-        if (request.getDryRun()) {
-            return response.build();
-        }
-        if (!request.getMayBreak()
+        if (!request.getDryRun()
+                && !request.getMayBreak()
                 && plan.filter(found -> found.getBroken() > 0).isPresent()
                 && asks) {
             throw Refusals.refused(new Outcome.Refused(
                     Outcome.Cause.LIMIT, "may_break", UpgradeCodec.breaking(pool.name(), plan.get())));
         }
-        return response.setRevision(writes.commit(command, request.getOptions()).revision())
-                .build();
+        return new Found(command, response.build());
     }
 
     /** What is not given stays as it was asked for last. */

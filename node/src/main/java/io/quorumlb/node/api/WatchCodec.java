@@ -45,7 +45,9 @@ final class WatchCodec {
                 event.setSegment(
                         SegmentEvent.newBuilder().setKind(KIND.toWire(kind)).setSegment(ModelCodec.toWire(segment)));
             case ClusterChange.OfPool(var kind, var pool) ->
-                event.setPool(PoolEvent.newBuilder().setKind(KIND.toWire(kind)).setPool(ModelCodec.toWire(pool)));
+                event.setPool(PoolEvent.newBuilder()
+                        .setKind(KIND.toWire(kind))
+                        .setPool(ProbeSecrets.masked(ModelCodec.toWire(pool))));
             case ClusterChange.OfMember(var kind, var member, String pool, String segment) ->
                 event.setMember(MemberEvent.newBuilder()
                         .setKind(KIND.toWire(kind))

@@ -3,11 +3,13 @@ package io.quorumlb.node.state;
 import io.quorumlb.consensus.machine.ClusterChange;
 import io.quorumlb.consensus.machine.ClusterChanges;
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.WriteRecord;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -29,8 +31,10 @@ public final class ChangeJournal {
      * @param revision of the configuration after it
      * @param changes at least one
      * @param appliedMillis when this node applied it, by its wall clock, in milliseconds since 1970
+     * @param write its audit record; empty if the cluster decided it
      */
-    public record Entry(long index, long revision, List<ClusterChange> changes, long appliedMillis) {
+    public record Entry(
+            long index, long revision, List<ClusterChange> changes, long appliedMillis, Optional<WriteRecord> write) {
         /** Copies the list. */
         public Entry {
             changes = List.copyOf(changes);
@@ -71,7 +75,7 @@ public final class ChangeJournal {
             if (at == index + 1) {
                 List<ClusterChange> found = ClusterChanges.between(last, state);
                 if (!found.isEmpty()) {
-                    keep(new Entry(at, state.revision(), found, System.currentTimeMillis()));
+                    keep(new Entry(at, state.revision(), found, System.currentTimeMillis(), newWrite(last, state)));
                 }
             } else {
                 // A snapshot: what lies between is not known one by one.
@@ -85,6 +89,13 @@ public final class ChangeJournal {
         } finally {
             lock.unlock();
         }
+    }
+
+    private static Optional<WriteRecord> newWrite(ClusterState before, ClusterState after) {
+        List<WriteRecord> earlier = before.requests().audit().records();
+        return after.requests()
+                .audit()
+                .record(earlier.isEmpty() ? 1 : earlier.getLast().sequence() + 1);
     }
 
     private void keep(Entry entry) {

@@ -5,11 +5,14 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
+import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.proto.v1.FieldChange;
+import io.quorumlb.proto.v1.HealthMonitor;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Finds the fields in which two messages of one type differ. It follows their descriptors, so it knows every field there is. */
@@ -42,6 +45,17 @@ public final class FieldChanges {
                     old.equals(wanted) && (!field.hasPresence() || before.hasField(field) == after.hasField(field));
             if (!same && !field.isRepeated() && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
                 compare(path + field.getName() + ".", (Message) old, (Message) wanted);
+            } else if (!same
+                    && before instanceof HealthMonitor was
+                    && after instanceof HealthMonitor is
+                    && field.getNumber() == HealthMonitor.HEADERS_FIELD_NUMBER) {
+                if (!was.getHeadersMap().equals(is.getHeadersMap())) {
+                    found.add(FieldChange.newBuilder()
+                            .setField(path + field.getName())
+                            .setBefore(headers(was.getHeadersMap(), was.getHeadersMap()))
+                            .setAfter(headers(is.getHeadersMap(), was.getHeadersMap()))
+                            .build());
+                }
             } else if (!same) {
                 found.add(FieldChange.newBuilder()
                         .setField(path + field.getName())
@@ -50,6 +64,19 @@ public final class FieldChanges {
                         .build());
             }
         }
+    }
+
+    /** Lists headers with their secret values masked, and marks those secrets that differ from the earlier ones. */
+    private static String headers(Map<String, String> headers, Map<String, String> earlier) {
+        return headers.entrySet().stream()
+                .map(header -> {
+                    String value = header.getValue();
+                    String changed =
+                            earlier.getOrDefault(header.getKey(), value).equals(value) ? "" : " (changed)";
+                    return header.getKey() + "="
+                            + (SecretHeaders.isSecret(header.getKey()) ? SecretHeaders.MASK.strip() + changed : value);
+                })
+                .collect(Collectors.joining(" "));
     }
 
     private static String text(Message message, FieldDescriptor field, Object value) {

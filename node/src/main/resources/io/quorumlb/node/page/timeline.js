@@ -4,7 +4,6 @@ import { isWritten, told } from './event-text.js';
 /** What the cluster has committed, with who has written it. */
 const FIRST = 300;
 const KEPT = 500;
-const RECORDS = 200;
 
 /**
  * One entry of the log.
@@ -22,8 +21,6 @@ export class Timeline {
     this.index = undefined;
     /** @type {Change[]} newest first */
     this.changes = [];
-    /** @type {Map<string, Api.AuditRecord>} by the revision that they made */
-    this.records = new Map();
   }
 
   /** Takes in what has been committed since the last time. */
@@ -35,7 +32,6 @@ export class Timeline {
     try {
       const page = await ask('ListChanges', { afterIndex: String(this.index) });
       const news = page.changes.filter(({ change }) => change.events.length > 0);
-      if (news.some(({ change }) => isWritten(change.events) && !this.records.has(change.revision))) await this.learnAuthors();
       this.changes = ordered([...news.reverse().map((one) => this.change(one)), ...this.changes].slice(0, KEPT));
       this.index = Number(page.index);
     } catch (failure) {
@@ -46,18 +42,11 @@ export class Timeline {
     }
   }
 
-  async learnAuthors() {
-    const { records } = await ask('ListAuditRecords', { outcome: 'AUDIT_OUTCOME_DONE', pageSize: RECORDS });
-    // Newest first: of several with one revision the oldest has made it.
-    for (const record of records) this.records.set(record.revision, record);
-  }
-
   /**
    * @param {Api.CommittedChange} committed
    * @returns {Change}
    */
-  change({ change, appliedMillis }) {
-    const record = isWritten(change.events) ? this.records.get(change.revision) : undefined;
+  change({ change, appliedMillis, write: record }) {
     const { what, why, millis } = told(change.events);
     return {
       index: Number(change.index),

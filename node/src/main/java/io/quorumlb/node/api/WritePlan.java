@@ -1,0 +1,33 @@
+package io.quorumlb.node.api;
+
+import com.google.protobuf.Message;
+import io.quorumlb.consensus.machine.Command;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What a write request amounts to in the state of the answering node.
+ *
+ * @param command to commit
+ * @param response the response apart from id and revision; empty if it has nothing else
+ * @param basis the revision that the command is valid for; if another write comes first, the request is planned again. Empty if the
+ *     command is valid for any revision
+ * @param object the changed objects for the audit record; empty if the request names them
+ */
+record WritePlan(Command command, Optional<Message> response, OptionalLong basis, String object) {
+    static WritePlan of(Command command) {
+        return new WritePlan(command, Optional.empty(), OptionalLong.empty(), "");
+    }
+
+    static WritePlan of(Command command, Message response) {
+        return new WritePlan(command, Optional.of(response), OptionalLong.empty(), "");
+    }
+
+    WritePlan validAt(long revision) {
+        return new WritePlan(command, response, OptionalLong.of(revision), object);
+    }
+
+    WritePlan about(String objects) {
+        return new WritePlan(command, response, basis, objects);
+    }
+}

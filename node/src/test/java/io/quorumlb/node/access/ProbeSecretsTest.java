@@ -1,0 +1,123 @@
+package io.quorumlb.node.access;
+
+import static io.quorumlb.node.api.ApiCalls.call;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Channel;
+import io.grpc.Status.Code;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ExportResponse;
+import io.quorumlb.proto.v1.WatchRequest;
+import io.quorumlb.proto.v1.WatchResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Secret probe header values reach neither viewers nor history, and their masks are never stored. */
+@Tag("slow")
+class ProbeSecretsTest {
+    private static final String MONITOR =
+            "monitor { type: MONITOR_TYPE_HTTP path: '/' interval_millis: 1000 timeout_millis: 50 rise: 1 fall: 1 headers { key: 'Host' value: 'shop.test' } headers { key: '%s' value: '%s' } }";
+
+    private NodeWithRoles roles;
+    private Channel viewer;
+    private Channel operator;
+
+    private static String monitor(String value) {
+        return MONITOR.formatted("Authorization", value);
+    }
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException, GeneralSecurityException {
+        roles = new NodeWithRoles(directory);
+        roles.node.raiseFeatureLevel();
+        viewer = roles.as("viewer").getChannel();
+        operator = roles.as("operator").getChannel();
+        call(operator, "CreatePool", "pool { name: 'web' slots: 256 %s }".formatted(monitor("s3cret-old")));
+        call(operator, "SetHealthMonitor", "pool: 'web' " + monitor("s3cret-new"));
+        call(operator, "CreateSegment", "segment { name: 'p2' prefix: '10.20.0.0/24' }");
+        call(operator, "CreateMember", "member { name: 'be1' pool: 'web' segment: 'p2' address: '10.20.0.2:80' }");
+    }
+
+    @AfterEach
+    void close() {
+        roles.close();
+    }
+
+    private static void assertMasked(Object response) {
+        String text = response.toString();
+        assertTrue(text.contains("<hidden>") && text.contains("shop.test") && !text.contains("s3cret"), text);
+    }
+
+    private String stored() {
+        return ((ExportResponse) call(operator, "Export", ""))
+                .getSite()
+                .getPools(0)
+                .getMonitor()
+                .getHeadersOrThrow("Authorization");
+    }
+
+    @Test
+    void viewersAndHistorySeeMasks() throws IOException {
+        Map<String, String> current = Map.of(
+                "ListPools", "", "ListHealthMonitors", "", "Export", "", "ExplainMember", "pool: 'web' member: 'be1'");
+        current.forEach((method, request) -> {
+            assertMasked(call(viewer, method, request));
+            assertTrue(call(operator, method, request).toString().contains("s3cret-new"), method);
+        });
+        Map<String, String> history = Map.of(
+                "ListChanges", "after_index: 0",
+                "ListRevisions", "",
+                "DiffRevisions", "from_revision: 1",
+                "ListAuditRecords", "",
+                "Undo", "revision: 2 dry_run: true",
+                "Apply", "dry_run: true site { pools { name: 'web' slots: 256 %s } }".formatted(monitor("guess")));
+        for (Channel caller : List.of(viewer, operator)) {
+            history.forEach((method, request) -> assertMasked(call(caller, method, request)));
+        }
+        Iterator<WatchResponse> watch = roles.as("viewer")
+                .watch(WatchRequest.newBuilder().setAfterIndex(0).build());
+        WatchResponse event = watch.next();
+        while (event.getEventsList().stream().noneMatch(one -> one.hasPool())) {
+            event = watch.next();
+        }
+        assertMasked(event);
+
+        NodeWithRoles.failed(
+                Code.INVALID_ARGUMENT,
+                () -> call(
+                        operator,
+                        "SetHealthMonitor",
+                        "pool: 'web' " + MONITOR.formatted("Authorization: s3cret", "x")));
+        assertMasked(call(viewer, "ListAuditRecords", ""));
+    }
+
+    @Test
+    void aMaskKeepsTheStoredValue() throws IOException {
+        var exported = ((ExportResponse) call(viewer, "Export", "")).getSite();
+        assertMasked(exported);
+        assertEquals(
+                List.of(),
+                roles.as("operator")
+                        .apply(ApplyRequest.newBuilder().setSite(exported).build())
+                        .getChangesList());
+        call(operator, "SetHealthMonitor", "pool: 'web' " + monitor("<hidden>").replace("rise: 1", "rise: 2"));
+        assertEquals("s3cret-new", stored());
+        for (String method : List.of("CreatePool", "Apply")) {
+            String pool = (method.equals("Apply") ? "site { pools { %s } }" : "pool { %s }")
+                    .formatted("name: 'copy' slots: 256 " + monitor("<hidden> "));
+            String message = NodeWithRoles.failed(Code.INVALID_ARGUMENT, () -> call(operator, method, pool))
+                    .toString();
+            assertTrue(message.contains("the value of Authorization is masked"), message);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.quorumlb.node.api;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.proto.v1.Examination;
+import io.quorumlb.proto.v1.NodeTrace;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/** A second API on the Raft log of a {@link LoneNode}. Its state stands still until the test publishes another. */
+final class LaggingNode implements AutoCloseable {
+    final StateWatch watch;
+    final ManagedChannel channel;
+    private final Server server;
+
+    LaggingNode(LoneNode leader, ChangeJournal journal) throws IOException {
+        watch = new StateWatch(leader.watch.current());
+        var control = new ControlEndpoint(
+                watch,
+                leader.log,
+                leader.links,
+                journal,
+                _ -> NodeTrace.getDefaultInstance(),
+                List::of,
+                Examination::getDefaultInstance,
+                System::nanoTime);
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
+                .addService(control)
+                .build()
+                .start();
+        channel = NettyChannelBuilder.forAddress(new InetSocketAddress(loopback, server.getPort()))
+                .usePlaintext()
+                .build();
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+        server.shutdownNow();
+    }
+}

@@ -1,0 +1,187 @@
+package io.quorumlb.node.api;
+
+import static io.quorumlb.node.api.ApiCalls.call;
+import static io.quorumlb.node.api.ApiCalls.field;
+import static io.quorumlb.node.api.CallAssertions.refused;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Message;
+import io.grpc.Status.Code;
+import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.proto.v1.WriteOptions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Every write RPC returns its first result when it is retried under its request ID. */
+@Tag("slow")
+class WriteRetryTest {
+    private static final String MONITOR =
+            "monitor { type: MONITOR_TYPE_TCP interval_millis: 100 timeout_millis: 50 rise: 1 fall: 1 }";
+    private static final String BE1 = "pool: 'web' member: 'be1' ";
+
+    private final LoneSite site = LoneSite.serving();
+    private final List<Write> writes = new ArrayList<>();
+
+    private record Write(String method, String request, NodeState before, Message first) {}
+
+    WriteRetryTest() throws IOException, InterruptedException {
+        // Only the field initializers throw.
+    }
+
+    @AfterEach
+    void close() {
+        site.close();
+    }
+
+    private void raiseLevel() throws InterruptedException {
+        var _ = site.node.commit(new Command.SetFeatureLevel(2));
+        var _ = site.node.commit(new Command.FoundCluster(
+                List.of(new ClusterNode(LoneNode.N1, Ipv4Address.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
+        assertTrue(site.node.watch.await(
+                state -> !state.cluster().nodes().members().isEmpty()
+                        && state.leader().isPresent(),
+                Duration.ofSeconds(60)));
+    }
+
+    private Message write(String method, String fields) {
+        String request = "%s options { request_id: 'r%d' }".formatted(fields, writes.size());
+        NodeState before = site.node.watch.current();
+        Message first = call(site.node.channel, method, request);
+        writes.add(new Write(method, request, before, first));
+        return first;
+    }
+
+    /** Makes every write, and in the end deletes every object that they name. */
+    private void writeEverything() {
+        long generation = site.node.watch.current().cluster().generationNumber(1);
+        write("CreateSegment", "segment { name: 'p3' prefix: '10.30.0.0/24' }");
+        write("CreatePool", "pool { name: 'spare' slots: 256 %s }".formatted(MONITOR));
+        write("SetMemberWeight", BE1 + "weight: 50");
+        write("RollbackPool", "pool: 'web' generation: " + generation);
+        write("UpgradePool", "pool: 'web' slots: 512 may_break: true");
+        write("CreateLoadBalancer", "load_balancer { name: 'shop' vip: '10.99.0.20' }");
+        write(
+                "CreateListener",
+                "listener { name: 'shop' load_balancer: 'shop' protocol: PROTOCOL_TCP port: 80 pool: 'spare' }");
+        write("SetLoadBalancer", "name: 'shop' description: 'x'");
+        write("SetListenerWhenEmpty", "listener: 'shop' when_empty: EMPTY_POLICY_REJECT");
+        write("SetPoolGuards", "pool: 'spare' guards { }");
+        write("OverrideGuards", "pool: 'idle'");
+        write("SetPoolMinEligible", "pool: 'spare' min_eligible: 2");
+        write("SetHealthMonitor", "pool: 'spare' " + MONITOR.replace("rise: 1", "rise: 2"));
+        write("CompactPool", "pool: 'spare'");
+        write("CreateMember", "member { name: 'be3' pool: 'spare' segment: 'p3' address: '10.30.0.4:80' }");
+        write("SetMemberCeiling", BE1 + "ceiling: 90");
+        write("SetMemberMac", BE1 + "mac: '02:00:00:00:02:02'");
+        write("HoldMember", BE1 + "held_as: HELD_AS_UP duration_millis: 600000");
+        write("ReleaseMember", BE1);
+        write("DrainMember", "pool: 'spare' member: 'be3'");
+        write("EnableMember", BE1);
+        Message labelled = write("SetLabels", "kind: OBJECT_KIND_SEGMENT name: 'p3' labels { key: 'a' value: 'b' }");
+        write("Undo", "revision: " + field(labelled, "revision"));
+        write(
+                "Apply",
+                "site { listeners { name: 'shop' load_balancer: 'shop' protocol: PROTOCOL_TCP port: 81 pool: 'spare' } }");
+        write("SetSlotFunction", "slot_function: SLOT_FUNCTION_MULTIPATH");
+        write("DeleteListener", "name: 'shop'");
+        write("DeleteLoadBalancer", "name: 'shop'");
+        write("DeleteMember", "pool: 'spare' member: 'be3'");
+        write("DeletePool", "name: 'spare'");
+        write("DeleteSegment", "name: 'p3'");
+        write("AddNode", "id: 'n4' address: '192.0.2.14' role: VOTING_ROLE_NON_VOTER");
+        write("SetNodeRole", "id: 'n4' role: VOTING_ROLE_NON_VOTER");
+        write("SetNodeMaintenance", "node: 'n4' maintenance: true force: true");
+        write("ReplaceNode", "id: 'n4' address: '192.0.2.15'");
+        write("RemoveNode", "id: 'n4'");
+        write("Apply", "prune: true");
+    }
+
+    @Test
+    void everyWriteReturnsItsFirstResultOnAnyNode() throws Exception {
+        raiseLevel();
+        NodeState start = site.node.watch.current();
+        write("CreatePool", "pool { name: 'idle' slots: 256 %s }".formatted(MONITOR));
+        writeEverything();
+        assertEquals(
+                writeMethods(),
+                writes.stream().map(Write::method).collect(Collectors.toCollection(TreeSet::new)),
+                "each write RPC needs a call in writeEverything");
+        long revision = site.revision();
+        for (Write write : writes) {
+            assertEquals(write.first(), call(site.node.channel, write.method(), write.request()), write.method());
+        }
+        // In parallel, because a lagging node waits a second for each write.
+        try (var threads = Executors.newFixedThreadPool(12)) {
+            List<Future<?>> retries = new ArrayList<>();
+            for (Write write : writes) {
+                for (NodeState stale : List.of(start, write.before())) {
+                    retries.add(threads.submit(() -> retryAt(stale, write)));
+                }
+            }
+            for (Future<?> retry : retries) {
+                var _ = retry.get();
+            }
+        }
+        assertEquals(revision, site.revision(), "no retry was executed");
+    }
+
+    private Message retryAt(NodeState stale, Write write) throws IOException {
+        try (var lagging = new LaggingNode(site.node, new ChangeJournal())) {
+            lagging.watch.publish(stale);
+            Message retried = call(lagging.channel, write.method(), write.request());
+            assertEquals(field(write.first(), "revision"), field(retried, "revision"), write.method());
+            return retried;
+        }
+    }
+
+    private static Set<String> writeMethods() {
+        return WriteOptions.getDescriptor().getFile().findServiceByName("ControlService").getMethods().stream()
+                .filter(method -> method.getInputType().findFieldByName("options") != null)
+                .map(method -> method.getName())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @Test
+    void aRetryIsRecognizedAfterTheFeatureLevelHasRisen() throws InterruptedException {
+        write("SetMemberWeight", BE1 + "weight: 50");
+        write("SetMemberWeight", BE1 + "weight: 60");
+        raiseLevel();
+        Write write = writes.getFirst();
+        assertEquals(write.first(), call(site.node.channel, write.method(), write.request()));
+        assertEquals(60, site.exported().getMembers(0).getWeight());
+    }
+
+    @Test
+    void anIdIsNotSharedByEqualRequestsOfDifferentMethods() throws InterruptedException {
+        raiseLevel();
+        write("AddNode", "id: 'n4' address: '192.0.2.14' role: VOTING_ROLE_NON_VOTER");
+        write("ReplaceNode", "id: 'n4'");
+        refused(
+                Code.INVALID_ARGUMENT,
+                "was used for another write",
+                () -> call(site.node.channel, "RemoveNode", writes.getLast().request()));
+    }
+
+    @Test
+    void aRejectionThatNoLeaderConfirmsIsUnavailable() {
+        site.node.log.answer(_ -> new ProposeOutcome.Unknown("no majority has answered in time"));
+        refused(Code.UNAVAILABLE, "pool 'new' does not exist", () -> write("OverrideGuards", "pool: 'new'"));
+    }
+}
