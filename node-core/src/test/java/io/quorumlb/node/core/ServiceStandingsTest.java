@@ -111,7 +111,7 @@ class ServiceStandingsTest {
             settle();
         }
         assertEquals(State.SERVING, web().state());
-        assertEquals(List.of(1, 0), List.of(web().serving(), web().wanted()));
+        assertEquals(List.of(1, 1), List.of(web().serving(), web().wanted()));
         assertEquals(List.of("be4 is not to serve and still does: 'lbctl pool plan web' says why"), web().reasons());
     }
 }

@@ -23,7 +23,6 @@ import io.quorumlb.proto.v1.DeleteSegmentRequest;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.GetPoolSlotsRequest;
 import io.quorumlb.proto.v1.ListMembersRequest;
-import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.SetMemberWeightRequest;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
 import java.io.IOException;
@@ -71,7 +70,7 @@ class RefusalTest {
         });
         CreatePoolRequest.Builder monitor = Site.POOL.toBuilder();
         invalid("monitor.type", () -> {
-            monitor.getPoolBuilder().getMonitorBuilder().setType(MonitorType.MONITOR_TYPE_UNSPECIFIED);
+            monitor.getPoolBuilder().getMonitorBuilder().setTypeValue(99);
             var _ = api.createPool(monitor.build());
         });
         invalid("member.address", () -> api.createMember(Site.member("be1", "10.20.0.2")));

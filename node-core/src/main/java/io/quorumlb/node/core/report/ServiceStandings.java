@@ -24,6 +24,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Judges all listeners by what is committed and what the nodes say of themselves. */
 public final class ServiceStandings {
@@ -164,7 +165,10 @@ public final class ServiceStandings {
         cluster.model().pools().find(id).flatMap(unobserved::describe).ifPresent(out::add);
         return new OfPool(
                 serving.size(),
-                wanted.size(),
+                // Members that a guard keeps in traffic count too: more than all can never serve.
+                (int) Stream.concat(wanted.stream().map(Member::id), serving.stream())
+                        .distinct()
+                        .count(),
                 out,
                 kept(id, serving),
                 since(history),
