@@ -55,6 +55,12 @@ public record SwitchIntent(
         return new SwitchIntent(uplink, nextHops, segments, listeners, pools, routers, other, datapath);
     }
 
+    /** Returns this intent with other listeners and pools. */
+    public SwitchIntent with(List<ServedListener> otherListeners, List<ServedPool> otherPools) {
+        return new SwitchIntent(
+                uplink, nextHops, segments, otherListeners, otherPools, routers, slotFunction, datapath);
+    }
+
     /** Returns the pool with the id, if it is served. */
     public Optional<ServedPool> pool(int id) {
         return pools.stream().filter(pool -> pool.id() == id).findFirst();

@@ -13,6 +13,7 @@ import io.quorumlb.node.core.install.TableInstallation;
 import io.quorumlb.node.core.leader.HealthHistory;
 import io.quorumlb.node.core.leader.LogTimekeeping;
 import io.quorumlb.node.core.network.GatewayAssignment;
+import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.LogHealth;
 import io.quorumlb.node.core.state.LogState;
 import io.quorumlb.node.core.state.LogState.Barrier;
@@ -62,9 +63,14 @@ final class LogFollowing {
         }
         step.news = true;
         follow(step, cluster);
+        // None of these may roll the new state back: the node would never apply another entry.
         HealthHistory.advanced(step, old, cluster);
-        LogTimekeeping.advanced(step, old, cluster);
-        GatewayAssignment.advanced(step, old, cluster);
+        Containment.once(step, "replicated clock", () -> LogTimekeeping.advanced(step, old, cluster));
+        Containment.once(step, "gateway history", () -> GatewayAssignment.advanced(step, old, cluster));
+        Containment.once(step, "change logging", () -> logChanges(step, old, cluster));
+    }
+
+    private static void logChanges(StepContext step, ClusterState old, ClusterState cluster) {
         if (step.log.caughtUp()) {
             sayEmpty(step, old, cluster);
             sayService(step, old, cluster);

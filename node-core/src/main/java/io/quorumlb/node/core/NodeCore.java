@@ -29,6 +29,7 @@ import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.PeerPathProbe;
 import io.quorumlb.node.core.report.CommittedStateCheck;
 import io.quorumlb.node.core.state.CertificateState;
+import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.Step;
@@ -39,7 +40,10 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 
-/** The node's decisions: one function from state, events and time to state and effects. */
+/**
+ * The node's decisions: one function from state, events and time to state and effects. An exception in an event handler or a task
+ * is {@linkplain Containment contained}.
+ */
 public final class NodeCore {
     private NodeCore() {}
 
@@ -63,32 +67,39 @@ public final class NodeCore {
         var step = new StepContext(state, now);
         LogFollowing.noticePause(step, stoodStill);
         GossipExchange.noticeStall(step);
-        events.forEach(event -> receive(step, event));
-        GossipExchange.doubts(step);
-        LogFollowing.due(step);
-        CommittedStateCheck.due(step);
-        NetworkPolling.due(step);
-        NeighbourResolution.due(step);
-        MemberProbing.due(step);
-        ServiceReadiness.due(step);
-        LeaderStepDown.due(step);
-        LogTimekeeping.due(step);
-        GenerationProposals.due(step);
-        PoolUpgrades.due(step);
-        HandoverEnds.due(step);
-        ServiceGrants.due(step);
-        FeatureLevelRise.due(step);
-        MembershipChanges.due(step);
-        SlotFunctionChoice.due(step);
-        PeerPathProbe.due(step);
-        GatewayAssignment.due(step);
-        HashFingerprint.due(step);
-        TableInstallation.due(step);
-        GatewayArp.due(step);
-        TrafficExit.due(step);
-        RouteAnnouncement.due(step);
-        GossipExchange.due(step);
+        events.forEach(event -> receiveContained(step, event));
+        Containment.task(step, "peer failure detection", GossipExchange::doubts);
+        Containment.task(step, "read barrier", LogFollowing::due);
+        Containment.task(step, "state digest check", CommittedStateCheck::due);
+        Containment.task(step, "network polling", NetworkPolling::due);
+        Containment.task(step, "neighbour resolution", NeighbourResolution::due);
+        Containment.task(step, "probe scheduling", MemberProbing::due);
+        Containment.task(step, "readiness check", ServiceReadiness::due);
+        Containment.task(step, "leader step-down", LeaderStepDown::due);
+        Containment.task(step, "member timers", LogTimekeeping::due);
+        Containment.task(step, "planning", GenerationProposals::due);
+        Containment.task(step, "pool upgrade", PoolUpgrades::due);
+        Containment.task(step, "handover", HandoverEnds::due);
+        Containment.task(step, "service grants", ServiceGrants::due);
+        Containment.task(step, "feature level", FeatureLevelRise::due);
+        Containment.task(step, "membership", MembershipChanges::due);
+        Containment.task(step, "slot function choice", SlotFunctionChoice::due);
+        Containment.task(step, "datapath probe", PeerPathProbe::due);
+        Containment.task(step, "gateway assignment", GatewayAssignment::due);
+        Containment.task(step, "hash fingerprint", HashFingerprint::due);
+        Containment.task(step, "flow installation", TableInstallation::due);
+        Containment.task(step, "gateway announcement", GatewayArp::due);
+        Containment.task(step, "maintenance", TrafficExit::due);
+        Containment.task(step, "route announcement", RouteAnnouncement::due);
+        Containment.task(step, "gossip", GossipExchange::due);
         return step.finish();
+    }
+
+    private static void receiveContained(StepContext step, NodeEvent event) {
+        boolean handled = Containment.once(step, event.getClass().getSimpleName(), () -> receive(step, event));
+        if (!handled && (event instanceof NodeEvent.SwitchRead || event instanceof NodeEvent.PoolsRead)) {
+            TableInstallation.discarded(step);
+        }
     }
 
     private static void receive(StepContext step, NodeEvent event) {

@@ -74,6 +74,9 @@ public final class NodeDriver {
     /** True while the process stands still. */
     boolean frozen;
 
+    /** True if the test injects defects; otherwise a contained exception fails it. */
+    boolean expectsDefects;
+
     private record Timed(MonotonicTime at, NodeEffect effect) {}
 
     private record Later(MonotonicTime at, NodeEvent event) {}
@@ -153,6 +156,10 @@ public final class NodeDriver {
 
     public void finish(Step step, MonotonicTime now) {
         state = step.state();
+        // Containment must not hide an exception from a test.
+        if (!expectsDefects && !state.defectsInEffect().isEmpty()) {
+            throw new AssertionError(self + " contained " + state.defectsInEffect());
+        }
         step.effects().forEach(effect -> {
             effects.add(new Timed(now, effect));
             if (!muted.contains(effect.getClass())) {

@@ -15,10 +15,12 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.state.dataplane.BuiltTable;
 import io.quorumlb.node.core.state.network.Attachment;
 import io.quorumlb.node.core.state.network.InterfaceAddress;
+import io.quorumlb.node.core.state.record.Defect;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.Handover;
@@ -56,31 +58,43 @@ public final class SwitchIntents {
                         .map(snapshot -> ReadBack.memberMacs(snapshot.ownFlows().values()))
                         .orElse(new TreeMap<>())
                 : new TreeMap<>();
+        SortedMap<Integer, Defect> unbuilt =
+                new TreeMap<>(step.datapath.quarantine().unbuilt());
         for (int poolId : scope) {
-            Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
             Optional<PoolGeneration> generation = step.log.cluster().generation(poolId);
             Pool pool = step.log.cluster().model().pools().get(poolId);
+            Optional<BuiltTable> old = Optional.ofNullable(built.remove(poolId));
+            boolean failedBefore = unbuilt.remove(poolId) != null;
+            step.news |= failedBefore;
             if (pool == null) {
-                built.remove(poolId);
                 serving.remove(poolId);
             } else if (generation.isPresent()) {
-                BuiltTable table = Optional.ofNullable(built.get(poolId))
-                        .filter(old -> old.generation().equals(generation.get()))
-                        .orElseGet(
-                                () -> BuiltTable.of(step.log.cluster().history().getOrDefault(poolId, List.of())))
-                        .beside(pool.upgrade());
-                built.put(poolId, table);
-                // The leader waits for it.
-                step.news |= table.coming().isPresent();
-                ServedPool now = served(step, table, before, installedMacs);
-                if (table.asExpected() && withoutMac(now, table).isEmpty() && !before.equals(Optional.of(now))) {
-                    serving.put(poolId, now);
+                try {
+                    BuiltTable table = old.filter(known -> known.generation().equals(generation.get()))
+                            .orElseGet(() ->
+                                    BuiltTable.of(step.log.cluster().history().getOrDefault(poolId, List.of())))
+                            .beside(pool.upgrade());
+                    Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
+                    ServedPool now = served(step, table, before, installedMacs);
+                    if (table.asExpected() && withoutMac(now, table).isEmpty() && !before.equals(Optional.of(now))) {
+                        serving.put(poolId, now);
+                    }
+                    built.put(poolId, table);
+                    // The leader waits for it.
+                    step.news |= table.coming().isPresent();
+                } catch (RuntimeException e) {
+                    // The pool keeps forwarding by its previous generation.
+                    Defect defect = Defect.of(Defect.Scope.POOL, poolId, "slot table computation", e);
+                    unbuilt.put(poolId, defect);
+                    if (!failedBefore) {
+                        Containment.announce(step, defect);
+                    }
                 }
-            } else {
-                built.remove(poolId);
             }
         }
-        step.datapath = step.datapath.withTables(built, serving);
+        step.datapath = step.datapath
+                .withTables(built, serving)
+                .withQuarantine(step.datapath.quarantine().withUnbuilt(unbuilt));
     }
 
     /** Returns the eligible members that have no MAC address. */

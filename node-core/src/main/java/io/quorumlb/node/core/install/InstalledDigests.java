@@ -68,7 +68,16 @@ final class InstalledDigests {
     private static PoolDefinition definition(StepContext step, Pool pool) {
         return Optional.ofNullable(step.datapath.serving().get(pool.id()))
                 .map(served -> served.table().definition())
-                .or(() -> step.log.cluster().generation(pool.id()).map(PoolGeneration::definition))
+                .or(() -> committed(step, pool))
                 .orElseGet(() -> new PoolDefinition(pool.algorithm(), pool.id(), pool.slots(), List.of()));
+    }
+
+    private static Optional<PoolDefinition> committed(StepContext step, Pool pool) {
+        try {
+            return step.log.cluster().generation(pool.id()).map(PoolGeneration::definition);
+        } catch (RuntimeException _) {
+            // Building the pool's table fails in the same way, and reports it.
+            return Optional.empty();
+        }
     }
 }

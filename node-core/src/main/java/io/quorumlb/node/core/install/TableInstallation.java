@@ -12,9 +12,9 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.ReadBack;
+import io.quorumlb.ovs.pipeline.RetainedFlows;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import java.time.Duration;
@@ -176,6 +176,13 @@ public final class TableInstallation {
         step.datapath = step.datapath.failed(reason, step.now.plus(RETRY));
     }
 
+    /** Processing a flow dump threw an exception. Nothing counts as verified until a later dump was processed. */
+    public static void discarded(StepContext step) {
+        step.datapath = step.datapath.snapshot().isEmpty()
+                ? step.datapath.failed("an internal error keeps its flows from being read", step.now.plus(CHANGE_RETRY))
+                : step.datapath.unproven().withPhase(Phase.IDLE).readAgain(step.now.plus(CHANGE_RETRY));
+    }
+
     /** The connection ended. A call that is under way fails by itself, has found the switch again, or had its answer just before. */
     public static void lost(StepContext step, String reason) {
         if (step.datapath.phase() == Phase.IDLE) {
@@ -239,7 +246,9 @@ public final class TableInstallation {
         if (!scope.isEmpty()) {
             SwitchIntents.serve(step, scope);
         }
-        SwitchIntents.intent(step, snapshot).ifPresent(intent -> compare(step, snapshot, intent));
+        SwitchIntents.intent(step, snapshot)
+                .ifPresent(
+                        intent -> Quarantining.install(step, snapshot, intent, rest -> compare(step, snapshot, rest)));
         step.datapath = step.datapath.withWorked(Optional.of(inputs));
     }
 
@@ -249,6 +258,7 @@ public final class TableInstallation {
                 new TreeSet<>(step.log.cluster().model().pools().keySet());
         all.addAll(step.datapath.built().keySet());
         all.addAll(step.datapath.serving().keySet());
+        all.addAll(step.datapath.quarantine().unbuilt().keySet());
         return all;
     }
 
@@ -294,9 +304,10 @@ public final class TableInstallation {
                 .flatMap(pools -> step.datapath.comparison().basis().map(basis -> basis.next(pools, POOLS_MAX)));
         Optional<SortedSet<Integer>> now = part.or(() -> scope);
         FlowMap<Flow> held = now.map(pools -> ReadBack.flowsOf(snapshot, pools)).orElseGet(snapshot::ownFlows);
-        List<Flow> desired = notYetServed(step, snapshot);
-        desired.addAll(now.map(pools -> Pipeline.flows(intent, pools)).orElseGet(() -> Pipeline.flows(intent)));
-        SortedMap<Integer, Group> groups = desiredGroups(step, snapshot, intent);
+        RetainedFlows retained = step.datapath.quarantine().retained();
+        List<Flow> desired = now.map(pools -> Pipeline.flows(intent, pools))
+                .orElseGet(() -> retained.merge(Pipeline.flows(intent), snapshot.flows()));
+        SortedMap<Integer, Group> groups = retained.mergeGroups(SlotFunctions.groups(intent), snapshot.groups());
         FlowDelta delta = FlowDelta.between(held, desired).withGroups(of(part, snapshot.groups()), of(part, groups));
         if (delta.isEmpty() && part.isPresent()) {
             step.datapath = step.datapath.withInstalled(InstalledDigests.of(step, held, part.get()));
@@ -345,39 +356,9 @@ public final class TableInstallation {
         step.news = true;
     }
 
+    /** Returns true if the intent alone decides which flows the switch should hold. */
     private static boolean everythingServed(StepContext step) {
-        return step.datapath
-                .serving()
-                .keySet()
-                .containsAll(step.log.cluster().model().pools().keySet());
-    }
-
-    /** Returns the flows of pools whose generation cannot be installed yet: they stay as they were found. */
-    private static List<Flow> notYetServed(StepContext step, SwitchSnapshot snapshot) {
-        List<Flow> found = new ArrayList<>();
-        if (everythingServed(step)) {
-            return found;
-        }
-        for (Flow flow : snapshot.flows()) {
-            if (isNotYetServed(step, Cookie.pool(flow.cookie()))) {
-                found.add(flow);
-            }
-        }
-        return found;
-    }
-
-    /** The intent's groups, and those of pools whose generation cannot be installed yet. */
-    private static SortedMap<Integer, Group> desiredGroups(
-            StepContext step, SwitchSnapshot snapshot, SwitchIntent intent) {
-        SortedMap<Integer, Group> groups = new TreeMap<>(snapshot.groups());
-        groups.keySet().removeIf(group -> !isNotYetServed(step, SlotFunctions.poolOf(group)));
-        groups.putAll(SlotFunctions.groups(intent));
-        return groups;
-    }
-
-    private static boolean isNotYetServed(StepContext step, int pool) {
-        return step.log.cluster().model().pools().containsKey(pool)
-                && !step.datapath.serving().containsKey(pool);
+        return step.datapath.quarantine().retained().isEmpty();
     }
 
     /** Returns the groups of some pools, or all. */

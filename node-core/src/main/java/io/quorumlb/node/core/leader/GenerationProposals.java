@@ -16,6 +16,7 @@ import io.quorumlb.consensus.plan.PoolView;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
 import io.quorumlb.node.core.report.Observations;
+import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
@@ -116,10 +117,12 @@ public final class GenerationProposals {
             if (!leads) {
                 holding(step, pool, Optional.empty(), List.of());
             } else if (!step.proposals.containsKey(pool.id())) {
-                Optional<Command.CommitGeneration> correction =
-                        agreed ? Optional.empty() : DigestAgreement.correction(step.state(), pool);
-                correction.ifPresentOrElse(
-                        command -> propose(step, pool, command, 0, 0), () -> lead(step, pool, observations));
+                Containment.pool(step, pool.id(), "planning", () -> {
+                    Optional<Command.CommitGeneration> correction =
+                            agreed ? Optional.empty() : DigestAgreement.correction(step.state(), pool);
+                    correction.ifPresentOrElse(
+                            command -> propose(step, pool, command, 0, 0), () -> lead(step, pool, observations));
+                });
             }
         }
     }

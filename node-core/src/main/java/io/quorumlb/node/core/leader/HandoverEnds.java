@@ -11,9 +11,11 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -60,11 +62,17 @@ public final class HandoverEnds {
         List<NodeView> nodes = step.settings.nodes().stream()
                 .map(node -> ClusterViews.view(state, node, step.now))
                 .toList();
-        changing.stream()
-                .flatMap(pool -> next(step, nodes, pool).stream())
-                .limit(POOLS_MAX)
-                .toList()
-                .forEach(due -> GenerationProposals.propose(step, due.pool(), due.command(), 0, 0));
+        List<Due> due = new ArrayList<>();
+        for (Pool pool : changing) {
+            if (due.size() < POOLS_MAX) {
+                Containment.pool(
+                        step,
+                        pool.id(),
+                        "handover",
+                        () -> next(step, nodes, pool).ifPresent(due::add));
+            }
+        }
+        due.forEach(next -> GenerationProposals.propose(step, next.pool(), next.command(), 0, 0));
     }
 
     private static boolean isInHandover(StepContext step, Pool pool) {

@@ -19,6 +19,7 @@ import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.core.report.Observations;
+import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.MemberHistory;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.PlanningState;
@@ -45,7 +46,11 @@ public final class HealthHistory {
         SortedSet<Integer> changed =
                 new TreeSet<>(next.model().pools().changedSince(old.model().pools()));
         changed.addAll(next.history().changedSince(old.history()));
-        changed.forEach(id -> next.model().pools().find(id).ifPresent(pool -> advanced(step, old, next, pool)));
+        changed.forEach(id -> next.model()
+                .pools()
+                .find(id)
+                .ifPresent(
+                        pool -> Containment.pool(step, id, "health history", () -> advanced(step, old, next, pool))));
     }
 
     private static void advanced(StepContext step, ClusterState old, ClusterState next, Pool pool) {

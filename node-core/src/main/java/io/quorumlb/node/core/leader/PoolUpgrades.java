@@ -11,6 +11,7 @@ import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.TableRefusal;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
@@ -39,7 +40,11 @@ public final class PoolUpgrades {
         }
         for (Pool pool : step.log.cluster().model().pools().values()) {
             if (pool.upgrade().isPresent()) {
-                due(step, pool, pool.upgrade().get());
+                Containment.pool(
+                        step,
+                        pool.id(),
+                        "pool upgrade",
+                        () -> due(step, pool, pool.upgrade().get()));
             }
         }
     }

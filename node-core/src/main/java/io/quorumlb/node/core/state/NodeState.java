@@ -9,6 +9,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.plan.FlapPenalty;
 import io.quorumlb.node.core.state.dataplane.CounterState;
+import io.quorumlb.node.core.state.dataplane.Quarantine;
 import io.quorumlb.node.core.state.dataplane.SwitchState;
 import io.quorumlb.node.core.state.network.KnownNeighbours;
 import io.quorumlb.node.core.state.network.NeighbourView;
@@ -18,6 +19,7 @@ import io.quorumlb.node.core.state.probe.ProbeAgenda;
 import io.quorumlb.node.core.state.probe.ProbeView;
 import io.quorumlb.node.core.state.probe.RecheckBudget;
 import io.quorumlb.node.core.state.probe.Suspicions;
+import io.quorumlb.node.core.state.record.Defect;
 import io.quorumlb.node.core.state.record.GossipState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.time.TokenBucket;
@@ -29,11 +31,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Everything a node knows; immutable, so that any thread may look at it.
  *
  * @param settings what it knew before it heard anything
+ * @param defects the tasks that threw an exception recently
  */
 public record NodeState(
         NodeSettings settings,
@@ -56,7 +60,8 @@ public record NodeState(
         FingerprintState fingerprint,
         CounterState counters,
         CertificateState certificates,
-        CommittedState committed) {
+        CommittedState committed,
+        RecentDefects defects) {
     public NodeState {
         proposals = Collections.unmodifiableSortedMap(proposals);
     }
@@ -84,7 +89,8 @@ public record NodeState(
                 FingerprintState.initial(now),
                 CounterState.none(),
                 CertificateState.NONE,
-                CommittedState.initial(now));
+                CommittedState.initial(now),
+                RecentDefects.NONE);
     }
 
     /** Returns what the cluster has committed, as far as this node has applied it. */
@@ -193,5 +199,14 @@ public record NodeState(
     /** Returns what the switch was last compared with; empty until it is read. */
     public Optional<SwitchIntent> intent() {
         return datapath.compared().or(datapath::proven);
+    }
+
+    /** Returns all contained defects: the quarantined pools and listeners, and the tasks that failed recently. */
+    public List<Defect> defectsInEffect() {
+        Quarantine quarantine = datapath.quarantine();
+        return Stream.concat(
+                        quarantine.defects().stream().map(defect -> defect.withForwarding(quarantine.forwarding())),
+                        defects.all().stream())
+                .toList();
     }
 }

@@ -48,6 +48,7 @@ public final class StepContext {
     public CounterState counters;
     public CertificateState certificates;
     public CommittedState committed;
+    public RecentDefects defects;
 
     /** True if something was heard that may make the leader act. */
     public boolean heard;
@@ -85,16 +86,22 @@ public final class StepContext {
     private final List<NodeEffect> effects = new ArrayList<>();
 
     public StepContext(NodeState state, MonotonicTime now) {
-        this.settings = state.settings();
         this.now = now;
         this.before = state.steppedAt();
+        this.proposals = new TreeMap<>(state.proposals());
+        load(state);
+        this.defects = state.defects().at(now);
+        this.news = defects.byTask().size() != state.defects().byTask().size();
+    }
+
+    private void load(NodeState state) {
+        this.settings = state.settings();
         this.log = state.log();
         this.probes = state.probes();
         this.agenda = state.agenda();
         this.suspicions = state.suspicions();
         this.rechecks = state.rechecks();
         this.gossip = state.gossip();
-        this.proposals = new TreeMap<>(state.proposals());
         this.datapath = state.datapath();
         this.network = state.network();
         this.neighbours = state.neighbours();
@@ -165,7 +172,26 @@ public final class StepContext {
                 fingerprint,
                 counters,
                 certificates,
-                committed);
+                committed,
+                defects);
+    }
+
+    /**
+     * A point within a step.
+     *
+     * @param state the state at that point
+     * @param effects the number of effects emitted before it
+     */
+    public record Checkpoint(NodeState state, int effects) {}
+
+    public Checkpoint checkpoint() {
+        return new Checkpoint(state(), effects.size());
+    }
+
+    /** Reverts state and effects to a checkpoint. Recorded defects stay, and so do proposal markers, which expire by themselves. */
+    public void rollBack(Checkpoint checkpoint) {
+        load(checkpoint.state());
+        effects.subList(checkpoint.effects(), effects.size()).clear();
     }
 
     public Step finish() {

@@ -30,6 +30,7 @@ import java.util.TreeMap;
  * @param outage how often it went away
  * @param setup how it is configured
  * @param worked what the comparison was last worked out from; while that stays, so does its result
+ * @param quarantine the pools and listeners that a defect keeps from being installed
  */
 @RecordBuilder
 public record SwitchState(
@@ -42,7 +43,8 @@ public record SwitchState(
         RepairState repairs,
         SwitchOutage outage,
         SwitchSetup setup,
-        Optional<Worked> worked)
+        Optional<Worked> worked,
+        Quarantine quarantine)
         implements SwitchStateBuilder.With {
     /**
      * All that decides what the switch should hold, and what it holds.
@@ -94,7 +96,8 @@ public record SwitchState(
                 RepairState.none(now),
                 SwitchOutage.none(),
                 SwitchSetup.unknown(),
-                Optional.empty());
+                Optional.empty(),
+                Quarantine.NONE);
     }
 
     public Optional<SwitchSnapshot> snapshot() {

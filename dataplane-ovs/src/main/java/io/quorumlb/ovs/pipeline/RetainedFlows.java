@@ -1,0 +1,121 @@
+package io.quorumlb.ovs.pipeline;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.Group;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Selects the installed flows that stay in the switch although no intent produces them: those of pools and listeners whose flows
+ * cannot be computed at present. The selection needs only the flows, so it also works after a restart of the controller.
+ *
+ * @param pools ids of the pools that keep their flows
+ * @param listeners the listeners that keep their flows
+ */
+public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> listeners) {
+    public static final RetainedFlows NONE = new RetainedFlows(new TreeSet<>(), List.of());
+
+    /** Copies the collections. */
+    public RetainedFlows {
+        pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
+        listeners = List.copyOf(listeners);
+    }
+
+    public boolean isEmpty() {
+        return pools.isEmpty() && listeners.isEmpty();
+    }
+
+    /** Returns true if this retains at least what the other one does. */
+    public boolean covers(RetainedFlows other) {
+        return pools.containsAll(other.pools) && listeners.containsAll(other.listeners);
+    }
+
+    /**
+     * Returns the desired flows and the retained ones. A desired flow replaces a retained flow with the same key, with one
+     * exception: a listener of a retained pool keeps its choice of slots, such as its fallback pool.
+     */
+    public List<Flow> merge(List<Flow> desired, Collection<Flow> installed) {
+        if (isEmpty()) {
+            return desired;
+        }
+        SortedMap<FlowKey, Flow> retained = new TreeMap<>();
+        SortedMap<FlowKey, Flow> choices = new TreeMap<>();
+        for (Flow flow : installed) {
+            boolean ofPool = pools.contains(Cookie.pool(flow.cookie()));
+            // Without this a deleted listener would keep taking the packets of its port.
+            boolean choice = flow.key().table() == PipelineTable.LISTENER.id();
+            if ((ofPool && !choice) || listeners.stream().anyMatch(listener -> serves(flow, listener))) {
+                retained.put(flow.key(), flow);
+            } else if (ofPool) {
+                choices.put(flow.key(), flow);
+            }
+        }
+        List<Flow> merged = new ArrayList<>();
+        for (Flow flow : desired) {
+            Flow found = choices.get(flow.key());
+            merged.add(found != null && found.cookie() == flow.cookie() ? found : flow);
+            retained.remove(flow.key());
+        }
+        merged.addAll(retained.values());
+        return merged;
+    }
+
+    /** Returns the desired groups and the retained ones, by number. */
+    public SortedMap<Integer, Group> mergeGroups(
+            SortedMap<Integer, Group> desired, SortedMap<Integer, Group> installed) {
+        SortedMap<Integer, Group> merged = new TreeMap<>(installed);
+        merged.keySet().removeIf(group -> !usesGroupOf(SlotFunctions.poolOf(group)));
+        merged.putAll(desired);
+        return merged;
+    }
+
+    private boolean usesGroupOf(int pool) {
+        return pools.contains(pool) || listeners.stream().anyMatch(listener -> listener.reaches(pool));
+    }
+
+    /** Returns the ids of the listeners whose packets get a slot from these flows. */
+    public static SortedSet<Integer> forwardingListeners(Collection<Flow> installed) {
+        SortedSet<Integer> ids = new TreeSet<>();
+        for (Flow flow : installed) {
+            if (flow.key().table() == PipelineTable.SLOT_FUNCTION.id()
+                    && Cookie.isKind(flow.cookie(), Cookie.Kind.LISTENER)) {
+                ids.add(Cookie.object(flow.cookie()));
+            }
+        }
+        return ids;
+    }
+
+    /** Returns true if the flow handles the listener's requests, its replies or its VIP. */
+    private static boolean serves(Flow flow, ServedListener listener) {
+        if (Cookie.isKind(flow.cookie(), Cookie.Kind.LISTENER)) {
+            return Cookie.object(flow.cookie()) == listener.id();
+        }
+        Match match = flow.key().match();
+        Optional<Match.Term> listenerId = match.term(Field.REG3);
+        if (listenerId.isPresent()) {
+            return listenerId.get().value() == listener.id();
+        }
+        IpAddress vip = listener.vip();
+        List<Field> addressed = switch (vip.family()) {
+            case IPV4 -> List.of(Headers.destination(vip.family()), Field.ARP_TPA);
+            case IPV6 -> List.of(Headers.destination(vip.family()), Field.ND_TARGET);
+        };
+        return addressed.stream().anyMatch(field -> match.terms().contains(Headers.term(field, vip)))
+                || flow.instructions().stream()
+                        .anyMatch(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
+                                && actions.contains(Headers.setSource(vip)));
+    }
+}
