@@ -12,7 +12,9 @@ import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.proto.v1.ListNodesResponse;
 import io.quorumlb.proto.v1.OfferJoinRequest;
 import io.quorumlb.proto.v1.OfferJoinResponse;
+import io.quorumlb.proto.v1.ReplaceNodeResponse;
 import io.quorumlb.text.JoinToken;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeAddTest {
-    private static final Pattern INVITATION =
-            Pattern.compile("on the new machine within 15 minutes: lbnode join 192\\.0\\.2\\.11/([A-Z0-9-]+) --uplink");
+    private static final Pattern INVITATION = Pattern.compile(
+            "on the new machine within 15 minutes: lbnode join 192\\.0\\.2\\.11:8443/([A-Z0-9-]+) --uplink");
     private static final ClusterNode N1 = ClusterNode.newBuilder()
             .setId("n1")
             .setAddress("192.0.2.11")
@@ -58,10 +60,12 @@ class NodeAddTest {
                         OfferJoinResponse.newBuilder()
                                 .setNode("n1")
                                 .setSeconds(900)
+                                .setPort(8443)
                                 .build());
         String line = "node add N4 --address 192.0.2.14 --ca " + ca;
         Ran first = Ran.at(node, line).endsWith(ExitCode.YES);
         assertTrue(first.out().startsWith("n4 belongs to the cluster; it votes once"), first::toString);
+        String firstKey = offered(first).getKey();
         Ran second = Ran.at(node, line).endsWith(ExitCode.YES);
         assertEquals("n4 belongs to the cluster already and has not joined yet: it still can\n", second.out());
 
@@ -69,6 +73,16 @@ class NodeAddTest {
         assertEquals("n4", offered.getNode());
         assertEquals(awaited.getNodesList(), offered.getNodesList());
         assertTrue(offered.getCertificate().contains("BEGIN CERTIFICATE"));
+        assertEquals(firstKey, offered.getKey(), "the host may have used either token");
+        assertEquals(firstKey, Files.readString(ca.resolve("n4/node.key")));
+        assertEquals(offered.getCertificate(), Files.readString(ca.resolve("n4/node.crt")));
+        Ran.line("ca renew %s --ca %s".formatted(ca.resolve("n4/node.crt"), ca)).endsWith(ExitCode.YES);
+
+        node.answers("ReplaceNode", ReplaceNodeResponse.getDefaultInstance());
+        Ran replaced =
+                Ran.at(node, "node replace n4 --address 192.0.2.24 --ca " + ca).endsWith(ExitCode.YES);
+        assertEquals(offered(replaced).getKey(), Files.readString(ca.resolve("n4@192.0.2.24/node.key")));
+        assertEquals(firstKey, Files.readString(ca.resolve("n4/node.key")));
         assertEquals(
                 2,
                 node.requests().stream()
@@ -87,6 +101,7 @@ class NodeAddTest {
                 .reduce((_, next) -> next)
                 .orElseThrow();
         assertEquals(token.name(), last.getName());
+        assertEquals("n4", last.getNode());
         return JoinOffer.parseFrom(token.unlock(last.getLocked().toByteArray()));
     }
 }

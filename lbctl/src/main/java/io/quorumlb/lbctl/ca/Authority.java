@@ -17,8 +17,10 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECKey;
 import java.security.interfaces.RSAKey;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
+import java.util.Optional;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
@@ -48,8 +50,12 @@ final class Authority {
     private final X509Certificate certificate;
     private final PrivateKey key;
 
-    private Authority(X509Certificate certificate, PrivateKey key) {
-        this.certificate = certificate;
+    /** The certificates in the CA's file: its own first, then any issuers. */
+    private final List<X509Certificate> bundle;
+
+    private Authority(List<X509Certificate> bundle, PrivateKey key) {
+        this.bundle = bundle;
+        this.certificate = bundle.getFirst();
         this.key = key;
     }
 
@@ -64,7 +70,7 @@ final class Authority {
                     Extension.subjectKeyIdentifier,
                     false,
                     new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
-            return new Authority(signed(builder, pair.getPrivate()), pair.getPrivate());
+            return new Authority(List.of(signed(builder, pair.getPrivate())), pair.getPrivate());
         });
     }
 
@@ -75,12 +81,13 @@ final class Authority {
      */
     static Authority read(Path certificate, Path key) {
         var file = new InputFile("--ca", certificate.toString());
-        X509Certificate own = PemFile.certificates(file).getFirst();
+        List<X509Certificate> bundle = PemFile.certificates(file);
+        X509Certificate own = bundle.getFirst();
         if (own.getBasicConstraints() < 0) {
             throw file.unfit("it is not the certificate of an authority");
         }
         var keyFile = new InputFile("--ca", key.toString());
-        var authority = new Authority(own, PemFile.key(keyFile));
+        var authority = new Authority(bundle, PemFile.key(keyFile));
         if (!authority.isPair()) {
             throw keyFile.unfit("the key is not that of " + certificate);
         }
@@ -110,6 +117,37 @@ final class Authority {
 
     PrivateKey key() {
         return key;
+    }
+
+    /** Returns a certificate that this CA has signed, followed by the intermediate CAs above it, without the root. */
+    List<X509Certificate> chain(X509Certificate leaf) {
+        List<X509Certificate> chain = new ArrayList<>(List.of(leaf));
+        while (true) {
+            Optional<X509Certificate> issuer = bundle.stream()
+                    .filter(ca -> !chain.contains(ca) && isSignedBy(chain.getLast(), ca) && !isSignedBy(ca, ca))
+                    .findFirst();
+            if (issuer.isEmpty()) {
+                return chain;
+            }
+            chain.add(issuer.get());
+        }
+    }
+
+    static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
+        try {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
+    }
+
+    /** Returns true if a certificate lists every host name and address of the subject. */
+    static boolean covers(X509Certificate certificate, Subject subject) {
+        GeneralNames listed = attempt(() -> GeneralNames.fromExtensions(
+                new JcaX509CertificateHolder(certificate).getExtensions(), Extension.subjectAlternativeName));
+        return listed != null
+                && List.of(listed.getNames()).containsAll(List.of(hosts(subject).getNames()));
     }
 
     /** Fails if the authority has ended: what it signs now would be good for nobody. */

@@ -76,7 +76,7 @@ public final class CaIssue implements SessionCommand {
             owner = pair.getPublic();
         }
         X509Certificate made = authority.certify(wanted, owner, Period.days(now, days));
-        files.add(AuthorityFolder.file(certificate, List.of(made)));
+        files.add(AuthorityFolder.file(certificate, authority.chain(made)));
         NewFile trusted = AuthorityFolder.file(place.resolve("ca.crt"), List.of(authority.certificate()));
         if (!WholeFiles.isThere(trusted)) {
             files.add(trusted);

@@ -58,7 +58,8 @@ public final class CaRenew implements SessionCommand {
             int good = days > 0 ? days : itself ? 3650 : 365;
             chain.set(0, authority.renew(input, before, Period.days(now, good)));
             renewed.put(file, chain.getFirst());
-            written.add(AuthorityFolder.file(file, chain));
+            written.add(
+                    AuthorityFolder.file(file, itself || chain.size() > 1 ? chain : authority.chain(chain.getFirst())));
         }
         WholeFiles.write(written, WholeFiles.Existing.REPLACED);
         var view = new CertificatesView(renewed);

@@ -1,14 +1,12 @@
 package io.quorumlb.lbctl.file;
 
+import io.quorumlb.text.PemKeys;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -53,19 +51,11 @@ public final class PemFile {
      * @throws io.quorumlb.lbctl.run.CommandFailure naming the file that cannot be used; never what is in it
      */
     public static PrivateKey key(InputFile file) {
-        byte[] encoded = block(file, "PRIVATE KEY", "it has no private key in PKCS #8 (-----BEGIN PRIVATE KEY-----)");
         try {
-            for (String algorithm : List.of("EC", "RSA", "EdDSA")) {
-                try {
-                    return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-                } catch (InvalidKeySpecException _) {
-                    // Perhaps it is of the next kind.
-                }
-            }
-        } catch (GeneralSecurityException _) {
-            // Said below.
+            return PemKeys.read(file.bytes(BYTES_MAX));
+        } catch (GeneralSecurityException e) {
+            throw file.unfit(String.valueOf(e.getMessage()));
         }
-        throw file.unfit("its private key cannot be read");
     }
 
     /**

@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 final class JoinInvitation {
     private static final String NETWORK = "--uplink INTERFACE=ADDRESS/LENGTH --segment NAME=INTERFACE=ADDRESS/LENGTH";
 
+    private static final int DEFAULT_PORT = 7403;
+
     private final Session session;
 
     JoinInvitation(Session session) {
@@ -39,6 +41,9 @@ final class JoinInvitation {
                             .formatted(node));
             return;
         }
+        credentials.get().save();
+        session.say("its certificate is kept in %s, for 'lbctl ca renew'"
+                .formatted(credentials.get().certificate().file()));
         ListNodesResponse nodes =
                 session.read(PagedList.single(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())));
         String cluster = session.read(
@@ -48,13 +53,14 @@ final class JoinInvitation {
                 .setClusterId(cluster)
                 .setNode(node)
                 .addAllNodes(nodes.getNodesList())
-                .setCertificate(credentials.get().certificate())
-                .setKey(credentials.get().key())
-                .setAuthority(credentials.get().authority())
+                .setCertificate(credentials.get().certificate().text())
+                .setKey(credentials.get().key().text())
+                .setAuthority(credentials.get().authority().text())
                 .build();
         JoinToken token = JoinToken.make();
         var request = OfferJoinRequest.newBuilder()
                 .setName(token.name())
+                .setNode(node)
                 .setLocked(ByteString.copyFrom(token.lock(offer.toByteArray())))
                 .build();
         OfferJoinResponse kept = session.read(PagedList.single(stub -> stub.offerJoin(request)));
@@ -64,7 +70,8 @@ final class JoinInvitation {
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.UNKNOWN, "the answering node %s is none of the cluster's".formatted(kept.getNode())));
+        String port = kept.getPort() == 0 || kept.getPort() == DEFAULT_PORT ? "" : ":" + kept.getPort();
         session.say("next, on the new machine within %d minutes: lbnode join %s/%s %s"
-                .formatted(TimeUnit.SECONDS.toMinutes(kept.getSeconds()), address, token, NETWORK));
+                .formatted(TimeUnit.SECONDS.toMinutes(kept.getSeconds()), address + port, token, NETWORK));
     }
 }

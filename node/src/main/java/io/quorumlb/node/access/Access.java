@@ -124,6 +124,11 @@ public final class Access implements AutoCloseable {
                 .toList();
     }
 
+    /** Adds a record to this node's in-memory audit, for an operation that is not in the Raft log. */
+    public void record(AuditRecord record) {
+        refused.note(record.toBuilder().setNode(self.value()).build());
+    }
+
     /** Notes somebody who was refused where only nodes speak with each other. */
     public void note(RefusedPeer stranger) {
         refused.note(AuditRecord.newBuilder()

@@ -1,17 +1,30 @@
 package io.quorumlb.node.access;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.proto.v1.AuditRecord;
+import io.quorumlb.proto.v1.OfferJoinRequest;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-/** Locked packets for machines that are to become nodes, kept for a while. Safe for any number of threads. */
+/**
+ * Encrypted credentials for hosts that are to become nodes. An offer is served once. It ends after {@link #KEPT}, and when its node joins,
+ * is removed or is replaced. Thread-safe.
+ */
 public final class JoinOffers {
-    /** How long one is kept. */
+    /** The lifetime of an offer. */
     public static final Duration KEPT = Duration.ofMinutes(15);
 
     private static final int COUNT_MAX = 16;
@@ -19,21 +32,44 @@ public final class JoinOffers {
     private static final int NAME_LENGTH = 32;
 
     private final LongSupplier nanoTime;
-    private final Map<String, Offer> offers = new LinkedHashMap<>();
+    private final SequencedMap<String, Offer> offers = new LinkedHashMap<>();
+    private Supplier<Map<NodeId, ClusterNode>> nodes = Map::of;
+    private int port;
+    private Consumer<AuditRecord> audit = _ -> {};
 
-    private record Offer(long since, ByteString locked) {}
+    /** The offer is valid while all of {@code awaited} are committed unchanged; {@code locked} is empty once it was served. */
+    private record Offer(long since, List<ClusterNode> awaited, ByteString locked) {}
 
-    /** Makes an empty store that takes its time from a clock in nanoseconds. */
+    /** Creates an empty store with a monotonic clock in nanoseconds. */
     public JoinOffers(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
+    /** Sets the HTTP port that serves the offers, the source of the committed nodes and the receiver of audit records. */
+    public synchronized void servedAt(int port, Supplier<Map<NodeId, ClusterNode>> nodes, Consumer<AuditRecord> audit) {
+        this.nodes = nodes;
+        this.port = port;
+        this.audit = audit;
+    }
+
+    /** Returns the HTTP port that serves the offers. */
+    public synchronized int port() {
+        return port;
+    }
+
+    /** Stores an offer for all awaited nodes. */
+    public void keep(String name, ByteString locked) {
+        keep(OfferJoinRequest.newBuilder().setName(name).setLocked(locked).build());
+    }
+
     /**
-     * Keeps a packet; the oldest goes if there are too many.
+     * Stores an offer for the current API caller; the oldest is dropped if there are too many.
      *
-     * @throws IllegalArgumentException naming what does not fit
+     * @throws IllegalArgumentException naming the invalid field
      */
-    public synchronized void keep(String name, ByteString locked) {
+    public synchronized void keep(OfferJoinRequest request) {
+        String name = request.getName();
+        ByteString locked = request.getLocked();
         if (name.length() != NAME_LENGTH || !name.chars().allMatch(HexFormat::isHexDigit)) {
             throw new IllegalArgumentException("name '%s' is not %d hexadecimal digits".formatted(name, NAME_LENGTH));
         }
@@ -41,22 +77,66 @@ public final class JoinOffers {
             throw new IllegalArgumentException(
                     "locked has %d bytes, 1..%d expected".formatted(locked.size(), BYTES_MAX));
         }
-        forget();
-        offers.put(name, new Offer(nanoTime.getAsLong(), locked));
-        Iterator<String> oldest = offers.keySet().iterator();
+        var offer = new Offer(nanoTime.getAsLong(), awaited(request.getNode()), locked);
+        expire();
+        // A retried call must not revive an offer that was served.
+        offers.putIfAbsent(name, offer);
         while (offers.size() > COUNT_MAX) {
-            oldest.next();
-            oldest.remove();
+            offers.pollFirstEntry();
         }
+        AuditRecord.Builder record = record("OfferJoin", offer, Status.Code.OK);
+        AskedCall.author()
+                .ifPresent(author -> record.setCaller(author.caller().name())
+                        .setRole(WireEnums.ROLE.toWire(author.caller().role()))
+                        .setAddress(author.caller().address()));
+        audit.accept(record.build());
     }
 
-    /** Returns what is kept under a name; empty if there is no such thing any more. */
-    public synchronized Optional<byte[]> get(String name) {
-        forget();
-        return Optional.ofNullable(offers.get(name)).map(offer -> offer.locked().toByteArray());
+    private List<ClusterNode> awaited(String id) {
+        List<ClusterNode> awaited = nodes.get().values().stream()
+                .filter(node -> node.disk().isEmpty())
+                .filter(node -> id.isEmpty() || node.id().equals(new NodeId(id)))
+                .toList();
+        if (awaited.isEmpty() && !id.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "node '%s' is not waiting to join: run 'lbctl node add' or 'lbctl node replace' first"
+                            .formatted(id));
+        }
+        return awaited;
     }
 
-    private void forget() {
+    /**
+     * Returns an offer and ends it; empty if it is unknown or has ended.
+     *
+     * @param address of the client, for the audit
+     */
+    public synchronized Optional<byte[]> take(String name, String address) {
+        expire();
+        Offer offer = offers.get(name);
+        if (offer == null) {
+            return Optional.empty();
+        }
+        boolean current = nodes.get().values().containsAll(offer.awaited());
+        String error = offer.locked().isEmpty()
+                ? "the join token was already used"
+                : current ? "" : "the node has joined, or was removed or replaced";
+        offers.put(name, new Offer(offer.since(), offer.awaited(), ByteString.EMPTY));
+        audit.accept(record("FetchJoinOffer", offer, error.isEmpty() ? Status.Code.OK : Status.Code.NOT_FOUND)
+                .setAddress(address)
+                .setMessage(error)
+                .build());
+        return error.isEmpty() ? Optional.of(offer.locked().toByteArray()) : Optional.empty();
+    }
+
+    private AuditRecord.Builder record(String method, Offer offer, Status.Code status) {
+        return AuditRecord.newBuilder()
+                .setMethod(method)
+                .setObject(
+                        offer.awaited().stream().map(node -> node.id().value()).collect(Collectors.joining(",")))
+                .setStatus(status.name());
+    }
+
+    private void expire() {
         offers.values().removeIf(offer -> nanoTime.getAsLong() - offer.since() > KEPT.toNanos());
     }
 }

@@ -16,6 +16,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.TlsChannelCredentials;
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.consensus.model.RefusedPeer;
@@ -27,6 +28,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -34,6 +36,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -47,6 +50,9 @@ public final class PeerAccess implements AutoCloseable {
     private static final Context.Key<NodeId> CERTIFIED = Context.key("certified-node");
     private static final Context.Key<String> ADDRESS = Context.key("caller-address");
 
+    private static final Context.Key<X509Certificate> CERTIFICATE = Context.key("caller-certificate");
+
+    private volatile Supplier<Map<NodeId, ClusterNode>> committed = Map::of;
     private final Optional<PeerFiles> files;
     private final Consumer<RefusedPeer> refused;
     private volatile SortedSet<NodeId> nodes;
@@ -108,7 +114,33 @@ public final class PeerAccess implements AutoCloseable {
                 known.tls(),
                 known.key(),
                 trust(known, engine -> Optional.ofNullable(logs.get(address(engine))), RAFT),
-                PeerAccess::certified));
+                session -> certified(session).filter(node -> isCurrentHost(session, node))));
+    }
+
+    /** Makes the Raft port reject {@link ReplacedHosts}, by the committed nodes; the supplier returns none while they may be stale. */
+    public void rejectReplacedHosts(Supplier<Map<NodeId, ClusterNode>> committedNodes) {
+        committed = committedNodes;
+    }
+
+    private boolean isCurrentHost(SSLSession session, NodeId node) {
+        return certificate(session)
+                .flatMap(shown -> ReplacedHosts.objection(shown, node, committed.get()))
+                .isEmpty();
+    }
+
+    /** Returns the certificate of the current call's connection; empty in plain text. */
+    public static Optional<X509Certificate> callerCertificate() {
+        return Optional.ofNullable(CERTIFICATE.get());
+    }
+
+    private static Optional<X509Certificate> certificate(SSLSession session) {
+        try {
+            return session.getPeerCertificates()[0] instanceof X509Certificate certificate
+                    ? Optional.of(certificate)
+                    : Optional.empty();
+        } catch (SSLPeerUnverifiedException _) {
+            return Optional.empty();
+        }
     }
 
     /** From now on these are the nodes of the cluster, and their logs listen there, {@code host:port}. */
@@ -168,10 +200,8 @@ public final class PeerAccess implements AutoCloseable {
 
     private static Optional<NodeId> certified(SSLSession session) {
         try {
-            return session.getPeerCertificates()[0] instanceof X509Certificate certificate
-                    ? Optional.of(CertifiedName.node(certificate))
-                    : Optional.empty();
-        } catch (SSLPeerUnverifiedException | IllegalArgumentException _) {
+            return certificate(session).map(CertifiedName::node);
+        } catch (IllegalArgumentException _) {
             // The handshake lets nobody through who has no node's name.
             return Optional.empty();
         }
@@ -191,8 +221,12 @@ public final class PeerAccess implements AutoCloseable {
             Context caller = Context.current()
                     .withValue(ADDRESS, String.valueOf(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
             Context named = Optional.ofNullable(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
-                    .flatMap(PeerAccess::certified)
-                    .map(node -> caller.withValue(CERTIFIED, node))
+                    .flatMap(session -> certified(session)
+                            .map(node -> caller.withValues(
+                                    CERTIFIED,
+                                    node,
+                                    CERTIFICATE,
+                                    certificate(session).orElseThrow())))
                     .orElse(caller);
             return Contexts.interceptCall(named, call, headers, next);
         }

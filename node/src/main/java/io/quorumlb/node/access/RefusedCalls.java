@@ -69,7 +69,8 @@ final class RefusedCalls {
         }
         if (said) {
             LOG.warn(
-                    "call refused status={} caller='{}' address={} method={} object='{}' times={}: {}",
+                    "call {} status={} caller='{}' address={} method={} object='{}' times={}: {}",
+                    record.getStatus().equals("OK") ? "served" : "refused",
                     record.getStatus(),
                     record.getCaller(),
                     record.getAddress(),

@@ -5,10 +5,14 @@ import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerRefusal;
 import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.net.PlainText;
 import io.quorumlb.node.access.PeerAccess;
+import io.quorumlb.node.access.ReplacedHosts;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.proto.v1.Caller;
+import io.quorumlb.proto.v1.GetMembershipResponse;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -91,6 +95,25 @@ final class Doorkeeper {
                     "the caller says it is node '%s', its certificate is that of node '%s'"
                             .formatted(caller.getNode(), certified.get()));
         }
+    }
+
+    /**
+     * Rejects an admitted caller whose certificate is that of a replaced host. A node that is behind does not judge.
+     *
+     * @throws StatusRuntimeException with PERMISSION_DENIED
+     */
+    void rejectReplacedHost(Caller caller, Supplier<GetMembershipResponse> membership) {
+        PeerAccess.callerCertificate().ifPresent(certificate -> {
+            GetMembershipResponse known = membership.get();
+            known.getNodesList().stream()
+                    .filter(node -> known.getCaughtUp() && node.getId().equals(caller.getNode()))
+                    .map(node -> NodesCodec.fromWire("nodes", node))
+                    .flatMap(node -> ReplacedHosts.objection(certificate, node.id(), Map.of(node.id(), node)).stream())
+                    .findAny()
+                    .ifPresent(objection -> {
+                        throw refuse(PeerRefusal.IMPOSTOR, Status.PERMISSION_DENIED, objection);
+                    });
+        });
     }
 
     /** Returns the error for a message that cannot be read, counted. */

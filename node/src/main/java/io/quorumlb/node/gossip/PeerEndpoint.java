@@ -120,7 +120,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
     @Override
     public void propose(ProposeRequest request, StreamObserver<ProposeResponse> response) {
-        admitted(response, () -> doorkeeper.admit(request.getCaller()), () -> {
+        admitted(response, () -> admit(request.getCaller()), () -> {
             Command command = stamped(readable(request.getCaller(), () -> EntryCodec.fromWire(request.getEntry())));
             // The caller's deadline holds for the leader's answer, too.
             Context call = Context.current();
@@ -133,6 +133,12 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
                         response.onCompleted();
                     });
         });
+    }
+
+    /** Authenticates a peer. A replaced host may still query the membership: that is how it learns to stop. */
+    private void admit(Caller caller) {
+        doorkeeper.admit(caller);
+        doorkeeper.rejectReplacedHost(caller, membership);
     }
 
     /** Works for a caller that passes the door. */
@@ -149,7 +155,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
     /** Answers a peer at once. */
     private <A> void answer(Caller caller, StreamObserver<A> response, Supplier<A> answer) {
-        admitted(response, () -> doorkeeper.admit(caller), () -> {
+        admitted(response, () -> admit(caller), () -> {
             response.onNext(answer.get());
             response.onCompleted();
         });
@@ -237,7 +243,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
     @Override
     public void handOver(HandOverRequest request, StreamObserver<HandOverResponse> response) {
-        admitted(response, () -> doorkeeper.admit(request.getCaller()), () -> {
+        admitted(response, () -> admit(request.getCaller()), () -> {
             var _ = readable(request.getCaller(), () -> handOver(request)).thenAccept(answer -> {
                 if (answer.reached()) {
                     response.onNext(HandOverResponse.newBuilder()
@@ -270,7 +276,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     }
 
     private GossipMessage read(GossipRequest message) {
-        doorkeeper.admit(message.getCaller());
+        admit(message.getCaller());
         return readable(message.getCaller(), () -> {
             requireParts(message);
             return GossipCodec.fromWire(message);

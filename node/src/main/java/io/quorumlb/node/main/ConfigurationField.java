@@ -63,7 +63,7 @@ enum ConfigurationField {
             Need.REQUIRED,
             "/etc/quorumlb/access/node.crt",
             "the node's certificate for clients, its chain behind it"),
-    ACCESS_KEY("access.key", Need.REQUIRED, "/etc/quorumlb/access/node.key", "its key (PKCS #8)"),
+    ACCESS_KEY("access.key", Need.REQUIRED, "/etc/quorumlb/access/node.key", "its key (PKCS #8, PKCS #1 or SEC1)"),
     ACCESS_CLIENT_CA(
             "access.clientCa", Need.REQUIRED, "/etc/quorumlb/access/ca.crt", "who signs the certificates of clients"),
     ACCESS_TOKENS(
@@ -73,7 +73,7 @@ enum ConfigurationField {
             Need.REQUIRED,
             "/etc/quorumlb/access/node.crt",
             "the node's certificate for the other nodes"),
-    PEERS_KEY("peers.key", Need.REQUIRED, "/etc/quorumlb/access/node.key", "its key (PKCS #8)"),
+    PEERS_KEY("peers.key", Need.REQUIRED, "/etc/quorumlb/access/node.key", "its key (PKCS #8, PKCS #1 or SEC1)"),
     PEERS_CA("peers.ca", Need.REQUIRED, "/etc/quorumlb/access/ca.crt", "who signs the certificates of nodes"),
     PEERS_TLS(
             "peers.tls", Need.DEFAULT, "require", "also accept and speak, while a running cluster changes over to TLS"),

@@ -59,6 +59,10 @@ final class HttpPorts implements AutoCloseable {
             Supplier<String> metrics,
             StateWatch watch)
             throws IOException {
+        offers.servedAt(
+                configuration.ports().json(),
+                () -> watch.current().cluster().nodes().members(),
+                access::record);
         var ports = new HttpPorts(configuration, access, metrics);
         try {
             ports.openApi(control, offers);
@@ -78,8 +82,9 @@ final class HttpPorts implements AutoCloseable {
         // On other addresses than loopback clients may well use a name that their own DNS has.
         var names = new HostNames(
                 configuration.hostNames(), access.loopbackOnly() ? HostNames.Others.REFUSED : HostNames.Others.SERVED);
-        Function<Request, Answer> gateway =
-                new OfferedPackets(offers::get, new BrowserPage(new JsonGateway(control, names)));
+        Function<Request, Answer> gateway = new OfferedPackets(
+                (name, request) -> offers.take(name, String.valueOf(request.from())),
+                new BrowserPage(new JsonGateway(control, names)));
         local = Optional.of(LocalApi.start(configuration, access.tls().isPresent() ? "https" : "http", gateway));
         open.add(HttpEndpoint.start(
                 addresses,

@@ -34,6 +34,8 @@ final class JoinCommand {
     /** Beside files of a join that has not come to its end: the same line again writes them anew. */
     private static final String UNFINISHED = "join-unfinished";
 
+    private static final String OFFER = "join-offer";
+
     private final InitCommand init;
     private final PrintStream out;
     private final Path root;
@@ -72,7 +74,7 @@ final class JoinCommand {
                 requireFree(access.resolve(name));
             }
         }
-        JoinOffer offer = OfferedJoin.fetch(place.substring(0, slash), token);
+        JoinOffer offer = OfferedJoin.fetch(place.substring(0, slash), token, access.resolve(OFFER));
         List<String> line = new ArrayList<>(List.of(
                 "--node",
                 offer.getNode(),
@@ -100,6 +102,7 @@ final class JoinCommand {
         // Last: a machine with this file is a node.
         init.write(draft);
         Files.deleteIfExists(unfinished);
+        Files.deleteIfExists(access.resolve(OFFER));
         out.printf(
                 "%s: node %s joins cluster %s%n  next: lbnode setup %s, and start the node%n",
                 draft.file(), configuration.self(), configuration.clusterId(), draft.file());

@@ -78,6 +78,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -204,6 +205,12 @@ final class Node {
         List<String> interfaces = Stream.concat(Stream.of(settings.uplink()), settings.segments().values().stream())
                 .map(Attachment::interfaceName)
                 .toList();
+        peers.rejectReplacedHosts(() -> {
+            NodeState state = watch.current();
+            return state.log().caughtUp() && !state.log().searches()
+                    ? state.cluster().nodes().members()
+                    : Map.of();
+        });
         var kernel = new KernelNetwork(interfaces);
         var fenced = new FencedLog(log, watch::current);
         var endpoint = new ControlEndpoint(

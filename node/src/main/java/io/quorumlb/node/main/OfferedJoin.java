@@ -1,6 +1,7 @@
 package io.quorumlb.node.main;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.text.JoinToken;
 import java.io.IOException;
@@ -11,6 +12,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -36,9 +39,17 @@ final class OfferedJoin {
      * Returns what is offered.
      *
      * @param place address of a node, with a port or without
+     * @param copy keeps the encrypted offer, which is served only once, so that a failed join can be repeated
      * @throws IOException saying what to do
      */
-    static JoinOffer fetch(String place, JoinToken token) throws IOException, InterruptedException {
+    static JoinOffer fetch(String place, JoinToken token, Path copy) throws IOException, InterruptedException {
+        if (Files.exists(copy)) {
+            try {
+                return JoinOffer.parseFrom(token.unlock(Files.readAllBytes(copy)));
+            } catch (IllegalArgumentException _) {
+                // It belongs to another token.
+            }
+        }
         String node = place.replaceFirst("^https?://", "").replaceFirst("/join$", "");
         String host = node.contains(":") ? node : node + ":" + PORT;
         byte[] locked;
@@ -48,6 +59,8 @@ final class OfferedJoin {
                 .build()) {
             locked = get(client, "https", host, token);
         }
+        DurableFiles.createDirectories(copy.resolveSibling(""));
+        DurableFiles.replace(copy, locked);
         try {
             return JoinOffer.parseFrom(token.unlock(locked));
         } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
@@ -68,7 +81,7 @@ final class OfferedJoin {
                     HttpRequest.newBuilder(uri).timeout(LIMIT).build(), HttpResponse.BodyHandlers.ofByteArray());
             if (answer.statusCode() != OK) {
                 throw new IOException(
-                        "%s does not know this token, or no more: it is good for 15 minutes, and as long as that node runs; 'lbctl node add' makes another one"
+                        "%s does not know this token, or no more: it can be used once, within 15 minutes, and as long as that node runs; 'lbctl node add' makes another one"
                                 .formatted(host));
             }
             return answer.body();

@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,7 @@ class JoinCommandTest {
 
     private final JoinToken token = JoinToken.make();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final AtomicBoolean served = new AtomicBoolean();
     private HttpEndpoint node;
 
     @BeforeEach
@@ -55,7 +57,9 @@ class JoinCommandTest {
                 new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1"))),
                 0,
                 new OfferedPackets(
-                        name -> name.equals(token.name()) ? Optional.of(locked) : Optional.empty(),
+                        (name, _) -> name.equals(token.name()) && !served.getAndSet(true)
+                                ? Optional.of(locked)
+                                : Optional.empty(),
                         _ -> Answer.of(404, "text/plain", new byte[0])));
     }
 
