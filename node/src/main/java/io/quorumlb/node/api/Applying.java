@@ -1,5 +1,6 @@
 package io.quorumlb.node.api;
 
+import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.Applied;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
@@ -70,6 +71,14 @@ final class Applying {
 
     private Found find(ApplyRequest request, Origin origin) {
         NodeState state = watch.current();
+        try {
+            return find(request, origin, state);
+        } catch (StatusRuntimeException first) {
+            throw SiteErrors.complete(first, request, state);
+        }
+    }
+
+    private Found find(ApplyRequest request, Origin origin, NodeState state) {
         ClusterState cluster = state.cluster();
         Absent absent = request.getPrune() ? Absent.DELETED : Absent.KEPT;
         LabelSelector owned = ListQuery.selector(request.getLabelSelector());

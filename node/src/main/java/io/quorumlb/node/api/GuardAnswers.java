@@ -9,6 +9,8 @@ import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.wire.GuardCodec;
 import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.maglev.Movement;
+import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.node.core.leader.GenerationProposals;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -94,6 +96,10 @@ final class GuardAnswers {
     }
 
     static PlannedGeneration toWire(Plan.Commit commit) {
+        int unowned = commit.movement().transfers().stream()
+                .filter(transfer -> transfer.from() == SlotTable.NOBODY)
+                .mapToInt(Movement.Transfer::slots)
+                .sum();
         return PlannedGeneration.newBuilder()
                 .setNumber(commit.command().number())
                 .setCause(WireEnums.GENERATION_CAUSE.toWire(commit.command().cause()))
@@ -101,7 +107,9 @@ final class GuardAnswers {
                 .setExpectedDigest(commit.command().expected().hex())
                 .setMoved(commit.movement().moved())
                 .setCollateral(commit.movement().collateral())
-                .setConnectionsStay(commit.command().handoverFrom() > 0)
+                .setUnowned(unowned)
+                .setConnectionsStay(commit.command().handoverFrom() > 0
+                        || (unowned > 0 && unowned == commit.movement().moved()))
                 .build();
     }
 
