@@ -40,7 +40,7 @@ final class GracefulCloser {
      *
      * @param shutdowns of the protocols on the connection, innermost first
      */
-    void close(SocketChannel channel, PlainStream wire, List<ProbeStream.Shutdown> shutdowns) throws IOException {
+    void close(SocketChannel channel, PlainStream wire, List<ProtocolShutdown> shutdowns) throws IOException {
         if (wire.isExhausted() || !closing.tryAcquire()) {
             channel.close();
             return;
@@ -57,7 +57,7 @@ final class GracefulCloser {
         });
     }
 
-    private static void attempt(PlainStream wire, ProbeStream.Shutdown shutdown) {
+    private static void attempt(PlainStream wire, ProtocolShutdown shutdown) {
         wire.extend(Deadline.startingNow(SHUTDOWN_WAIT));
         try {
             shutdown.run();

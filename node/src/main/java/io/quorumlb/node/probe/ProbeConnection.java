@@ -15,7 +15,7 @@ final class ProbeConnection implements ProbeStream, AutoCloseable {
     private final GracefulCloser closer;
 
     /** The shutdown of each protocol, outermost first. */
-    private final List<Shutdown> shutdowns = new ArrayList<>();
+    private final List<ProtocolShutdown> shutdowns = new ArrayList<>();
 
     private ProbeStream stream;
 
@@ -63,7 +63,7 @@ final class ProbeConnection implements ProbeStream, AutoCloseable {
     }
 
     @Override
-    public void beforeClose(Shutdown shutdown) {
+    public void beforeClose(ProtocolShutdown shutdown) {
         shutdowns.add(shutdown);
     }
 

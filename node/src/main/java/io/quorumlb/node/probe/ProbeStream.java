@@ -4,11 +4,6 @@ import java.io.IOException;
 
 /** The bytes of one connection to a member, until the probe's deadline. */
 interface ProbeStream {
-    /** A protocol's last steps on a connection. */
-    interface Shutdown {
-        void run() throws IOException;
-    }
-
     /** Sends the bytes; few enough for the empty send buffer of a new connection, so that it cannot block. */
     void write(byte[] bytes) throws IOException;
 
@@ -22,7 +17,7 @@ interface ProbeStream {
     int read(byte[] into) throws IOException;
 
     /** Registers steps that run after the probe's result is reported. A stream that is never closed ignores them. */
-    default void beforeClose(Shutdown shutdown) {}
+    default void beforeClose(ProtocolShutdown shutdown) {}
 
     /** Discards input until the member closes. */
     default void drain() throws IOException {

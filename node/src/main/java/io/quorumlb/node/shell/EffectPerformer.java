@@ -251,7 +251,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             ended.complete(true);
         });
         // A probe that hangs must not keep its permit from the other members.
-        long limitMillis = target.monitor().timeout().plus(PROBE_OVERDUE).toMillis();
+        long limitMillis = target.timeout().plus(PROBE_OVERDUE).toMillis();
         var _ = ended.completeOnTimeout(false, limitMillis, TimeUnit.MILLISECONDS)
                 .thenAccept(inTime -> {
                     probes.release();

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.pkitesting.CertificateBuilder;
-import io.netty.pkitesting.CertificateBuilder.KeyUsage;
 import io.netty.pkitesting.X509Bundle;
 import io.quorumlb.consensus.monitor.AuthorityCertificates;
 import io.quorumlb.consensus.monitor.HttpAnswer;
@@ -124,7 +123,8 @@ class TlsCompatibilityTest {
     void rsaKeyForEnciphermentOnlyIsAccepted() throws Exception {
         X509Bundle certificate = certificate(NAME)
                 .rsa2048()
-                .setKeyUsage(true, KeyUsage.keyEncipherment)
+                // The key usage extension with only the keyEncipherment bit.
+                .addExtensionOctetString("2.5.29.15", true, new byte[] {3, 2, 5, 0x20})
                 .buildIssuedBy(ca);
         try (var server = new OpensslServer(certificate, List.of())) {
             assertSameAsCurl(server, NAME, true);
