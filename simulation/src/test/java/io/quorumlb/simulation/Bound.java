@@ -80,6 +80,22 @@ final class Bound {
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
+    /** Returns how long a change of health may take to reach the switches under steady writes to a slow log. */
+    static Duration underLoad(Settings settings) {
+        HealthMonitor monitor = settings.monitor();
+        Duration detection = monitor.interval()
+                .multipliedBy(Math.max(monitor.rise(), monitor.fall()) + 1L)
+                .plus(monitor.timeout());
+        Duration dispute = monitor.interval().plus(monitor.timeout());
+        // One proposal in flight, two rejected ones and the change of health; each takes two round trips at most.
+        Duration proposals = WriteLoad.LOG_DELAY_MAX.multipliedBy(4L * 4);
+        return detection
+                .plus(dispute)
+                .plus(GOSSIP)
+                .plus(settings.guards().generationInterval())
+                .plus(proposals);
+    }
+
     /** Returns how long a node that reaches no member may stay in traffic. */
     static Duration blindLeaves(Settings settings) {
         HealthMonitor monitor = settings.monitor();
@@ -91,7 +107,7 @@ final class Bound {
     }
 
     /** From its greatest penalty, twice the limit and a change, a member that is quiet comes back after so long. */
-    private static Duration flapping(PoolGuards.Flapping flapping) {
+    static Duration flapping(PoolGuards.Flapping flapping) {
         if (flapping.limit() == 0) {
             return Duration.ZERO;
         }

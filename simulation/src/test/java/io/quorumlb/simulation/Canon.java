@@ -4,12 +4,14 @@ import io.quorumlb.consensus.machine.Applied;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.EmptyPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +40,7 @@ final class Canon {
     private final SortedSet<Integer> eligibleOnce = new TreeSet<>();
     private final SortedSet<Integer> emptyOnce = new TreeSet<>();
     private final SortedMap<Integer, List<FailOpenTable>> failOpen = new TreeMap<>();
+    private final SortedMap<Integer, List<EmptyPolicy>> policies = new TreeMap<>();
     private ClusterState latest = ClusterState.empty();
     private long lastIndex;
 
@@ -56,6 +59,7 @@ final class Canon {
             lastIndex = index;
             latest = state;
             emptyOnce.addAll(state.emptySince().keySet());
+            state.model().listeners().values().forEach(this::notePolicy);
             state.history().forEach((pool, history) -> failOpen(state, pool, history.getLast()));
         }
         return first;
@@ -105,6 +109,18 @@ final class Canon {
     /** Returns the owners of the slots of the table over all enabled members as of now. */
     List<Integer> failOpen(int pool) {
         return failOpen.getOrDefault(pool, List.of()).getLast().owners;
+    }
+
+    private void notePolicy(Listener listener) {
+        List<EmptyPolicy> known = policies.computeIfAbsent(listener.poolId(), _ -> new ArrayList<>());
+        if (!known.contains(listener.whenEmpty())) {
+            known.add(listener.whenEmpty());
+        }
+    }
+
+    /** Returns true if a listener of the pool ever had the policy. */
+    boolean hadPolicy(int pool, EmptyPolicy policy) {
+        return policies.getOrDefault(pool, List.of()).contains(policy);
     }
 
     /** Returns true if the pool was ever empty. */

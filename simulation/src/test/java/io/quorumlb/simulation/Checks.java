@@ -21,13 +21,16 @@ final class Checks {
     /** What is committed may be applied first so long after the last moment at which a majority could talk. */
     private static final Duration COMMIT_LINGERS = Duration.ofSeconds(1);
 
-    /** Operators and flapping members give reason for a few a second at most. */
+    /** Beside one for each write: flapping members give reason for a few a second at most. */
     private static final int STORM = 60;
 
     private static final Duration STORM_WITHIN = Duration.ofSeconds(10);
 
     /** Time in which routes that were withdrawn for want of members are back. */
     private static final Duration ROUTES_BACK = Duration.ofSeconds(15);
+
+    /** When a generation was committed, and the revision at that time. */
+    private record Committed(long at, long revision) {}
 
     final Canon canon = new Canon();
     final ProbeBook book;
@@ -36,7 +39,7 @@ final class Checks {
     private final VerdictChecks verdicts;
     private final UpgradeChecks upgrades = new UpgradeChecks();
     private final World world;
-    private final Deque<Long> generationsAt = new ArrayDeque<>();
+    private final Deque<Committed> generationsAt = new ArrayDeque<>();
     private long majorityTalkedAt;
     private long withdrawnAt = -ROUTES_BACK.toNanos();
     private boolean generationsForbidden;
@@ -162,11 +165,12 @@ final class Checks {
                             .formatted(node.id, index, since.toMillis()));
         }
         if (generation) {
-            generationsAt.addLast(world.now());
-            while (world.now() - generationsAt.getFirst() > STORM_WITHIN.toNanos()) {
+            generationsAt.addLast(new Committed(world.now(), canon.latest().revision()));
+            while (world.now() - generationsAt.getFirst().at() > STORM_WITHIN.toNanos()) {
                 generationsAt.removeFirst();
             }
-            if (generationsAt.size() > STORM) {
+            long writes = canon.latest().revision() - generationsAt.getFirst().revision();
+            if (generationsAt.size() > STORM + writes) {
                 throw new Violation(
                         Invariant.NO_STORM_OF_GENERATIONS,
                         "%d generations within %d ms".formatted(generationsAt.size(), STORM_WITHIN.toMillis()));

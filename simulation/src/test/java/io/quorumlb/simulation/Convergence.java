@@ -57,7 +57,7 @@ final class Convergence {
             return List.of("nothing is committed");
         }
         int pool = latest.history().firstKey();
-        gaps.addAll(wrong(latest, pool));
+        latest.model().pools().keySet().forEach(id -> gaps.addAll(wrong(latest, id)));
         long farMillis = Duration.ofNanos(world.now()).plus(FAR).toMillis();
         if (latest.timers().nextMillis().orElse(Long.MAX_VALUE) < farMillis) {
             gaps.add("still to become of members: " + latest.timers());
@@ -122,7 +122,10 @@ final class Convergence {
             return Optional.of("says " + view.verdict());
         }
         boolean withdraws = latest.empty(pool) && world.settings.whenEmpty() instanceof EmptyPolicy.Withdraw;
-        if (withdraws && node.announced()) {
+        if (withdraws
+                && latest.model().listeners().size() == 1
+                && latest.model().loadBalancers().isEmpty()
+                && node.announced()) {
             return Optional.of("is announced, but no member is left");
         }
         if (!withdraws && !node.announced()) {

@@ -78,7 +78,9 @@ final class CoreEdge {
     void perform(NodeEffect effect) {
         switch (effect) {
             case NodeEffect.Probe(ProbeTarget target) -> probe(target);
-            case NodeEffect.Gossip(NodeId to, var message) -> gossip(world.node(to), message);
+            // A node that was added and never started receives nothing.
+            case NodeEffect.Gossip(NodeId to, var message) ->
+                world.nodes().stream().filter(peer -> peer.id.equals(to)).forEach(peer -> gossip(peer, message));
             case NodeEffect.Propose(var command) -> propose(command);
             case NodeEffect.ReadBarrier _ -> barrier();
             case NodeEffect.HandOver(var to, String _) -> {

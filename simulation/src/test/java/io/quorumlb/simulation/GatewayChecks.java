@@ -64,6 +64,10 @@ final class GatewayChecks {
         latest.movedGateways().forEach((gateway, owner) -> gaps.add("%s is at %s".formatted(gateway, owner)));
         for (SimNode node : nodes) {
             for (Segment segment : latest.model().segments().values()) {
+                if (!SimSite.SEGMENTS.contains(segment.name())) {
+                    // No node is attached to it.
+                    continue;
+                }
                 SortedSet<IpAddress> wanted = latest.gatewaysOf(segment, node.id);
                 SortedSet<IpAddress> answered = answered(node, segment, nodes);
                 if (!wanted.equals(answered)) {

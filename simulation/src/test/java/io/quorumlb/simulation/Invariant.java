@@ -50,6 +50,8 @@ enum Invariant {
     SOMEBODY_SERVES,
     /** While a minority of the nodes is lost the others see a member die and take it out within the bound. */
     MAJORITY_GOES_ON,
+    /** Under steady writes to a slow log, a dead member leaves every switch within the bound and a recovered one returns. */
+    HEALTH_CHANGES_UNDER_WRITE_LOAD,
     /** A reply says that it comes from the VIP that the client has asked, at whichever node it comes in. */
     REPLIES_NAME_THE_VIP,
     /** A node in maintenance announces nothing once its routes have gone, whatever becomes of it. */

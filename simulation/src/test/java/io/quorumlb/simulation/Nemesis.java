@@ -30,7 +30,7 @@ final class Nemesis {
             case BLIND_MAJORITY -> blindMajority(drawn, faults);
             case OLD_NEWS -> oldNews(drawn, faults);
             case ANYTHING -> anything(drawn, faults);
-            case MINORITY_LOST -> throw new IllegalStateException("not planned ahead");
+            case MINORITY_LOST, WRITE_LOAD -> throw new IllegalStateException("not planned ahead");
         }
     }
 

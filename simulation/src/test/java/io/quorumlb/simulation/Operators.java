@@ -2,7 +2,6 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
-import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
@@ -12,6 +11,7 @@ import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -81,9 +81,11 @@ final class Operators {
     }
 
     private Command drawn() {
-        List<Member> members = world.checks.canon.latest().model().members().values().stream()
-                .filter(member -> !member.retired())
-                .toList();
+        List<Member> members = world.checks
+                .canon
+                .latest()
+                .model()
+                .presentMembersOf(world.checks.canon.latest().history().firstKey());
         int host = (int) dice.between(1, Settings.HOSTS_MAX);
         if (members.isEmpty() || dice.percent(15)) {
             return SimSite.createMember(host, (int) dice.between(1, 3));
@@ -122,19 +124,30 @@ final class Operators {
             return;
         }
         for (SimNode node : world.nodes()) {
-            boolean held = node.acting()
-                    && node.state().leadership() instanceof Leadership.Leading
-                    && ReportBuilder.report(node.state(), node.now()).pools().stream()
-                            .flatMap(pool -> pool.holds().stream())
-                            .anyMatch(hold -> hold.code().equals(Guard.DISRUPTION.code()));
-            if (held) {
-                overridesAgainAt = world.now() + RETRY_MAX.toNanos() / 5;
-                ClusterState state = node.state().cluster();
-                long generation = state.generationNumber(state.history().firstKey());
-                var guards = new TreeSet<>(List.of(Guard.DISRUPTION));
-                write(node, new Command.OverrideGuards(SimSite.POOL, new GuardOverride(guards, generation)), _ -> {});
+            if (node.acting() && node.state().leadership() instanceof Leadership.Leading) {
+                ReportBuilder.report(node.state(), node.now()).pools().stream()
+                        .filter(pool -> pool.holds().stream()
+                                .anyMatch(hold -> hold.code().equals(Guard.DISRUPTION.code())))
+                        .flatMap(pool -> node.state().cluster().model().pools().find(pool.poolId()).stream())
+                        .forEach(pool -> {
+                            overridesAgainAt = world.now() + RETRY_MAX.toNanos() / 5;
+                            overrideDisruption(node, pool);
+                        });
             }
         }
+    }
+
+    /** Lets the pool's next generation, or a deletion before it, move any number of slots. */
+    void overrideDisruption(SimNode node, Pool pool) {
+        var override = new GuardOverride(
+                new TreeSet<>(List.of(Guard.DISRUPTION)), node.state().cluster().generationNumber(pool.id()));
+        write(node, new Command.OverrideGuards(pool.name(), override), _ -> {});
+    }
+
+    /** Proposes a write that already has its origin, and reports the last outcome. */
+    void submit(SimNode node, Command.Requested write, Consumer<ProposeOutcome> result) {
+        Command.Requested command = write.stamped(Duration.ofNanos(world.now()).toMillis());
+        attempt(node, command, world.now(), result);
     }
 
     /** Writes through the node; the result is empty if it is not known. */

@@ -36,6 +36,7 @@ import java.util.OptionalInt;
  * @param minEligible how many members end that
  * @param old how many nodes are of an earlier release until they are upgraded, one by one, while there are faults
  * @param oldLevel the feature level of that release
+ * @param load what the writes change in a world of kind {@link Kind#WRITE_LOAD}
  */
 record Settings(
         long seed,
@@ -53,7 +54,8 @@ record Settings(
         EmptyPolicy whenEmpty,
         int minEligible,
         int old,
-        int oldLevel) {
+        int oldLevel,
+        WriteLoad.Target load) {
     static final int HOSTS_MAX = 8;
 
     private static final List<Kind> KINDS = kinds();
@@ -88,14 +90,18 @@ record Settings(
         /** Nothing but observers that go blind, enough for a majority, while another sees all: no generation may come. */
         BLIND_MAJORITY,
         /** As many nodes as the cluster can do without are lost; the others go on, and see a member die. */
-        MINORITY_LOST
+        MINORITY_LOST,
+        /** Nothing but steady writes to a slow log, while a member dies and recovers. */
+        WRITE_LOAD
     }
 
     static Settings drawn(long seed, int nodes) {
         var dice = new Dice(seed).fork("settings " + nodes);
         var empty = new Dice(seed).fork("when empty");
         var versions = new Dice(seed).fork("versions " + nodes);
-        Kind kind = dice.pick(KINDS);
+        var load = new Dice(seed).fork("write load");
+        Kind usual = dice.pick(KINDS);
+        Kind kind = usual == Kind.ANYTHING && load.percent(5) ? Kind.WRITE_LOAD : usual;
         var interval = Duration.ofMillis(kind == Kind.OLD_NEWS ? 200 : dice.pick(List.of(200, 300, 500, 1000)));
         var timeout = interval.dividedBy(dice.pick(List.of(1, 2, 2)));
         var monitor = new HealthMonitor(
@@ -125,7 +131,30 @@ record Settings(
                 empty.pick(POLICIES),
                 (int) empty.between(1, 3),
                 kind == Kind.ANYTHING && versions.percent(30) ? (int) versions.between(1, nodes) : 0,
-                versions.percent(35) ? 0 : FeatureLevel.known() - 1);
+                versions.percent(35) ? 0 : FeatureLevel.known() - 1,
+                load.pick(List.of(WriteLoad.Target.values())));
+    }
+
+    /** Returns the same world with steady writes in place of its faults, in a cluster that stays at a feature level. */
+    Settings underLoad(WriteLoad.Target target, int featureLevel) {
+        return new Settings(
+                seed,
+                nodes,
+                members,
+                algorithm,
+                slots,
+                monitor,
+                guards,
+                tick,
+                electionMin,
+                electionMax,
+                faults,
+                Kind.WRITE_LOAD,
+                whenEmpty,
+                minEligible,
+                featureLevel < FeatureLevel.known() ? 1 : 0,
+                featureLevel,
+                target);
     }
 
     private static PoolGuards.Flapping flapping(int limit, Duration halfLife) {

@@ -56,10 +56,15 @@ final class Simulation {
     }
 
     static Result run(Settings settings, Planted planted, Transcript transcript) {
+        return run(settings, planted, transcript, Clients.NONE);
+    }
+
+    /** Runs a world; the clients write in it if it is of kind {@link Settings.Kind#ANYTHING}. */
+    static Result run(Settings settings, Planted planted, Transcript transcript, Clients clients) {
         var simulation = new Simulation(settings, planted, transcript);
         Optional<Violation> violation = Optional.empty();
         try {
-            simulation.run();
+            simulation.run(clients);
         } catch (Violation found) {
             violation = Optional.of(found);
             simulation.world.note(() -> "VIOLATION " + found.getMessage());
@@ -78,7 +83,7 @@ final class Simulation {
                 world.said());
     }
 
-    private void run() {
+    private void run(Clients clients) {
         world.note(() -> world.settings.toString());
         for (SimNode node : world.nodes()) {
             world.scheduler.after(dice.millis(0, 400), node::start);
@@ -89,8 +94,10 @@ final class Simulation {
         watchService();
         if (world.settings.kind() == Settings.Kind.MINORITY_LOST) {
             loseMinority();
+        } else if (world.settings.kind() == Settings.Kind.WRITE_LOAD) {
+            new WriteLoad(world, operators, world.settings.load()).run();
         } else {
-            faults();
+            faults(clients);
         }
         nemesis.healAll();
         world.note(() -> "all faults have healed");
@@ -100,8 +107,15 @@ final class Simulation {
     }
 
     private void moveVip() {
-        if (world.checks.canon.latest().history().values().stream()
-                .anyMatch(history -> history.getLast().eligible().isEmpty())) {
+        if (world.checks
+                .canon
+                .latest()
+                .history()
+                .firstEntry()
+                .getValue()
+                .getLast()
+                .eligible()
+                .isEmpty()) {
             // Whoever operators have left without a member has no connections to keep.
             return;
         }
@@ -141,8 +155,10 @@ final class Simulation {
         }
     }
 
-    private void faults() {
+    private void faults(Clients clients) {
+        Runnable stopClients = () -> {};
         if (world.settings.kind() == Settings.Kind.ANYTHING) {
+            stopClients = clients.start(world, operators);
             operators.work();
         } else {
             world.checks.forbidGenerations();
@@ -151,6 +167,7 @@ final class Simulation {
         upgrade();
         world.run(world.settings.faults());
         operators.rest();
+        stopClients.run();
     }
 
     /** Each old node becomes new at some time; somebody tries before and after whether the cluster is. */

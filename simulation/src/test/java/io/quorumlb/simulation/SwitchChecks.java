@@ -169,12 +169,12 @@ final class SwitchChecks {
             int pool = (int) set & (FAIL_OPEN - 1);
             boolean opens = set >>> 16 == 1;
             boolean rejects = set >>> 16 == 2;
-            if (rejects && !(world.settings.whenEmpty() instanceof EmptyPolicy.Reject && canon.wasEmpty(pool))) {
+            if (rejects && !(canon.hadPolicy(pool, new EmptyPolicy.Reject()) && canon.wasEmpty(pool))) {
                 throw new Violation(
                         Invariant.ONLY_ELIGIBLE_MEMBERS,
                         "%s refuses clients of pool %d, which has had members all the time".formatted(node.id, pool));
             }
-            boolean reason = world.settings.whenEmpty() instanceof EmptyPolicy.FailOpen && canon.wasEmpty(pool);
+            boolean reason = canon.hadPolicy(pool, new EmptyPolicy.FailOpen()) && canon.wasEmpty(pool);
             if (opens && !reason) {
                 throw new Violation(
                         Invariant.ONLY_ELIGIBLE_MEMBERS,
@@ -272,7 +272,14 @@ final class SwitchChecks {
                 committed.generation().member(owners.get(fate.slot())).orElseThrow();
         int host = SimSite.host(owner.key().ipv4().orElseThrow());
         var wanted = new Corpus.Destination(
-                owner.key().ipv4().orElseThrow(), owner.key().port(), world.hosts.mac(host));
+                owner.key().ipv4().orElseThrow(),
+                owner.key().port(),
+                canon.latest().model().members().values().stream()
+                        .filter(member -> !member.retired()
+                                && member.key().address().equals(owner.key().address()))
+                        .flatMap(member -> member.staticMac().stream())
+                        .findFirst()
+                        .orElse(world.hosts.mac(host)));
         return fate.member().equals(Optional.of(wanted))
                 ? Optional.empty()
                 : Optional.of("client %d, slot %d on %s goes to %s instead of %s"

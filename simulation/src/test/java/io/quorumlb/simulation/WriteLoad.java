@@ -1,0 +1,141 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Guard;
+import io.quorumlb.consensus.model.GuardOverride;
+import io.quorumlb.consensus.model.Pool;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Steady writes over a log that commits more slowly than they arrive, while a member dies and recovers. */
+final class WriteLoad {
+    /** The longest one-way delay of a log message. */
+    static final Duration LOG_DELAY_MAX = Duration.ofMillis(80);
+
+    /** The delay is the sum of this many random parts, so that no round trip fits between two writes. */
+    private static final int DELAY_PARTS = 4;
+
+    private static final Duration PERIOD = Duration.ofMillis(20);
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final String OTHER_POOL = "other";
+    private static final int VICTIM = 1;
+
+    /** The object that the writes change. */
+    enum Target {
+        /** A setting of another pool. */
+        OTHER_POOL,
+        /** The weights of the dead member's pool. */
+        WEIGHTS,
+        /** Drains and enables in that pool. */
+        DRAINS,
+        /** Members of that pool are created and deleted. */
+        MEMBERS,
+        /** Overrides of that pool's guards, each of which rejects a generation in flight. */
+        OVERRIDES
+    }
+
+    private final World world;
+    private final Operators operators;
+    private final Target target;
+    private long writes;
+    private boolean running = true;
+
+    WriteLoad(World world, Operators operators, Target target) {
+        this.world = world;
+        this.operators = operators;
+        this.target = target;
+    }
+
+    /** Runs the scenario, and checks that the member leaves and returns in time. */
+    void run() {
+        Pool web = world.checks.canon.latest().model().pool(SimSite.POOL).orElseThrow();
+        operators.write(leader(), new Command.CreatePool(web.withId(0).withName(OTHER_POOL)), _ -> {});
+        var slow = Collections.nCopies(
+                DELAY_PARTS, new Network.Trouble((_, _) -> true, 0, LOG_DELAY_MAX.dividedBy(DELAY_PARTS), 0));
+        slow.forEach(world.logLinks::add);
+        write();
+        world.run(Duration.ofMillis(500));
+        int victim = world.checks
+                .canon
+                .latest()
+                .model()
+                .member(web.id(), SimSite.hostName(VICTIM))
+                .orElseThrow()
+                .id();
+        Hosts.Trouble dead = (_, host, _) -> host == VICTIM ? Optional.of(Hosts.refused()) : Optional.empty();
+        world.hosts.add(dead);
+        await(
+                Bound.underLoad(world.settings),
+                "died and still has slots",
+                node -> !node.ovs.owners().getOrDefault(web.id(), List.of()).contains(victim));
+        world.hosts.remove(dead);
+        await(
+                Bound.underLoad(world.settings).plus(Bound.flapping(web.guards().flapping())),
+                "recovered and has no slots",
+                node -> node.ovs.owners().getOrDefault(web.id(), List.of()).contains(victim));
+        running = false;
+        slow.forEach(world.logLinks::remove);
+    }
+
+    private void await(Duration bound, String otherwise, Predicate<SimNode> done) {
+        long end = world.now() + bound.toNanos();
+        while (!world.nodes().stream().allMatch(done)) {
+            if (world.now() > end) {
+                throw new Violation(
+                        Invariant.HEALTH_CHANGES_UNDER_WRITE_LOAD,
+                        "%s %s after %d ms of writes to %s"
+                                .formatted(SimSite.hostName(VICTIM), otherwise, bound.toMillis(), target));
+            }
+            world.run(POLL);
+        }
+    }
+
+    private SimNode leader() {
+        return world.nodes().stream()
+                .filter(node -> node.state().leadership() instanceof Leadership.Leading)
+                .findFirst()
+                .orElse(world.nodes().getFirst());
+    }
+
+    /** Sends a write each period, without waiting for the earlier ones. */
+    private void write() {
+        if (running) {
+            writes++;
+            operators.write(leader(), next(), _ -> {});
+            world.scheduler.after(PERIOD, this::write);
+        }
+    }
+
+    private Command next() {
+        boolean even = writes % 2 == 0;
+        String neighbour = SimSite.hostName(VICTIM + 1);
+        return switch (target) {
+            case OTHER_POOL -> new Command.SetMinEligible(OTHER_POOL, 1 + (int) writes);
+            case WEIGHTS -> new Command.SetMemberWeight(SimSite.POOL, neighbour, 1 + (int) (writes % 3));
+            case DRAINS ->
+                new Command.SetMemberAdmin(SimSite.POOL, neighbour, even ? AdminState.ENABLED : AdminState.DRAINED);
+            case MEMBERS ->
+                even
+                        ? SimSite.createMember(Settings.HOSTS_MAX, 1)
+                        : new Command.DeleteMember(SimSite.POOL, SimSite.hostName(Settings.HOSTS_MAX));
+            case OVERRIDES -> {
+                ClusterState state = leader().state().cluster();
+                // A different set each time; none of these guards holds anything here.
+                List<Guard> all = List.of(Guard.SETTLING, Guard.DISRUPTION, Guard.MASS_FAILURE, Guard.FLAPPING);
+                var guards = new TreeSet<>(all);
+                guards.removeIf(guard -> ((1 + writes % 15) >> all.indexOf(guard) & 1) == 0);
+                yield new Command.OverrideGuards(
+                        SimSite.POOL,
+                        new GuardOverride(
+                                guards, state.generationNumber(state.history().firstKey())));
+            }
+        };
+    }
+}
