@@ -57,11 +57,6 @@ public final class JoinOffers {
         return port;
     }
 
-    /** Stores an offer for all awaited nodes. */
-    public void keep(String name, ByteString locked) {
-        keep(OfferJoinRequest.newBuilder().setName(name).setLocked(locked).build());
-    }
-
     /**
      * Stores an offer for the current API caller; the oldest is dropped if there are too many.
      *

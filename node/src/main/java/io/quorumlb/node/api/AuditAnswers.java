@@ -56,7 +56,11 @@ final class AuditAnswers {
                 failed(state, links, own, all, response);
             }
             case AUDIT_OUTCOME_DONE -> done(state, all);
-            case AUDIT_OUTCOME_FAILED -> failed(state, links, own, all, response);
+            case AUDIT_OUTCOME_FAILED -> {
+                failed(state, links, own, all, response);
+                // The nodes' own records also include join offers that were served.
+                all.removeIf(placed -> placed.record().getStatus().equals(Status.Code.OK.name()));
+            }
             case UNRECOGNIZED ->
                 throw Refusals.invalid("outcome", "outcome %d is not known".formatted(request.getOutcomeValue()));
         }

@@ -289,12 +289,13 @@ public final class ControlEndpoint implements BindableService {
         answer(ControlServiceGrpc.getTransferLeadershipMethod(), this::transferLeadership);
         answer(ControlServiceGrpc.getOfferJoinMethod(), request -> {
             Commands.valid("offer", () -> {
-                offers.keep(request.getName(), request.getLocked());
+                offers.keep(request);
                 return true;
             });
             return OfferJoinResponse.newBuilder()
                     .setNode(watch.current().settings().self().value())
                     .setSeconds((int) JoinOffers.KEPT.toSeconds())
+                    .setPort(offers.port())
                     .build();
         });
         status(
