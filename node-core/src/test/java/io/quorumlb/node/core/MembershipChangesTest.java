@@ -9,10 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.query.Remainder;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.JoinProgress;
+import io.quorumlb.node.core.report.ServiceStanding;
+import io.quorumlb.node.core.report.ServiceStandings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -92,6 +97,40 @@ class MembershipChangesTest {
         cluster.until(() -> member(N3).role() == VotingRole.VOTER, SECOND.multipliedBy(10));
         assertEquals("second folder", member(N3).disk());
         assertTrue(cluster.proven(Site.FOUR_UP, N3));
+    }
+
+    @Test
+    void replacedControllerThatStillRunsIsNotTakenForItsSuccessor() {
+        Enrollment enrollment = Enrollment.of(7);
+        cluster.log.operator(new Command.SetNode(
+                Optional.of(member(N3)),
+                new ClusterNode(N3, member(N3).address(), VotingRole.JOINING, "", enrollment)));
+        cluster.run(SECOND.multipliedBy(3));
+        assertEquals("", member(N3).disk(), member(N3)::toString);
+        String verdict = JoinProgress.blocker(cluster.node(N1).state(), N3, cluster.now())
+                .orElseThrow();
+        assertTrue(verdict.startsWith("is joining: the controller that was replaced is still running"), verdict);
+
+        cluster.disks.put(N3, enrollment.stamp("second"));
+        cluster.restartControllers(N3);
+        cluster.until(() -> member(N3).role() == VotingRole.VOTER, SECOND.multipliedBy(10));
+    }
+
+    @Test
+    void awaitedNodeIsShownWithItsCauseAndDegradesNoService() {
+        cluster.log.operator(new Command.SetNode(
+                Optional.empty(),
+                new ClusterNode(new NodeId("n4"), IpAddress.parse("10.40.0.14"), VotingRole.JOINING, "")));
+        cluster.run(SECOND.multipliedBy(3));
+        var state = cluster.node(N1).state();
+        String view = ClusterViews.of(state, cluster.now()).toString();
+        assertTrue(view.contains("n4 is joining: its controller at 10.40.0.14 has not contacted the cluster"), view);
+        assertEquals(
+                List.of(ServiceStanding.State.SERVING),
+                ServiceStandings.of(state, cluster.now()).stream()
+                        .map(ServiceStanding::state)
+                        .distinct()
+                        .toList());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.quorumlb.node.api;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.wire.NodesCodec;
@@ -16,6 +17,7 @@ import io.quorumlb.proto.v1.ListNodesResponse;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
 import io.quorumlb.proto.v1.ReplaceNodeRequest;
 import io.quorumlb.proto.v1.SetNodeRoleRequest;
+import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -24,6 +26,8 @@ import java.util.TreeSet;
 
 /** What operators ask of the cluster's nodes. */
 final class NodeCalls {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
     private NodeCalls() {}
 
     static ListNodesResponse list(NodeState state) {
@@ -48,10 +52,11 @@ final class NodeCalls {
                 NodeNames.future("id", request.getId()),
                 address(request.getAddress()),
                 role(request.getRole(), VotingRole.JOINING),
-                "");
+                "",
+                newEnrollment(state));
         Optional<ClusterNode> awaited = Optional.ofNullable(
                         state.cluster().nodes().members().get(added.id()))
-                .filter(node -> node.disk().isEmpty() && node.role() != VotingRole.VOTER);
+                .filter(ClusterNode::isAwaited);
         awaited.filter(node -> !node.address().equals(added.address())).ifPresent(node -> {
             throw Refusals.refused(new Outcome.Refused(
                     Outcome.Cause.ALREADY_EXISTS,
@@ -59,7 +64,9 @@ final class NodeCalls {
                     "node %1$s is expected at %2$s and has not joined yet: give that address, or run 'lbctl node replace %1$s --address %3$s'"
                             .formatted(node.id(), node.address(), added.address())));
         });
-        return new Command.SetNode(awaited, added);
+        // The host may already have adopted the enrollment of the first call.
+        return new Command.SetNode(
+                awaited, awaited.map(node -> node.with(added.role())).orElse(added));
     }
 
     static Command.SetNode of(SetNodeRoleRequest request, NodeState state, MonotonicTime now) {
@@ -79,7 +86,26 @@ final class NodeCalls {
         requireMajority(state, node.id(), now);
         IpAddress address = request.getAddress().isEmpty() ? node.address() : address(request.getAddress());
         VotingRole role = node.role() == VotingRole.NON_VOTER ? VotingRole.NON_VOTER : VotingRole.JOINING;
-        return new Command.SetNode(Optional.of(node), new ClusterNode(node.id(), address, role, ""));
+        boolean moves = !address.equals(node.address());
+        if (moves && !node.isAwaited() && state.cluster().featureLevel() < Enrollment.SINCE) {
+            throw Refusals.refused(new Outcome.Refused(
+                    Outcome.Cause.LIMIT,
+                    "address",
+                    ("moving node %1$s to %2$s needs feature level %3$d, the cluster is at %4$d: upgrade all nodes first. If %1$s is lost,"
+                                    + " run 'lbctl node remove %1$s', upgrade the others, then run 'lbctl node add %1$s --address %2$s'")
+                            .formatted(
+                                    node.id(),
+                                    address,
+                                    Enrollment.SINCE,
+                                    state.cluster().featureLevel())));
+        }
+        boolean repeated = node.isAwaited() && !moves && !node.enrollment().isNone();
+        Enrollment enrollment = repeated ? node.enrollment() : newEnrollment(state);
+        return new Command.SetNode(Optional.of(node), new ClusterNode(node.id(), address, role, "", enrollment));
+    }
+
+    private static Enrollment newEnrollment(NodeState state) {
+        return state.cluster().featureLevel() >= Enrollment.SINCE ? Enrollment.of(RANDOM.nextLong()) : Enrollment.NONE;
     }
 
     static Command.RemoveNode of(RemoveNodeRequest request, NodeState state, MonotonicTime now) {

@@ -90,6 +90,7 @@ public final class Diagnosis {
                 .anyMatch(other -> other.getNode().equals(finding.getNode())
                         && other.getCode().equals(finding.getCode())
                         && (other.getProblem().equals(finding.getProblem())
+                                || other.getCode().equals(FindingCode.JOIN_INCOMPLETE.code())
                                 || other.getCode().equals(FindingCode.BLIND_NODE.code())
                                 || other.getCode().equals(FindingCode.DEAF_LEADER.code())));
         if (!told) {

@@ -95,6 +95,10 @@ enum FindingCode {
             "disk-nearly-full",
             Severity.ERROR,
             "Make room in the file system of the data directory: without room the node stops."),
+    RAFT_VOTERS_DIFFER(
+            "raft-voters-differ",
+            Severity.ERROR,
+            "Fewer nodes may protect the Raft log than lbctl node list shows. Start the named nodes and check their Raft ports; the leader's log names the failing step."),
     LOG_FAILED(
             "log-failed",
             Severity.ERROR,
@@ -180,6 +184,10 @@ enum FindingCode {
             Severity.WARNING,
             "Run chmod o-r FILE. If others than you have an account on the machine, put new secrets in the place of"
                     + " these."),
+    JOIN_INCOMPLETE(
+            "join-incomplete",
+            Severity.WARNING,
+            "Follow the step in the message. A join normally ends within seconds of the node's start; lbctl node remove cancels it."),
     PEER_REFUSED(
             "peer-refused",
             Severity.WARNING,

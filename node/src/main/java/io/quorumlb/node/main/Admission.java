@@ -9,6 +9,7 @@ import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.gossip.Membership;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -42,8 +43,12 @@ final class Admission {
 
     private LogFolder await() throws IOException, InterruptedException {
         Optional<LogFolder> prepared = LogFolder.prepared(log);
+        // The survivor of a recovery founds the new cluster even if it had joined the old one.
+        boolean recovered = Founding.read(log).nodes().contains(settings.self());
         boolean founds = !LogFolder.left(log)
-                && prepared.filter(folder -> folder.start() == LogStart.JOIN).isEmpty();
+                && (recovered
+                        || prepared.filter(folder -> folder.start() == LogStart.JOIN)
+                                .isEmpty());
         // A restored node ignores nodes left over from the cluster that the restore replaces.
         String restored = founds ? Founding.read(log).identity() : "";
         try (PeerAccess peers =
@@ -57,7 +62,9 @@ final class Admission {
                 String objection = nodes.map(known -> objection(known.nodes(), prepared))
                         .orElse("none of the nodes %s answers".formatted(settings.nodes()));
                 if (objection.isEmpty()) {
-                    LogFolder folder = LogFolder.begin(log, LogStart.JOIN);
+                    ClusterNode self =
+                            Objects.requireNonNull(nodes.orElseThrow().nodes().get(settings.self()));
+                    LogFolder folder = LogFolder.begin(log, LogStart.JOIN, self.enrollment());
                     Founding.join(log, nodes.orElseThrow().identity());
                     return folder;
                 }
@@ -77,7 +84,8 @@ final class Admission {
                     .formatted(settings.self(), self.address(), configuration.address());
         }
         boolean expected = self.disk().isEmpty()
-                || prepared.filter(folder -> folder.id().equals(self.disk())).isPresent();
+                || prepared.filter(folder -> self.accepts(self.enrollment().stamp(folder.id())))
+                        .isPresent();
         return expected
                 ? ""
                 : "it had a log there, which is gone; run 'lbctl node replace %s' with a way to one of the nodes %s"

@@ -1,6 +1,7 @@
 package io.quorumlb.node.main;
 
 import io.quorumlb.consensus.log.LogFault;
+import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.raft.LogStart;
 import io.quorumlb.disk.DurableFiles;
 import java.io.IOException;
@@ -63,6 +64,11 @@ record LogFolder(String id, LogStart start) {
 
     /** Makes an empty folder, or takes the one that was prepared; a log that is there is moved aside, and nothing of it is lost. */
     static LogFolder begin(Path log, LogStart start) throws IOException {
+        return begin(log, start, Enrollment.NONE);
+    }
+
+    /** Begins a Raft log whose directory ID carries the given enrollment. */
+    static LogFolder begin(Path log, LogStart start, Enrollment enrollment) throws IOException {
         if (hasLog(log)) {
             Path aside = log.resolveSibling("%s-removed-%d".formatted(log.getFileName(), System.currentTimeMillis()));
             DurableFiles.move(log, aside);
@@ -71,7 +77,7 @@ record LogFolder(String id, LogStart start) {
         String id = prepared(log)
                 .map(LogFolder::id)
                 .orElseGet(() -> UUID.randomUUID().toString());
-        return write(log, new LogFolder(id, start));
+        return write(log, new LogFolder(enrollment.stamp(id), start));
     }
 
     /** Returns whether the log in the folder is that of a node that was removed. */

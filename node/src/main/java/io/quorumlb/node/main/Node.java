@@ -34,6 +34,7 @@ import io.quorumlb.node.core.state.network.Attachment;
 import io.quorumlb.node.core.state.record.CertificateReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.doctor.Doctor;
+import io.quorumlb.node.doctor.MembershipJudge;
 import io.quorumlb.node.gossip.PeerEndpoint;
 import io.quorumlb.node.gossip.PeerLinks;
 import io.quorumlb.node.gossip.PeerTally;
@@ -70,6 +71,7 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.ovsdb.DatabaseClient;
 import io.quorumlb.ovs.ovsdb.DatabaseWatcher;
 import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.TracedPacket;
 import java.io.IOException;
@@ -85,6 +87,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -102,6 +105,7 @@ final class Node {
     private final NodeSettings settings;
     private final LogFolder folder;
     private final Inbox inbox = new Inbox();
+    private final FormerNodes formerNodes = new FormerNodes();
     private final AtomicReference<Consumer<RefusedPeer>> strangers = new AtomicReference<>(_ -> {});
     private final PeerTally tally = new PeerTally(stranger -> strangers.get().accept(stranger));
     private final AtomicReference<CertificateReport> certificates = new AtomicReference<>(CertificateReport.NONE);
@@ -153,7 +157,8 @@ final class Node {
     private void run() throws IOException, InterruptedException {
         var bridge =
                 new OvsBridge(configuration.ovs().rundir(), configuration.ovs().bridge());
-        RaftSettings raft = configuration.raft(founding).starting(folder.start());
+        RaftSettings raft =
+                configuration.raft(founding).starting(folder.start()).withDisk(folder.id());
         try (var care = NetworkCare.start(configuration.network());
                 var access = Access.open(
                         configuration.access(), settings.self(), end -> saw(known -> known.withClients(end)));
@@ -211,6 +216,8 @@ final class Node {
                     ? state.cluster().nodes().members()
                     : Map.of();
         });
+        Supplier<Examination> examiner =
+                () -> MembershipJudge.extend(doctor.examine(), watch.current(), log.members(), now());
         var kernel = new KernelNetwork(interfaces);
         var fenced = new FencedLog(log, watch::current);
         var endpoint = new ControlEndpoint(
@@ -220,7 +227,7 @@ final class Node {
                 journal,
                 packet -> traced(tracing, packet),
                 access::refused,
-                doctor::examine,
+                examiner,
                 BootTime::nanos);
         ServerServiceDefinition control = access.guarded(endpoint);
         try (var meters = new NodeMeters(
@@ -283,7 +290,7 @@ final class Node {
                                         packet -> traced(tracing, packet),
                                         member -> ProbesCodec.toWire(watch.current(), member, now()),
                                         access::refused,
-                                        doctor::examine,
+                                        examiner,
                                         () -> MembershipCodec.toWire(watch.current()),
                                         tally),
                                 peers.port()),
@@ -306,7 +313,11 @@ final class Node {
     }
 
     private PeerAccess peers(Access access) throws IOException {
-        strangers.set(access::note);
+        strangers.set(stranger -> {
+            if (!formerNodes.isExpected(stranger, now())) {
+                access.note(stranger);
+            }
+        });
         return PeerAccess.open(
                 configuration.peers(),
                 settings.self(),
@@ -439,19 +450,15 @@ final class Node {
     private void fromLog(LogEvent event) {
         switch (event) {
             case LogEvent.Advanced(long index, var state) -> {
+                formerNodes.applied(state.nodes());
                 inbox.deliver(new NodeEvent.LogAdvanced(index, state));
                 journal.advanced(index, state);
             }
             case LogEvent.LeadershipChanged(var leadership) ->
                 inbox.deliver(new NodeEvent.LeadershipChanged(leadership));
             case LogEvent.DiskPaced(var pace) -> inbox.deliver(new NodeEvent.DiskPaced(pace));
-            case LogEvent.Failed(LogFault fault, String reason) -> {
-                if (watch.current().settings().nodes().contains(settings.self())) {
-                    failed(fault, reason);
-                } else {
-                    removed("it was removed from the cluster");
-                }
-            }
+            case LogEvent.Failed(LogFault fault, String reason) ->
+                RemovalWatch.objection(watch.current()).ifPresentOrElse(this::removed, () -> failed(fault, reason));
         }
     }
 

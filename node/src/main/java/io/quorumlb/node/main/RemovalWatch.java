@@ -41,13 +41,21 @@ final class RemovalWatch implements AutoCloseable {
 
     private void run() {
         try {
-            Optional<String> reason = Optional.empty();
-            while (reason.isEmpty()) {
-                TimeUnit.SECONDS.sleep(PERIOD_SECONDS);
+            boolean suspected = false;
+            while (true) {
+                TimeUnit.SECONDS.sleep(1);
                 NodeState state = watch.current();
-                reason = state.log().frozen(new MonotonicTime(BootTime.nanos())) ? ask(state) : Optional.empty();
+                Optional<String> reason = state.log().searches() ? ask(state) : Optional.empty();
+                // A single response may come from a follower that has not yet applied this node's admission.
+                if (reason.isPresent() && suspected) {
+                    removed.accept(reason.get());
+                    return;
+                }
+                suspected = reason.isPresent();
+                if (!suspected && state.log().frozen(new MonotonicTime(BootTime.nanos()))) {
+                    TimeUnit.SECONDS.sleep(PERIOD_SECONDS - 1);
+                }
             }
-            removed.accept(reason.get());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -80,11 +88,24 @@ final class RemovalWatch implements AutoCloseable {
             return Optional.of(
                     "the cluster, which has the nodes %s, has removed node %s".formatted(nodes.keySet(), self));
         }
-        return known.disk().equals(disk)
+        return known.accepts(disk)
                 ? Optional.empty()
-                : Optional.of(
-                        "the cluster has taken node %s in anew: it must not go on with the log from before, and begins another one"
-                                .formatted(self));
+                : Optional.of("node %s was replaced: it sets its Raft log aside and joins again with a new one"
+                        .formatted(self));
+    }
+
+    /**
+     * Returns why the node must discard its Raft log according to its own state; empty if it need not. A node that has not caught
+     * up cannot tell: while joining it replays entries from before its admission.
+     */
+    static Optional<String> objection(NodeState state) {
+        SortedMap<NodeId, ClusterNode> nodes = state.cluster().nodes().members();
+        if (!state.log().caughtUp() || nodes.isEmpty()) {
+            return Optional.empty();
+        }
+        return nodes.containsKey(state.settings().self())
+                ? objection(nodes, state.settings().self(), state.settings().disk())
+                : Optional.of("it was removed from the cluster");
     }
 
     @Override

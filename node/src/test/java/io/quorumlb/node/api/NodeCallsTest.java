@@ -2,6 +2,8 @@ package io.quorumlb.node.api;
 
 import static io.quorumlb.node.api.LoneNode.N1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,13 +11,16 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.proto.v1.AddNodeRequest;
 import io.quorumlb.proto.v1.GetNodeStatusRequest;
 import io.quorumlb.proto.v1.ListNodesRequest;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
+import io.quorumlb.proto.v1.ReplaceNodeRequest;
 import io.quorumlb.proto.v1.SetNodeRoleRequest;
 import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import io.quorumlb.proto.v1.WriteOptions;
@@ -83,7 +88,7 @@ class NodeCallsTest {
                 refused(
                         Code.ALREADY_EXISTS,
                         () -> add("n4", "192.0.2.15", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_JOINING)));
-        ClusterNode awaited = member("n4", 14, VotingRole.NON_VOTER, "");
+        ClusterNode awaited = committed("n4");
         ClusterNode joined = awaited.withDisk("another folder");
         commit(new Command.SetNode(Optional.of(awaited), joined), 2);
         assertTrue(node.watch.await(
@@ -93,6 +98,37 @@ class NodeCallsTest {
                 refused(
                         Code.ALREADY_EXISTS,
                         () -> add("n4", "192.0.2.14", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_JOINING)));
+    }
+
+    private ClusterNode committed(String id) {
+        return node.api().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
+                .filter(one -> one.getId().equals(id))
+                .map(one -> NodesCodec.fromWire("node", one))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Enrollment replace(String id, String address) {
+        var _ = node.api()
+                .replaceNode(ReplaceNodeRequest.newBuilder()
+                        .setId(id)
+                        .setAddress(address)
+                        .build());
+        return committed(id).enrollment();
+    }
+
+    @Test
+    void repeatedCallsKeepTheEnrollmentAndANewAddressChangesIt() throws InterruptedException {
+        var _ = node.commit(new Command.SetFeatureLevel(Enrollment.SINCE));
+        assertTrue(
+                node.watch.await(state -> state.cluster().featureLevel() >= Enrollment.SINCE, Duration.ofSeconds(20)));
+        add("n4", "192.0.2.14", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_JOINING);
+        Enrollment first = committed("n4").enrollment();
+        assertFalse(first.isNone());
+        add("n4", "192.0.2.14", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_JOINING);
+        assertEquals(first, committed("n4").enrollment());
+        assertEquals(first, replace("n4", ""));
+        assertNotEquals(first, replace("n4", "192.0.2.24"));
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.quorumlb.node.main;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.Ipv4Address;
@@ -27,8 +29,24 @@ class RemovalWatchTest {
                 Optional.of("the cluster, which has the nodes [n3], has removed node n4"),
                 RemovalWatch.objection(cluster("mine"), new NodeId("n4"), "mine"));
         assertEquals(
-                Optional.of(
-                        "the cluster has taken node n3 in anew: it must not go on with the log from before, and begins another one"),
-                RemovalWatch.objection(cluster(""), N3, "mine"));
+                Optional.of("node n3 was replaced: it sets its Raft log aside and joins again with a new one"),
+                RemovalWatch.objection(cluster("another"), N3, "mine"));
+    }
+
+    @Test
+    void joinerKeepsItsLogWhileItsDirectoryIsNotCommittedYet() {
+        assertEquals(Optional.empty(), RemovalWatch.objection(cluster(""), N3, "mine"));
+    }
+
+    @Test
+    void onlyTheHostOfAnEarlierEnrollmentDiscardsItsLog() {
+        SortedMap<NodeId, ClusterNode> nodes = new TreeMap<>();
+        nodes.put(N3, new ClusterNode(N3, Ipv4Address.parse("192.0.2.13"), VotingRole.JOINING, "", Enrollment.of(2)));
+        assertEquals(
+                Optional.empty(),
+                RemovalWatch.objection(nodes, N3, Enrollment.of(2).stamp("new")));
+        assertTrue(
+                RemovalWatch.objection(nodes, N3, Enrollment.of(1).stamp("old")).isPresent());
+        assertTrue(RemovalWatch.objection(nodes, N3, "founder").isPresent());
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.report;
 
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
@@ -68,13 +69,24 @@ public final class ClusterViews {
 
     /** Returns what a node says of itself, if it is heard and has the whole log. */
     public static Optional<NodeReport> caughtUp(NodeState state, NodeId node, MonotonicTime now) {
-        return view(state, node, now)
-                .freshReport()
-                .filter(report -> report.appliedIndex() + BEHIND_MAX >= state.appliedIndex());
+        ClusterNode committed = state.cluster().nodes().members().get(node);
+        if (committed != null && committed.isAwaited()) {
+            // It receives no Raft log yet, and the report may be its predecessor's.
+            return Optional.empty();
+        }
+        return view(state, node, now).freshReport().filter(report -> !isBehind(state, report));
+    }
+
+    static boolean isBehind(NodeState state, NodeReport report) {
+        return report.appliedIndex() + BEHIND_MAX < state.appliedIndex();
     }
 
     /** Returns what keeps the node from being converged, for people. */
     private static Optional<String> gap(NodeState state, NodeView node) {
+        Optional<String> joining = JoinProgress.blocker(state, node);
+        if (joining.isPresent()) {
+            return joining;
+        }
         if (!node.reachable()) {
             return Optional.of(unreachable(node));
         }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.report;
 
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.record.NodeReport;
@@ -10,14 +11,16 @@ import java.util.List;
 public final class NodeDisks {
     private NodeDisks() {}
 
-    /** Returns what tells a node's folder from any other; empty if it was not heard lately, or does not say. */
+    /** Returns what tells a node's folder from any other; empty if it was not heard lately, does not say, or is the predecessor of an awaited node. */
     public static String of(NodeState state, NodeId node, MonotonicTime now) {
-        return node.equals(state.settings().self())
+        String disk = node.equals(state.settings().self())
                 ? state.settings().disk()
                 : ClusterViews.view(state, node, now)
                         .freshReport()
                         .map(NodeReport::disk)
                         .orElse("");
+        ClusterNode committed = state.cluster().nodes().members().get(node);
+        return committed != null && committed.isAwaited() && !committed.accepts(disk) ? "" : disk;
     }
 
     /** Returns which nodes have come back without the log that they had, and what to do, a sentence each. */

@@ -94,6 +94,7 @@ public final class ServiceStandings {
         reasons.addAll(pool.out);
         List<String> missing = state.settings().nodes().stream()
                 .filter(node -> !nodes.contains(node)
+                        && !JoinProgress.isJoining(state, node)
                         && cluster.nodes().maintenance(node).isEmpty())
                 .map(NodeId::value)
                 .toList();
