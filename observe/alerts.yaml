@@ -77,6 +77,18 @@ groups:
             The other nodes have its part.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-node-out-of-service'
 
+      # Also where another session still exports the VIPs, which no other alert shows.
+      - alert: QuorumlbBgpSessionDown
+        expr: |
+          (quorumlb_bgp_session_up == 0) * on (job, instance) group_left (node) quorumlb_node_identity
+          unless on (job, node) (quorumlb_node_maintenance and on (job, instance) quorumlb:informed) == 1
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            BGP session {{ $labels.session }} of node {{ $labels.node }} is not Established: the node gets no traffic through it.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-bgp-session-down'
+
       # Where no node answers there is no role to ask for: then the targets are what is left.
       - alert: QuorumlbNoQuorum
         expr: |

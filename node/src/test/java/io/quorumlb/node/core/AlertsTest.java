@@ -49,6 +49,7 @@ class AlertsTest {
                 Files.writeString(directory.resolve("alerts.yaml"), rules.replaceAll("(?m)^( +for:) \\w+$", "$1 0s"));
         var faults = new PlantedFaults();
         SortedMap<NodeId, Supplier<String>> none = faults.none();
+        FAULTS.put("quorumlb-bgp", faults.lostSession(Site.N2));
         FAULTS.put("quorumlb-certificate", faults.certificateThatEnds(Site.N1));
         FAULTS.put("quorumlb-clock", faults.wrongClock(Site.N2));
         FAULTS.put("quorumlb-digest", faults.otherTable());
@@ -89,6 +90,8 @@ class AlertsTest {
     @Test
     void eachFaultHasItsSentence() {
         assertEquals("""
+            quorumlb-bgp QuorumlbBgpSessionDown: BGP session router of node n2 is not Established: the node gets no traffic through it.
+            quorumlb-bgp QuorumlbNodeOutOfService: Node n2 takes no traffic: no Established BGP session exports the IPv4 VIPs (down: router). The other nodes have its part.
             quorumlb-certificate QuorumlbCertificateEnds: The certificate that clients see of node n1 ends in 3.0 days.
             quorumlb-clock QuorumlbClockOff: The clock of node n2 is 10 s off those of the others: times in logs and of repeated writes do not fit together.
             quorumlb-digest QuorumlbDigestDiffers: Node n3 and the cluster do not agree on a slot table: diverged: built 61fad93e35b79875 from generation 3 of pool web, a majority built the committed 6c5bb0a164d76e61.

@@ -1,5 +1,7 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.node.core.state.record.BgpSession;
+import io.quorumlb.node.core.state.network.RouteExports;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Plain;
@@ -87,6 +89,15 @@ final class PlantedFaults {
         cluster.run(Duration.ofSeconds(5));
         cluster.node(node).frozen = true;
         return without(node, seen(cluster));
+    }
+
+    SortedMap<NodeId, Supplier<String>> lostSession(NodeId node) {
+        SimCluster cluster = cluster();
+        NodeDriver driver = cluster.node(node);
+        driver.network = driver.network.withRoutes(new RouteExports(
+                driver.state().announcement().vips(), new TreeSet<>(), false, List.of(new BgpSession("router", false, "Active"))));
+        cluster.run(Duration.ofSeconds(2));
+        return pages.of(cluster);
     }
 
     SortedMap<NodeId, Supplier<String>> deadNode(NodeId node) {
