@@ -88,6 +88,7 @@ class BgpSessionStatusTest {
         NodeDriver n1 = cluster.node(N1);
         assertFalse(n1.report().announced());
         assertEquals(NO_SESSION, n1.report().notAnnouncedReason());
+        assertEquals(NO_SESSION, n1.state().notReadyReason());
         assertEquals(List.of(), n1.wanted(NodeEffect.Withdraw.class), "a returning session must find the routes");
 
         setSessions(true, N1, N2, N3);

@@ -12,6 +12,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.query.Remainder;
+import io.quorumlb.node.core.report.Carriers;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.NodeStandings;
@@ -81,13 +82,16 @@ final class NodeMaintenanceCalls {
         NodeState state = watch.current();
         NodeId node = NodeNames.find("node", request.getNode(), state.settings().nodes());
         NodeView view = ClusterViews.view(state, node, now());
+        Optional<String> lacks =
+                Carriers.of(state, now()).lacks(node, state.settings().nodes());
         var response = GetNodeMaintenanceResponse.newBuilder()
                 .setAnsweredBy(state.settings().self().value())
                 .setNode(node.value())
                 .setReachable(view.reachable())
                 .setUnproven(unproven(state, view))
-                .setServing(NodeStandings.of(state, now()).stream()
-                        .anyMatch(standing -> standing.node().equals(node) && standing.serving()))
+                .setServing(lacks.isEmpty()
+                        && NodeStandings.of(state, now()).stream()
+                                .anyMatch(standing -> standing.node().equals(node) && standing.serving()))
                 .setLeader(state.leader().map(NodeId::value).orElse(""));
         state.cluster()
                 .nodes()
@@ -95,7 +99,10 @@ final class NodeMaintenanceCalls {
                 .ifPresent(word -> response.setMaintenance(NodesCodec.toWire(node, word)));
         view.record()
                 .ifPresent(heard -> response.setAnnounced(heard.report().announced())
-                        .setNotAnnouncedReason(heard.report().notAnnouncedReason()));
+                        .setNotAnnouncedReason(
+                                heard.report().announced()
+                                        ? lacks.orElse("")
+                                        : heard.report().notAnnouncedReason()));
         gateways(state, node).forEach(response::addGateways);
         if (view.reachable()) {
             NodeCounters counted = node.equals(state.settings().self())

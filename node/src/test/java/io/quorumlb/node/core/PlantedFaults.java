@@ -1,7 +1,5 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.node.core.state.record.BgpSession;
-import io.quorumlb.node.core.state.network.RouteExports;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Plain;
@@ -13,6 +11,8 @@ import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.node.core.MetricsPages.Disk;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.network.RouteExports;
+import io.quorumlb.node.core.state.record.BgpSession;
 import io.quorumlb.node.core.state.record.CertificateReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,7 +95,10 @@ final class PlantedFaults {
         SimCluster cluster = cluster();
         NodeDriver driver = cluster.node(node);
         driver.network = driver.network.withRoutes(new RouteExports(
-                driver.state().announcement().vips(), new TreeSet<>(), false, List.of(new BgpSession("router", false, "Active"))));
+                driver.state().announcement().vips(),
+                new TreeSet<>(),
+                false,
+                List.of(new BgpSession("router", false, "Active"))));
         cluster.run(Duration.ofSeconds(2));
         return pages.of(cluster);
     }

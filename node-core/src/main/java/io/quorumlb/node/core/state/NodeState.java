@@ -117,7 +117,7 @@ public record NodeState(
         };
     }
 
-    /** Returns true if the node wants to be announced, or has nothing to announce: traffic may come. */
+    /** Returns true if the node announces VIPs and means to keep them, or has nothing to announce: traffic may come. */
     public boolean ready() {
         if (!log.health().failure().isEmpty()) {
             return false;
@@ -127,7 +127,8 @@ public record NodeState(
         boolean withdrawn = datapath.proven().isPresent()
                 && cluster().inService(settings.self())
                 && RouteState.allWithdrawn(cluster());
-        return nothingToAnnounce || withdrawn || announcement.wish() == RouteState.Wish.ANNOUNCE;
+        boolean announced = announcement.wish() == RouteState.Wish.ANNOUNCE && announcement.announced();
+        return nothingToAnnounce || withdrawn || announced;
     }
 
     /** Returns why the node is not {@link #ready()}, or empty. */
@@ -138,7 +139,7 @@ public record NodeState(
         return ready()
                 ? ""
                 : datapath.reading().failure().isEmpty()
-                        ? announcement.reason()
+                        ? announcement.notAnnouncedReason()
                         : datapath.reading().failure();
     }
 
