@@ -1,37 +1,51 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.openflow.OpenFlowConnection;
 import io.quorumlb.ovs.openflow.OpenFlowException;
-import io.quorumlb.ovs.pipeline.Handover;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
-import io.quorumlb.ovs.pipeline.VipMemory;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection tracker of a bridge's datapath, which remembers the connections that a handover must tell apart. For one caller at a time.
+ * Manages the conntrack zones that a bridge's flows use. A zone is configured and flushed before the first flow uses it, and flushed
+ * again after the last one. Zones outside the node's own range are never touched. Not thread-safe, except for {@link #count}.
  */
 final class ConnectionTracker {
     private static final Duration COUNT_MAX = Duration.ofMillis(500);
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionTracker.class);
 
-    private final String bridge;
+    private final OvsBridge bridge;
+    private final ConntrackZones zones;
 
-    ConnectionTracker(String bridge) {
+    /** The zones of each installed flow that uses any. */
+    private Map<FlowKey, List<Integer>> users = new HashMap<>();
+    /** A flow dump that is newer than {@link #users}. It is scanned only when a change needs it. */
+    private Optional<FlowMap<InstalledFlow>> dump = Optional.empty();
+    /** Zones that this process has flushed since their use began. Flows that another client deleted get their entries back. */
+    private final SortedSet<Integer> clean = new TreeSet<>();
+
+    ConnectionTracker(OvsBridge bridge, ConntrackZones zones) {
         this.bridge = bridge;
+        this.zones = zones;
     }
 
     /** Gives the control socket, and connects if need be. */
@@ -40,91 +54,142 @@ final class ConnectionTracker {
         UnixControl open() throws UnixControlException;
     }
 
-    /** Zones in which it remembers nothing from before it was asked, as far as this process has seen to it. */
-    private final SortedSet<Integer> clean = new TreeSet<>();
-
     /**
-     * Has it ready before flows are changed that ask it. It begins with nothing in a zone: what an earlier handover left would lead
-     * connections astray. Rows that somebody has deleted come back to what it remembers.
+     * What a flow change does to the zones.
      *
-     * @param held what the switch held when it was read last
+     * @param users the zones of each flow after the change
+     * @param released zones that no flow uses after the change
      */
-    void begin(FlowDelta delta, FlowMap<InstalledFlow> held, Control control, OpenFlowConnection flows)
-            throws UnixControlException, OpenFlowException {
-        SortedSet<Integer> begun =
-                Handover.zones(delta.add().stream().map(Flow::key).filter(key -> !held.containsKey(key)));
-        if (VipMemory.isAsked(delta.add().stream().map(Flow::key)) && !VipMemory.isAsked(held.keySet().stream())) {
-            begun.addAll(VipMemory.zones());
-        }
-        if (begun.isEmpty()) {
-            return;
-        }
-        try {
-            set(control.open(), begun);
-        } catch (UnixControlException failed) {
-            // A switch that has no such tracker must not get the flows; for one that does not answer they are worth
-            // more than none.
-            if (failed.refused()) {
-                throw failed;
-            }
-            LOG.warn("connections may break in the handover of zones {}: {}", begun, failed.getMessage());
-        }
-        for (int zone : begun) {
-            if (!clean.contains(zone)) {
-                flows.forgetZone(zone);
-                clean.add(zone);
-            }
-        }
+    record Change(Map<FlowKey, List<Integer>> users, SortedSet<Integer> released) {}
+
+    /** Takes a complete dump of the node's flows. */
+    void read(FlowMap<InstalledFlow> flows) {
+        dump = Optional.of(flows);
     }
 
-    /** Asks how much it remembers, and waits no longer than half a second; nothing if it does not answer. */
-    static TrackedConnections count(OvsBridge bridge) {
-        try (var control = UnixControl.open(bridge.controlSocket(), COUNT_MAX)) {
-            return TrackedConnections.parse(control.call("dpctl/ct-get-limits", datapath(control, bridge.name())));
-        } catch (UnixControlException _) {
-            return TrackedConnections.parse("");
+    /** Prepares the zones that a change starts to use: entries of an earlier handover would misdirect connections. */
+    Change begin(FlowDelta delta, Control control, OpenFlowConnection flows) throws OpenFlowException {
+        SortedSet<Integer> before = inUse(users());
+        Map<FlowKey, List<Integer>> next = new HashMap<>(users());
+        delta.delete().forEach(next::remove);
+        delta.add().forEach(flow -> record(flow, next));
+        SortedSet<Integer> after = inUse(next);
+        SortedSet<Integer> acquired = without(after, before);
+        if (!acquired.isEmpty()) {
+            configure(control, acquired);
         }
+        for (int zone : without(acquired, clean)) {
+            flows.forgetZone(zone);
+            clean.add(zone);
+        }
+        SortedSet<Integer> released = without(before, after);
+        // Already now, because the change may be committed without reaching end().
+        clean.removeAll(released);
+        return new Change(next, released);
     }
 
-    private static String datapath(UnixControl control, String bridge) throws UnixControlException {
-        String type = DatapathForm.parse(control.call("dpif/show"), bridge).datapath();
-        return type + "@ovs-" + type;
-    }
-
-    private void set(UnixControl control, SortedSet<Integer> zones) throws UnixControlException {
-        String datapath = datapath(control, bridge);
-        if (datapath.startsWith(DatapathType.SYSTEM.word())) {
-            // Linux does without what follows. For a limit it would go through the zone for each new connection.
-            return;
-        }
-        // It sees one side only. After each start of the switch this is on again.
-        var _ = control.call("dpctl/ct-disable-tcp-seq-chk", datapath);
-        for (int zone : zones) {
-            var _ = control.call(
-                    "dpctl/ct-set-limits", datapath, "zone=%d,limit=%d".formatted(zone, TrackedConnections.MAX));
-        }
-    }
-
-    /**
-     * Has it forget what nobody asks about after a change.
-     *
-     * @param held what the switch held before
-     */
-    void end(FlowDelta delta, FlowMap<InstalledFlow> held, OpenFlowConnection flows) throws OpenFlowException {
-        SortedSet<Integer> over = Handover.zones(delta.delete().stream());
-        over.removeAll(Handover.zones(delta.add().stream().map(Flow::key)));
-        if (VipMemory.isAsked(delta.delete().stream()) && !VipMemory.isAsked(left(delta, held))) {
-            over.addAll(VipMemory.zones());
-        }
-        for (int zone : over) {
-            clean.remove(zone);
+    /** Flushes the zones that a committed change has released. */
+    void end(Change change, OpenFlowConnection flows) throws OpenFlowException {
+        users = change.users();
+        for (int zone : change.released()) {
             flows.forgetZone(zone);
         }
     }
 
-    private static Stream<FlowKey> left(FlowDelta delta, FlowMap<InstalledFlow> held) {
-        var gone = new HashSet<>(delta.delete());
-        return Stream.concat(
-                delta.add().stream().map(Flow::key), held.keySet().stream().filter(key -> !gone.contains(key)));
+    /** Makes the node announce its connections on shared member ports to the other nodes again. */
+    void flushAnnounced(OpenFlowConnection flows) throws OpenFlowException {
+        if (inUse(users()).contains(zones.announced())) {
+            flows.forgetZone(zones.announced());
+        }
+    }
+
+    /** Returns the number of entries per zone; none if the switch does not respond within half a second. */
+    TrackedConnections count() {
+        try (var control = UnixControl.open(bridge.controlSocket(), COUNT_MAX)) {
+            return TrackedConnections.parse(zones, control.call("dpctl/ct-get-limits", datapath(control)));
+        } catch (UnixControlException _) {
+            return TrackedConnections.parse(zones, "");
+        }
+    }
+
+    private Map<FlowKey, List<Integer>> users() {
+        dump.ifPresent(flows -> {
+            users = new HashMap<>();
+            flows.values().forEach(installed -> record(installed.flow(), users));
+        });
+        dump = Optional.empty();
+        return users;
+    }
+
+    private void record(Flow flow, Map<FlowKey, List<Integer>> into) {
+        List<Integer> used = new ArrayList<>();
+        for (Instruction instruction : flow.instructions()) {
+            if (instruction instanceof Instruction.ApplyActions(var actions)) {
+                for (Action action : actions) {
+                    if (action instanceof Action.Track track && zones.contains(track.zone())) {
+                        used.add(track.zone());
+                    }
+                }
+            }
+        }
+        if (!used.isEmpty()) {
+            into.put(flow.key(), used);
+        } else if (!into.isEmpty()) {
+            into.remove(flow.key());
+        }
+    }
+
+    private static SortedSet<Integer> inUse(Map<FlowKey, List<Integer>> byFlow) {
+        SortedSet<Integer> all = new TreeSet<>();
+        byFlow.values().forEach(all::addAll);
+        return all;
+    }
+
+    private static SortedSet<Integer> without(SortedSet<Integer> all, SortedSet<Integer> some) {
+        SortedSet<Integer> rest = new TreeSet<>(all);
+        rest.removeAll(some);
+        return rest;
+    }
+
+    private String datapath(UnixControl control) throws UnixControlException {
+        String type =
+                DatapathForm.parse(control.call("dpif/show"), bridge.name()).datapath();
+        return type + "@ovs-" + type;
+    }
+
+    /** A failure only logs a warning: the flows matter more, because they take dead members out of the table. */
+    private void configure(Control control, SortedSet<Integer> acquired) {
+        try {
+            UnixControl open = control.open();
+            String datapath = datapath(open);
+            if (datapath.startsWith(DatapathType.SYSTEM.word())) {
+                // Linux needs neither setting, and with a limit it would scan the zone for each new connection.
+                return;
+            }
+            // Conntrack sees one direction only. Each start of the switch turns the check on again.
+            var _ = open.call("dpctl/ct-disable-tcp-seq-chk", datapath);
+            limit(open, datapath, acquired);
+        } catch (UnixControlException failed) {
+            LOG.warn(
+                    "event=conntrack-not-configured connections may break in zones {}: {}",
+                    acquired,
+                    failed.getMessage());
+        }
+    }
+
+    /** From Open vSwitch 3.3, this command is rejected once the database has a limit for any zone of the datapath. */
+    private static void limit(UnixControl control, String datapath, SortedSet<Integer> acquired) {
+        try {
+            for (int zone : acquired) {
+                var _ = control.call(
+                        "dpctl/ct-set-limits", datapath, "zone=%d,limit=%d".formatted(zone, TrackedConnections.MAX));
+            }
+        } catch (UnixControlException failed) {
+            LOG.warn(
+                    "event=conntrack-limit-not-set zones {} keep the switch's default limit; 'ovs-vsctl set-zone-limit'"
+                            + " sets one: {}",
+                    acquired,
+                    failed.getMessage());
+        }
     }
 }

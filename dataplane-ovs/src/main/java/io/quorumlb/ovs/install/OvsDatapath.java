@@ -2,6 +2,7 @@ package io.quorumlb.ovs.install;
 
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -25,7 +26,6 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.SlotSets;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
-import io.quorumlb.ovs.pipeline.VipMemory;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
 import java.util.ArrayList;
@@ -81,9 +81,23 @@ public final class OvsDatapath implements Datapath {
      */
     public OvsDatapath(
             OvsBridge bridge, CookieOwner owner, SwitchWatcher watcher, Supplier<Optional<SwitchIntent>> intent) {
+        this(bridge, owner, new ConntrackZones.ByPoolId(), watcher, intent);
+    }
+
+    /**
+     * Prepares the datapath of a node that may have a zone range.
+     *
+     * @param zones the only conntrack zones that it configures and flushes
+     */
+    public OvsDatapath(
+            OvsBridge bridge,
+            CookieOwner owner,
+            ConntrackZones zones,
+            SwitchWatcher watcher,
+            Supplier<Optional<SwitchIntent>> intent) {
         this.answers = new PacketAnswers(owner, intent);
         this.bridge = bridge;
-        this.tracker = new ConnectionTracker(bridge.name());
+        this.tracker = new ConnectionTracker(bridge, zones);
         this.owner = owner;
         this.watcher = watcher;
         this.client = new OpenFlowClient(
@@ -107,6 +121,7 @@ public final class OvsDatapath implements Datapath {
             SwitchSnapshot whole = snapshot(open.read(List.of(CookieMatch.ANY)), lastOwn);
             readWhole = open;
             lastOwn = whole.own();
+            tracker.read(lastOwn);
             return whole;
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
@@ -183,16 +198,10 @@ public final class OvsDatapath implements Datapath {
                     open.putMeter(meter);
                 }
             }
-            tracker.begin(delta, lastOwn, this::control, open);
+            ConnectionTracker.Change zones = tracker.begin(delta, this::control, open);
             open.commit(delta, owner.value(), owner.mask());
             awaitRevalidation(open);
-            tracker.end(delta, lastOwn, open);
-        } catch (UnixControlException failed) {
-            closeControl();
-            throw new DatapathException(
-                    DatapathException.Outcome.UNKNOWN,
-                    "bridge " + bridge.name() + ": its connection tracker cannot be used: " + failed.getMessage(),
-                    failed);
+            tracker.end(zones, open);
         } catch (OpenFlowException failed) {
             throw failure("change", failed);
         } finally {
@@ -222,10 +231,7 @@ public final class OvsDatapath implements Datapath {
     public void tellAgain() throws DatapathException {
         lock();
         try {
-            OpenFlowConnection open = connect();
-            if (VipMemory.isAsked(lastOwn.keySet().stream())) {
-                open.forgetZone(VipMemory.TOLD);
-            }
+            tracker.flushAnnounced(connect());
         } catch (OpenFlowException failed) {
             throw failure("change", failed);
         } finally {
@@ -362,7 +368,7 @@ public final class OvsDatapath implements Datapath {
 
     /** Returns how many connections the switch remembers; asks it, and waits no longer than half a second. */
     public TrackedConnections trackedConnections() {
-        return ConnectionTracker.count(bridge);
+        return tracker.count();
     }
 
     /** Returns the number of connections given up because of bytes that were no OpenFlow 1.5. */

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.ovsdb;
 
+import io.quorumlb.ovs.flow.DatapathType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -7,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 
@@ -52,6 +55,27 @@ public final class BridgeEditor implements AutoCloseable {
                 Values.map(whole, "other_config"),
                 Values.map(whole, "external_ids"),
                 found);
+    }
+
+    /**
+     * Returns the conntrack zones that other bridges have recorded as {@code external_ids:ct-zone-*}, as OVN does, by bridge name.
+     * Bridges of another datapath type are left out, because they use another connection tracker.
+     */
+    public SortedMap<String, SortedSet<Integer>> zonesOfOtherBridges(DatapathType datapath) throws IOException {
+        SortedMap<String, SortedSet<Integer>> zones = new TreeMap<>();
+        JsonNode answers = calls.transact(new DatabaseOrders().select("Bridge").operations());
+        for (JsonNode row : answers.path(0).path("rows")) {
+            String name = Values.text(row, "name");
+            String type = Values.text(row, "datapath_type");
+            if (!name.equals(bridge) && datapath.word().equals(type.isEmpty() ? DatapathType.SYSTEM.word() : type)) {
+                Values.map(row, "external_ids").forEach((key, value) -> {
+                    if (key.startsWith("ct-zone-") && value.matches("[0-9]{1,5}")) {
+                        zones.computeIfAbsent(name, _ -> new TreeSet<>()).add(Integer.valueOf(value));
+                    }
+                });
+            }
+        }
+        return zones;
     }
 
     private JsonNode rows() throws IOException {

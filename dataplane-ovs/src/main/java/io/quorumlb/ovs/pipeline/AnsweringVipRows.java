@@ -2,6 +2,7 @@ package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
@@ -18,12 +19,14 @@ final class AnsweringVipRows {
     private final Protocol transport;
     private final int poolId;
     private final int memberId;
+    private final ConntrackZones zones;
     private final FlowList flows;
 
-    AnsweringVipRows(Protocol transport, int poolId, int memberId, FlowList flows) {
+    AnsweringVipRows(Protocol transport, int poolId, int memberId, ConntrackZones zones, FlowList flows) {
         this.transport = transport;
         this.poolId = poolId;
         this.memberId = memberId;
+        this.zones = zones;
         this.flows = flows;
     }
 
@@ -35,25 +38,25 @@ final class AnsweringVipRows {
      * @param fromVip what makes them the listener's
      */
     void first(int priority, Match replies, Action... fromVip) {
-        ask(PipelineTable.UN_DNAT, priority, replies, List.of(), VipMemory.GOING_ON);
+        ask(PipelineTable.UN_DNAT, priority, replies, List.of(), zones.established());
         if (transport == Protocol.TCP) {
             ask(
                     PipelineTable.UN_DNAT,
                     priority + 1,
                     replies.with(Field.TCP_FLAGS, SYN_ACK, SYN_ACK),
                     List.of(new Action.SetField(Field.REG1, 1)),
-                    VipMemory.BEGINNING);
+                    zones.opening());
             // A member that refuses a connection ends what has not begun.
             ask(
                     PipelineTable.ANSWERING_VIP,
                     90,
                     replies.with(Field.REG1, 0).with(Field.TCP_FLAGS, AskedVipRows.RST, AskedVipRows.RST),
                     List.of(new Action.ForgetTracked(), new Action.SetField(Field.REG1, 1)),
-                    VipMemory.BEGINNING);
+                    zones.opening());
             // The client has had this port before, in a connection to another listener. This makes no entry where there
             // is none.
             List<Action> anew =
-                    new ArrayList<>(List.of(new Action.ForgetTracked(), VipMemory.remember(VipMemory.GOING_ON, 0)));
+                    new ArrayList<>(List.of(new Action.ForgetTracked(), VipMemory.remember(zones.established(), 0)));
             anew.addAll(List.of(fromVip));
             answer(90, replies.with(Field.TCP_FLAGS, SYN_ACK, SYN_ACK), anew);
         }

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.pipeline;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
@@ -34,6 +35,7 @@ final class AskedVipRows {
     private final long cookie;
     private final VipMemory memory;
     private final IpFamily family;
+    private final ConntrackZones zones;
     private final FlowList flows;
 
     AskedVipRows(
@@ -43,16 +45,18 @@ final class AskedVipRows {
             Port segment,
             int rank,
             Protocol transport,
+            ConntrackZones zones,
             FlowList flows) {
         this.listener = listener;
         this.member = member;
         this.segment = segment;
         this.rank = rank;
         this.transport = transport;
+        this.zones = zones;
         this.flows = flows;
         family = member.address().family();
         cookie = Cookie.of(Cookie.Kind.ASKED_VIP, poolId, member.id());
-        memory = new VipMemory(family, transport, listener.id());
+        memory = new VipMemory(zones, family, transport, listener.id());
     }
 
     /** Returns the last actions of the row in table 13. What the tracker has said in a handover is of no use here. */
@@ -63,9 +67,9 @@ final class AskedVipRows {
 
     /** Adds the rows of packets that clients send by way of this node. */
     void asked() {
-        row(120, in(UNTRACKED), new Action.Track(VipMemory.TOLD, PipelineTable.ASKED_VIP.id()));
+        row(120, in(UNTRACKED), new Action.Track(zones.announced(), PipelineTable.ASKED_VIP.id()));
         Match known = in(TRACKED).with(Field.CT_MARK, listener.id());
-        List<Action> told = List.of(new Action.ForgetTracked(), VipMemory.remember(VipMemory.TOLD, listener.id()));
+        List<Action> told = List.of(new Action.ForgetTracked(), VipMemory.remember(zones.announced(), listener.id()));
         switch (transport) {
             case TCP -> {
                 onwards(110, known.with(Field.TCP_FLAGS, 0, FIN | RST), Stream.of());
@@ -75,7 +79,7 @@ final class AskedVipRows {
                         in(UNTRACKED).with(Field.TCP_FLAGS, SYN, SYN | ACK),
                         Stream.of(
                                 memory.tell(segment, rank),
-                                List.of(VipMemory.remember(VipMemory.TOLD, 0)),
+                                List.of(VipMemory.remember(zones.announced(), 0)),
                                 memory.begun()));
                 onwards(
                         101,

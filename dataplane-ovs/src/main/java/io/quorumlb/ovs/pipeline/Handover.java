@@ -2,14 +2,13 @@ package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * What a switch's connection tracker decides for a pool.
@@ -53,12 +52,10 @@ public record Handover(Optional<SlotTable> elders, SortedSet<Integer> lost, bool
     }
 
     /** Returns the zone of the tracker that holds a pool's connections of a protocol. */
-    public static int zone(int pool, Protocol protocol) {
-        return TrackerRows.zone(pool, protocol);
-    }
-
-    /** Returns the zones of the tracker that flows of these keys ask. */
-    public static SortedSet<Integer> zones(Stream<FlowKey> keys) {
-        return TrackerRows.zones(keys);
+    public static int zone(ConntrackZones zones, int pool, Protocol protocol) {
+        return switch (protocol) {
+            case TCP -> zones.tcp(pool);
+            case UDP -> zones.udp(pool);
+        };
     }
 }

@@ -4,6 +4,7 @@ import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
@@ -36,12 +37,17 @@ final class HandoverRows {
     }
 
     /** Adds a pool's rows, if slots of it change hands or its flows are remembered. */
-    static void add(ServedPool pool, List<ServedListener> listeners, DatapathType datapath, FlowList flows) {
+    static void add(
+            ServedPool pool,
+            List<ServedListener> listeners,
+            DatapathType datapath,
+            ConntrackZones zones,
+            FlowList flows) {
         pool.handover()
                 .ifPresent(handover -> pool.members().stream()
                         .map(member -> member.address().family())
                         .distinct()
-                        .forEach(family -> add(pool, handover, listeners, datapath, family, flows)));
+                        .forEach(family -> add(pool, handover, listeners, datapath, zones, family, flows)));
     }
 
     private static void add(
@@ -49,17 +55,21 @@ final class HandoverRows {
             Handover handover,
             List<ServedListener> listeners,
             DatapathType datapath,
+            ConntrackZones zones,
             IpFamily family,
             FlowList flows) {
         boolean changes = handover.elders().isPresent();
         if (changes) {
-            HandoverOfTcp.add(new TrackerRows(datapath, pool, family, Protocol.TCP, flows), handover);
+            HandoverOfTcp.add(new TrackerRows(datapath, zones, pool, family, Protocol.TCP, flows), handover);
         }
         List<ServedListener> remembering =
                 listeners.stream().filter(ServedListener::remembered).toList();
         if (!remembering.isEmpty() || (changes && listeners.stream().anyMatch(ServedListener::takesUdp))) {
             HandoverOfUdp.add(
-                    new TrackerRows(datapath, pool, family, Protocol.UDP, flows), handover, changes, remembering);
+                    new TrackerRows(datapath, zones, pool, family, Protocol.UDP, flows),
+                    handover,
+                    changes,
+                    remembering);
         }
     }
 

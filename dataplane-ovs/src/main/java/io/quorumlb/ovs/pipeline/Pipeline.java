@@ -87,6 +87,7 @@ public final class Pipeline {
                 && before.listeners().equals(after.listeners())
                 && before.routers().equals(after.routers())
                 && before.slotFunction() == after.slotFunction()
+                && before.zones().equals(after.zones())
                 && before.pools().size() == after.pools().size();
         SortedSet<Integer> changed = new TreeSet<>();
         Iterator<ServedPool> others = after.pools().iterator();
@@ -146,7 +147,7 @@ public final class Pipeline {
                         ? SlotFunctions.fallback(intent.slotFunction(), pool, listener)
                         : SlotFunctions.flow(intent.slotFunction(), pool, listener)));
         SlotSets.add(pool, listeners, flows);
-        HandoverRows.add(pool, listeners, intent.datapath(), flows);
+        HandoverRows.add(pool, listeners, intent.datapath(), intent.zones(), flows);
         SortedMap<Integer, SharedPorts> shared = new TreeMap<>();
         pool.members()
                 .forEach(member -> member(
@@ -163,7 +164,8 @@ public final class Pipeline {
             return;
         }
         Port port = segment.port();
-        listeners.forEach(listener -> Translation.add(listener, pool.id(), member, port, shared, flows));
+        listeners.forEach(
+                listener -> Translation.add(listener, pool.id(), member, port, shared, intent.zones(), flows));
         Match ofMember = Match.of().with(Field.REG2, member.id());
         Optional<MacAddress> mac = member.mac();
         if (mac.isEmpty()) {

@@ -10,6 +10,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.TreeSet;
  * @param routers addresses of the routers on the uplink; the node hears where they say that they are
  * @param slotFunction by which of the switch's hashes TCP connections get their slots
  * @param datapath what forwards the packets: not all can do the same
+ * @param zones the conntrack zones that the flows use
  */
 public record SwitchIntent(
         Port uplink,
@@ -40,7 +42,8 @@ public record SwitchIntent(
         List<ServedPool> pools,
         SortedSet<IpAddress> routers,
         SlotFunction slotFunction,
-        DatapathType datapath) {
+        DatapathType datapath,
+        ConntrackZones zones) {
     /** Copies the collections. */
     public SwitchIntent {
         routers = Collections.unmodifiableSortedSet(new TreeSet<>(routers));
@@ -50,15 +53,42 @@ public record SwitchIntent(
         pools = List.copyOf(pools);
     }
 
+    /** Creates the intent of a node without a configured zone range. */
+    public SwitchIntent(
+            Port uplink,
+            SortedMap<IpFamily, MacAddress> nextHops,
+            SortedMap<String, SegmentPort> segments,
+            List<ServedListener> listeners,
+            List<ServedPool> pools,
+            SortedSet<IpAddress> routers,
+            SlotFunction slotFunction,
+            DatapathType datapath) {
+        this(
+                uplink,
+                nextHops,
+                segments,
+                listeners,
+                pools,
+                routers,
+                slotFunction,
+                datapath,
+                new ConntrackZones.ByPoolId());
+    }
+
+    /** Returns this intent with other conntrack zones. */
+    public SwitchIntent with(ConntrackZones other) {
+        return new SwitchIntent(uplink, nextHops, segments, listeners, pools, routers, slotFunction, datapath, other);
+    }
+
     /** Returns this intent by another hash. */
     public SwitchIntent by(SlotFunction other) {
-        return new SwitchIntent(uplink, nextHops, segments, listeners, pools, routers, other, datapath);
+        return new SwitchIntent(uplink, nextHops, segments, listeners, pools, routers, other, datapath, zones);
     }
 
     /** Returns this intent with other listeners and pools. */
     public SwitchIntent with(List<ServedListener> otherListeners, List<ServedPool> otherPools) {
         return new SwitchIntent(
-                uplink, nextHops, segments, otherListeners, otherPools, routers, slotFunction, datapath);
+                uplink, nextHops, segments, otherListeners, otherPools, routers, slotFunction, datapath, zones);
     }
 
     /** Returns the pool with the id, if it is served. */

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.pipeline;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Rows of table 12 that ask the switch's connection tracker about a pool's packets of one family and protocol. */
 final class TrackerRows {
@@ -34,47 +34,26 @@ final class TrackerRows {
     private static final int LEAVING = 92;
     private static final int OLDER = 91;
 
-    private static final int ZONES = 0xffff;
-
     final DatapathType datapath;
+    private final ConntrackZones zones;
     private final IpFamily family;
     private final ServedPool pool;
     private final Protocol protocol;
     private final FlowList flows;
 
-    TrackerRows(DatapathType datapath, ServedPool pool, IpFamily family, Protocol protocol, FlowList flows) {
+    TrackerRows(
+            DatapathType datapath,
+            ConntrackZones zones,
+            ServedPool pool,
+            IpFamily family,
+            Protocol protocol,
+            FlowList flows) {
         this.datapath = datapath;
+        this.zones = zones;
         this.pool = pool;
         this.family = family;
         this.protocol = protocol;
         this.flows = flows;
-    }
-
-    /**
-     * Returns the tracker's zone for a pool's connections. Those of UDP have their own, as some are remembered beyond a handover: half of
-     * all zones away, where only a pool with as high an id is.
-     */
-    static int zone(int pool, Protocol protocol) {
-        return switch (protocol) {
-            case TCP -> pool;
-            case UDP -> (pool - 1 + ZONES / 2) % ZONES + 1;
-        };
-    }
-
-    /** Returns the zones that flows of these keys ask. */
-    static SortedSet<Integer> zones(Stream<FlowKey> keys) {
-        return keys.filter(key -> key.table() == PipelineTable.HANDOVER.id() && key.priority() == ASK)
-                .flatMap(key -> key.match().term(Field.REG0).stream()
-                        .map(pool -> zone((int) pool.value(), protocol(key.match()))))
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private static Protocol protocol(Match match) {
-        return match.term(Field.IP_PROTO)
-                        .filter(term -> term.value() == Protocol.UDP.number())
-                        .isPresent()
-                ? Protocol.UDP
-                : Protocol.TCP;
     }
 
     /** Returns true if a flow of this key takes packets that go to a member because they did so before the handover. */
@@ -125,7 +104,7 @@ final class TrackerRows {
     }
 
     private int zone() {
-        return zone(pool.id(), protocol);
+        return Handover.zone(zones, pool.id(), protocol);
     }
 
     /** Returns the actions by which a packet stays with the slot's elder, and its connection is remembered so. */

@@ -5,6 +5,7 @@ import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
@@ -26,16 +27,24 @@ final class Translation {
     private final ServedMember member;
     private final Port port;
     private final SharedPorts shared;
+    private final ConntrackZones zones;
     private final FlowList flows;
     private final IpFamily family;
 
     private Translation(
-            ServedListener listener, int poolId, ServedMember member, Port port, SharedPorts shared, FlowList flows) {
+            ServedListener listener,
+            int poolId,
+            ServedMember member,
+            Port port,
+            SharedPorts shared,
+            ConntrackZones zones,
+            FlowList flows) {
         this.listener = listener;
         this.poolId = poolId;
         this.member = member;
         this.port = port;
         this.shared = shared;
+        this.zones = zones;
         this.flows = flows;
         family = member.address().family();
     }
@@ -49,12 +58,18 @@ final class Translation {
      * @throws IllegalArgumentException if VIP and member are of different families
      */
     static void add(
-            ServedListener listener, int poolId, ServedMember member, Port port, SharedPorts shared, FlowList flows) {
+            ServedListener listener,
+            int poolId,
+            ServedMember member,
+            Port port,
+            SharedPorts shared,
+            ConntrackZones zones,
+            FlowList flows) {
         if (listener.vip().family() != member.address().family()) {
             throw new IllegalArgumentException("listener %d at %s and member %d at %s are of different families"
                     .formatted(listener.id(), listener.vip(), member.id(), member.address()));
         }
-        new Translation(listener, poolId, member, port, shared, flows).add();
+        new Translation(listener, poolId, member, port, shared, zones, flows).add();
     }
 
     /** Adds the rows that drop replies without ports. */
@@ -125,7 +140,7 @@ final class Translation {
     }
 
     private AskedVipRows asked() {
-        return new AskedVipRows(listener, poolId, member, port, shared.rank(listener), transport(), flows);
+        return new AskedVipRows(listener, poolId, member, port, shared.rank(listener), transport(), zones, flows);
     }
 
     private Protocol transport() {
@@ -145,7 +160,7 @@ final class Translation {
                     Pipeline.goTo(PipelineTable.RETURN_EGRESS));
             return;
         }
-        var rows = new AnsweringVipRows(transport(), poolId, member.id(), flows);
+        var rows = new AnsweringVipRows(transport(), poolId, member.id(), zones, flows);
         if (shared.rank(listener) == 0) {
             rows.first(priority, replies, actions);
         } else {

@@ -4,51 +4,31 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
-import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * What the connection trackers of all nodes know of connections to a listener that is not the first at its members' port: the listener's id,
  * as the connection's mark. The node that carries the requests tells the others by a frame on the members' segment, because replies come in
  * anywhere.
  */
-public final class VipMemory {
-    /** Zone of the connections that this node has told the others of. The highest ids of pools have these zones too, and no such pool exists. */
-    public static final int TOLD = 65_533;
-
-    /** Zone of the connections of TCP that begin. */
-    static final int BEGINNING = 65_534;
-
-    /** Zone of the connections that go on, and of flows of UDP. */
-    static final int GOING_ON = 65_535;
-
+final class VipMemory {
     static final MacAddress EVERYBODY = new MacAddress(0xffff_ffff_ffffL);
 
+    private final ConntrackZones zones;
     private final IpFamily family;
     private final Protocol transport;
     private final int listener;
 
-    VipMemory(IpFamily family, Protocol transport, int listener) {
+    VipMemory(ConntrackZones zones, IpFamily family, Protocol transport, int listener) {
+        this.zones = zones;
         this.family = family;
         this.transport = transport;
         this.listener = listener;
-    }
-
-    /** Returns true if a flow among these keys asks the tracker for a VIP. */
-    public static boolean isAsked(Stream<FlowKey> keys) {
-        return keys.anyMatch(key -> key.table() == PipelineTable.ASKED_VIP.id());
-    }
-
-    /** Returns the tracker's zones for all such flows. */
-    public static SortedSet<Integer> zones() {
-        return Collections.unmodifiableSortedSet(new TreeSet<>(List.of(TOLD, BEGINNING, GOING_ON)));
     }
 
     /** Returns the action that writes a listener down, 0 for the first. */
@@ -79,14 +59,14 @@ public final class VipMemory {
     /** Returns the actions that remember a SYN that looks as if the member had sent it; it is the client's again then. */
     List<Action> begun() {
         List<Action> actions = new ArrayList<>(Reversal.of(family, transport));
-        actions.add(remember(BEGINNING, listener));
+        actions.add(remember(zones.opening(), listener));
         return actions;
     }
 
     /** Returns the same for a packet of a connection that goes on: it begins no longer. */
     List<Action> goesOn() {
         // As the member's: as the client's it would keep the entry for a day.
-        List<Action> actions = new ArrayList<>(List.of(new Action.ForgetTracked(), remember(BEGINNING, 0)));
+        List<Action> actions = new ArrayList<>(List.of(new Action.ForgetTracked(), remember(zones.opening(), 0)));
         actions.addAll(bothSides());
         return actions;
     }
@@ -99,13 +79,13 @@ public final class VipMemory {
         List<Action> actions = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             actions.addAll(Reversal.of(family, transport));
-            actions.add(remember(GOING_ON, listener));
+            actions.add(remember(zones.established(), listener));
         }
         return actions;
     }
 
     /** Returns the same for a flow of UDP, whose packet stays the member's: seen from one side it is kept for longer. */
     List<Action> flow() {
-        return List.of(new Action.ForgetTracked(), remember(GOING_ON, listener));
+        return List.of(new Action.ForgetTracked(), remember(zones.established(), listener));
     }
 }

@@ -9,15 +9,19 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 
 /** A socket that hands on to another one and keeps what the other one answers. */
 public final class Wiretap implements AutoCloseable {
     private final Path server;
     private final ServerSocketChannel listener;
+    private final UnaryOperator<String> requests;
     private final ByteArrayOutputStream answers = new ByteArrayOutputStream();
 
-    private Wiretap(Path server, ServerSocketChannel listener) {
+    private Wiretap(Path server, ServerSocketChannel listener, UnaryOperator<String> requests) {
+        this.requests = requests;
         this.server = server;
         this.listener = listener;
     }
@@ -29,8 +33,15 @@ public final class Wiretap implements AutoCloseable {
      * @param server where the one listens that answers
      */
     public static Wiretap between(Path client, Path server) throws IOException {
+        return between(client, server, UnaryOperator.identity());
+    }
+
+    /** Starts a proxy that rewrites each chunk of a request, given as one character per byte. */
+    public static Wiretap between(Path client, Path server, UnaryOperator<String> requests) throws IOException {
         var tap = new Wiretap(
-                server, ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(client)));
+                server,
+                ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(client)),
+                requests);
         var _ = Thread.ofVirtual().start(tap::serve);
         return tap;
     }
@@ -40,8 +51,8 @@ public final class Wiretap implements AutoCloseable {
             while (true) {
                 SocketChannel asking = listener.accept();
                 SocketChannel answering = SocketChannel.open(UnixDomainSocketAddress.of(server));
-                var _ = Thread.ofVirtual().start(() -> pump(asking, answering, new ByteArrayOutputStream()));
-                var _ = Thread.ofVirtual().start(() -> pump(answering, asking, answers));
+                var _ = Thread.ofVirtual().start(() -> pump(asking, answering, new ByteArrayOutputStream(), requests));
+                var _ = Thread.ofVirtual().start(() -> pump(answering, asking, answers, UnaryOperator.identity()));
             }
         } catch (ClosedChannelException _) {
             // The recording is over.
@@ -50,15 +61,17 @@ public final class Wiretap implements AutoCloseable {
         }
     }
 
-    private static void pump(SocketChannel from, SocketChannel to, ByteArrayOutputStream kept) {
+    private static void pump(
+            SocketChannel from, SocketChannel to, ByteArrayOutputStream kept, UnaryOperator<String> rewrite) {
         var buffer = ByteBuffer.allocate(1 << 16);
         try (from;
                 to) {
             while (from.read(buffer) >= 0) {
                 kept.write(buffer.array(), 0, buffer.position());
-                buffer.flip();
-                while (buffer.hasRemaining()) {
-                    to.write(buffer);
+                ByteBuffer chunk = StandardCharsets.ISO_8859_1.encode(rewrite.apply(
+                        StandardCharsets.ISO_8859_1.decode(buffer.flip()).toString()));
+                while (chunk.hasRemaining()) {
+                    to.write(chunk);
                 }
                 buffer.clear();
             }

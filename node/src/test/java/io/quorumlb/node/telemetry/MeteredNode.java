@@ -16,7 +16,7 @@ import io.quorumlb.node.core.state.dataplane.TrafficView;
 import io.quorumlb.node.core.state.network.NeighbourKey;
 import io.quorumlb.node.core.state.network.NeighbourView;
 import io.quorumlb.node.core.state.record.NodeReport;
-import io.quorumlb.ovs.pipeline.Handover;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import java.io.File;
 import java.time.Duration;
@@ -74,7 +74,8 @@ final class MeteredNode implements AutoCloseable {
                     () -> List.of(
                             new NodeStanding(new NodeId("n1"), true, false, 0, ""),
                             new NodeStanding(new NodeId("n2"), false, false, 2, "its cable")),
-                    () -> new TrackedConnections(new TreeMap<>(Map.of(7, 12L, Handover.zone(7, Protocol.UDP), 3L))),
+                    () -> new TrackedConnections(
+                            new TreeMap<>(Map.of(7, 12L, new ConntrackZones.ByPoolId().udp(7), 3L))),
                     () -> events,
                     () -> new LogFigures(10, Duration.ofMillis(250), 4, Duration.ofMillis(500), 2, 3, 9),
                     () -> 1_700_000_000_250L));

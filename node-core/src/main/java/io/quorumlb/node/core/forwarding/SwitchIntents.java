@@ -237,7 +237,8 @@ public final class SwitchIntents {
                         step.log.cluster().model(), step.datapath.serving().values()),
                 new TreeSet<>(step.settings.nextHops().values()),
                 step.log.cluster().slotFunction(),
-                step.settings.datapath()));
+                step.settings.datapath(),
+                step.settings.conntrackZones()));
     }
 
     private static ServedListener served(Model model, Listener listener) {

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.state.network.Attachment;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
  * @param featureLevel what it knows of the log: {@link FeatureLevel#known}, or less where an older version is played
  * @param vipRules which addresses may become VIPs
  * @param datapath what forwards the packets of its switch
+ * @param conntrackZones the zones that its flows use
  * @param disk tells the folder of its log from any other; empty where nobody looks
  * @param identity tells the cluster from the one of the same name that it was recovered or restored from; empty if there was none
  */
@@ -41,6 +43,7 @@ public record NodeSettings(
         int featureLevel,
         VipRules vipRules,
         DatapathType datapath,
+        ConntrackZones conntrackZones,
         String disk,
         String identity)
         implements NodeSettingsBuilder.With {
@@ -73,6 +76,7 @@ public record NodeSettings(
                 FeatureLevel.known(),
                 VipRules.NONE,
                 DatapathType.NETDEV,
+                new ConntrackZones.ByPoolId(),
                 "",
                 "");
         if (!voters.contains(self)) {

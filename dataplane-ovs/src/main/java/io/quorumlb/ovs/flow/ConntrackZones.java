@@ -1,0 +1,121 @@
+package io.quorumlb.ovs.flow;
+
+/**
+ * The conntrack zones that a node uses. Zones are local to a switch and appear in no message between nodes, so the nodes of a
+ * cluster may differ in them.
+ */
+public sealed interface ConntrackZones {
+    /** The highest zone that Open vSwitch has. */
+    int ZONE_MAX = 65_535;
+
+    /** Returns the zone of a pool's TCP connections. */
+    int tcp(int poolId);
+
+    /** Returns the zone of a pool's UDP flows. It is separate because some flows are tracked beyond a handover. */
+    int udp(int poolId);
+
+    /** Returns the zone of the connections to a shared member port that this node has announced to the others. */
+    int announced();
+
+    /** Returns the zone of the TCP handshakes on a shared member port. */
+    default int opening() {
+        return announced() + 1;
+    }
+
+    /** Returns the zone of the established connections and UDP flows on a shared member port. */
+    default int established() {
+        return announced() + 2;
+    }
+
+    /** Returns true if the node may use and flush the zone. */
+    boolean contains(int zone);
+
+    /** The layout of a node without a configured range. It spans all zones, and so collides with OVN, which counts from 1 too. */
+    record ByPoolId() implements ConntrackZones {
+        @Override
+        public int tcp(int poolId) {
+            return poolId;
+        }
+
+        @Override
+        public int udp(int poolId) {
+            return (poolId - 1 + ZONE_MAX / 2) % ZONE_MAX + 1;
+        }
+
+        @Override
+        public int announced() {
+            return ZONE_MAX - 2;
+        }
+
+        @Override
+        public boolean contains(int zone) {
+            return zone >= 1 && zone <= ZONE_MAX;
+        }
+
+        @Override
+        public String toString() {
+            return "1-" + ZONE_MAX;
+        }
+    }
+
+    /**
+     * A configured range: three zones for shared member ports, then two for each pool ID. IDs beyond the range wrap around, so
+     * two pools can share their zones.
+     *
+     * @param first lowest zone, at least 1
+     * @param last highest zone, at most 65535
+     */
+    record Range(int first, int last) implements ConntrackZones {
+        private static final int SHARED_PORT_ZONES = 3;
+        private static final int SIZE_MIN = 100;
+
+        /** Checks the bounds and the size. */
+        public Range {
+            if (first < 1 || last > ZONE_MAX || last - first + 1 < SIZE_MIN) {
+                throw new IllegalArgumentException(
+                        "'%d-%d': a range of at least %d zones within 1-%d expected, for example 40000-59999"
+                                .formatted(first, last, SIZE_MIN, ZONE_MAX));
+            }
+        }
+
+        /**
+         * Parses {@code FIRST-LAST}.
+         *
+         * @throws IllegalArgumentException if the text is not a valid range
+         */
+        public static Range parse(String text) {
+            if (!text.matches("[0-9]{1,9}-[0-9]{1,9}")) {
+                throw new IllegalArgumentException(
+                        "'%s': FIRST-LAST expected, for example 40000-59999".formatted(text));
+            }
+            int dash = text.indexOf('-');
+            return new Range(Integer.parseInt(text.substring(0, dash)), Integer.parseInt(text.substring(dash + 1)));
+        }
+
+        @Override
+        public int tcp(int poolId) {
+            int pools = (last - first + 1 - SHARED_PORT_ZONES) / 2;
+            return first + SHARED_PORT_ZONES + 2 * Math.floorMod(poolId - 1, pools);
+        }
+
+        @Override
+        public int udp(int poolId) {
+            return tcp(poolId) + 1;
+        }
+
+        @Override
+        public int announced() {
+            return first;
+        }
+
+        @Override
+        public boolean contains(int zone) {
+            return zone >= first && zone <= last;
+        }
+
+        @Override
+        public String toString() {
+            return first + "-" + last;
+        }
+    }
+}
