@@ -208,7 +208,9 @@ class ForwardingTest {
                 node.api()
                         .getClusterStatus(GetClusterStatusRequest.getDefaultInstance())
                         .getAnsweredBy());
-        var _ = node.commit(Commands.of(Site.SEGMENT));
+        // The node applies an entry with the request ID of the acknowledged write.
+        var acknowledged = (Command.Requested) leaderLog.proposed().getLast();
+        var _ = node.commit(new Command.Requested(acknowledged.origin(), Commands.of(Site.SEGMENT)));
         assertEquals(
                 1,
                 node.api()
