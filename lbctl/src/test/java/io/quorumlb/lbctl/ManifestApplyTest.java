@@ -1,0 +1,128 @@
+package io.quorumlb.lbctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.lbctl.run.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Manifests applied to the example configuration of a dev cluster. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ManifestApplyTest {
+    private RunningDevCluster cluster;
+    private Path directory;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws IOException {
+        directory = temporary;
+        cluster = new RunningDevCluster(23200);
+    }
+
+    @AfterAll
+    void stop() throws InterruptedException {
+        cluster.stop();
+    }
+
+    private Path manifest(String text) throws IOException {
+        return Files.writeString(directory.resolve("site.yaml"), text);
+    }
+
+    @Test
+    void everyExampleAppliesUnchanged() throws IOException {
+        List<Path> examples;
+        try (Stream<Path> files = Files.list(Path.of("..", "docs", "examples"))) {
+            examples = files.sorted().toList();
+        }
+        assertTrue(examples.size() >= 6, examples::toString);
+        // First each one alone, then all together: no example may undo another.
+        examples.forEach(file -> cluster.run("apply --dry-run -f " + file).endsWith(ExitCode.YES));
+        examples.forEach(file -> cluster.run("apply -f " + file).endsWith(ExitCode.YES));
+        examples.forEach(file -> cluster.run("diff -f " + file).endsWith(ExitCode.YES));
+    }
+
+    @Test
+    void manifestGetsTheDefaultsOfTheCommandLine() throws IOException {
+        cluster.run("pool create plain").endsWith(ExitCode.YES);
+        cluster.run("pool create health --path /health").endsWith(ExitCode.YES);
+        cluster.run("pool create quick --monitor tcp --interval 200ms").endsWith(ExitCode.YES);
+        cluster.run("pool create small --slots 256 --algorithm 1").endsWith(ExitCode.YES);
+        cluster.run("listener create plain 10.97.0.1:80 --pool plain").endsWith(ExitCode.YES);
+
+        Ran diff = cluster.run("diff -f " + manifest("""
+                pools:
+                - name: plain
+                - {name: health, monitor: {type: http, path: /health}}
+                - {name: quick, monitor: {type: tcp, interval: 200ms}}
+                - name: small
+                listeners:
+                - {name: plain, vip: 10.97.0.1, port: 80, pool: plain}
+                """));
+
+        assertTrue(diff.endsWith(ExitCode.YES).out().startsWith("nothing to change"), diff::toString);
+    }
+
+    @Test
+    void allErrorsOfTheClusterAreReportedWithTheirLines() throws IOException {
+        Path file = manifest("""
+                pools:
+                - name: broken
+                  slots: 1000
+                  monitor:
+                    path: health
+                    rise: 200
+                members:
+                - {name: a, pool: broken, segment: p2, address: 10.20.0.101}
+                - {name: b, pool: borken, segment: p2, address: 10.20.0.102:80}
+                - name: c
+                  pool: broken
+                  segment: p2
+                  address: 10.77.0.1:80
+                - {name: fine, pool: broken, segment: p2, address: 10.20.0.104:80}
+                listeners:
+                - {name: l, vip: 10.97.0.2, port: 70000, pool: broken}
+                """);
+
+        Ran ran = cluster.run("apply -f " + file).endsWith(ExitCode.NO).writes("");
+
+        List<String> lines = Pattern.compile("site\\.yaml:(\\d+): ")
+                .matcher(ran.err())
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+        assertEquals(List.of("3", "5", "6", "8", "9", "13", "16"), lines, ran::toString);
+        assertEquals(
+                ran.err(),
+                cluster.run("diff -f " + file).endsWith(ExitCode.UNKNOWN).err());
+    }
+
+    @Test
+    void staleExportIsRejectedWithAStepThatWorks() throws IOException {
+        cluster.run("pool create exported --label part=stale").endsWith(ExitCode.YES);
+        Path file = manifest(cluster.run("export -l part=stale").out().replace("rise: 2", "rise: 4"));
+        cluster.run("pool create later").endsWith(ExitCode.YES);
+
+        Ran ran = cluster.run("apply -f " + file).endsWith(ExitCode.NO).says("export again");
+
+        assertFalse(ran.err().contains("try again"), ran::toString);
+        Matcher option = Pattern.compile("--expected-revision \\d+").matcher(ran.err());
+        assertTrue(option.find(), ran::toString);
+        String apply = "apply -f %s %s".formatted(file, option.group());
+        assertEquals(
+                "", cluster.run(apply + " --dry-run").endsWith(ExitCode.YES).err());
+        cluster.run(apply).endsWith(ExitCode.YES);
+    }
+}
