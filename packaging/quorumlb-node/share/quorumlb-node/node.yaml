@@ -16,7 +16,11 @@ cluster:
 data: /var/lib/quorumlb
 
 ovs: {bridge: br-lb, rundir: /run/openvswitch}
-#dataplane: {datapathType: netdev, portType: af_packet}
+dataplane:
+  #datapathType: netdev
+  #portType: af_packet
+  # Clear of the zones of OVN, which counts from 1.
+  conntrackZones: 40000-59999
 
 # The router towards clients.
 uplink: {nextHop: 192.0.2.1}

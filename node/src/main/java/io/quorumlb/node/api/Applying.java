@@ -74,6 +74,7 @@ final class Applying {
         try {
             return find(request, origin, state);
         } catch (StatusRuntimeException first) {
+            RoleThreads.requireCaller();
             throw SiteErrors.complete(first, request, state);
         }
     }
@@ -97,7 +98,8 @@ final class Applying {
                 var write = new Command.Requested(
                         origin.expecting(origin.expectedRevision().orElse(asks ? madeFrom : cluster.revision())),
                         batch);
-                Applied applied = StateMachine.apply(cluster, write);
+                Applied applied = StateMachine.apply(cluster, write, RoleThreads::requireCaller);
+                RoleThreads.requireCaller();
                 if (applied.outcome() instanceof Outcome.Refused refused) {
                     throw Refusals.refused(refused);
                 }

@@ -92,7 +92,8 @@ final class SiteErrors {
             Outcome outcome = switch (plan) {
                 case SitePlan.Fixed(var refused) -> refused;
                 case SitePlan.Changes changes ->
-                    StateMachine.apply(state.cluster(), changes.batch()).outcome();
+                    StateMachine.apply(state.cluster(), changes.batch(), RoleThreads::requireCaller)
+                            .outcome();
             };
             return outcome instanceof Outcome.Refused refused
                     ? Optional.of(Refusals.refused(refused))

@@ -105,7 +105,7 @@ final class TakingBack {
             }
             case UndoPlan.Possible(Command command) -> {
                 var write = new Command.Requested(expecting, command);
-                Applied applied = StateMachine.apply(cluster, write);
+                Applied applied = StateMachine.apply(cluster, write, RoleThreads::requireCaller);
                 if (!(applied.outcome() instanceof Outcome.Refused refused)) {
                     List<Obstacle> obstacles =
                             new ArrayList<>(takenVips(state, applied.state().model()));

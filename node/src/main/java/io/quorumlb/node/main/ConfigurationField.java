@@ -23,6 +23,11 @@ enum ConfigurationField {
             "netdev",
             "who forwards packets: the switch's process (netdev) or the kernel (system)"),
     PORT_TYPE("dataplane.portType", Need.DEFAULT, "af_packet", "how it takes them from the wire: af_packet or af_xdp"),
+    CONNTRACK_ZONES(
+            "dataplane.conntrackZones",
+            Need.OPTIONAL,
+            "40000-59999",
+            "conntrack zones of this node; without it, all zones by pool ID"),
     NEXT_HOP("uplink.nextHop", Need.OPTIONAL, "192.0.2.1", "router towards clients; this one, nextHop6 or both"),
     NEXT_HOP_6("uplink.nextHop6", Need.OPTIONAL, "\"fe80::1\"", "the same for IPv6"),
     UPLINK_PORT("uplink.port", Need.OPTIONAL, "x-uplink", "without links: the bridge's port towards clients"),

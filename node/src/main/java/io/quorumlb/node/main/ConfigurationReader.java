@@ -10,6 +10,7 @@ import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.access.PeerSettings;
 import io.quorumlb.node.core.state.network.Attachment;
 import io.quorumlb.node.setup.NetworkLink;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import java.nio.file.Path;
@@ -182,12 +183,15 @@ final class ConfigurationReader {
                 section.value("datapathType", text -> Forms.oneOf(DatapathType.class, text), otherwise.datapathType());
         Optional<PortType> port =
                 section.value("portType", text -> Forms.oneOf(PortType.class, text), otherwise.portType());
+        Optional<ConntrackZones> zones =
+                section.value("conntrackZones", ConntrackZones.Range::parse, otherwise.conntrackZones());
         section.refuseOthers();
         if (datapath.equals(Optional.of(DatapathType.SYSTEM)) && port.equals(Optional.of(PortType.AF_XDP))) {
             section.problem(
                     "portType", "'af_xdp' needs datapathType 'netdev': the kernel's datapath takes frames itself");
         }
-        return datapath.flatMap(type -> port.map(ports -> new NodeConfiguration.Dataplane(type, ports)));
+        return datapath.flatMap(
+                type -> port.flatMap(ports -> zones.map(range -> new NodeConfiguration.Dataplane(type, ports, range))));
     }
 
     private void refuseSharedLinks(Attachment uplink, SortedMap<String, Attachment> segments) {

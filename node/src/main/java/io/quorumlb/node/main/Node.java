@@ -169,6 +169,7 @@ final class Node {
                 var datapath = new OvsDatapath(
                         bridge,
                         new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
+                        configuration.dataplane().conntrackZones(),
                         new SwitchWatcher(() -> inbox.deliver(new NodeEvent.SwitchTouched()), reason -> {
                             care.hurry();
                             inbox.deliver(new NodeEvent.SwitchLost(reason));

@@ -16,6 +16,7 @@ import io.quorumlb.node.core.state.VipRules;
 import io.quorumlb.node.core.state.network.Attachment;
 import io.quorumlb.node.setup.NetworkLink;
 import io.quorumlb.node.setup.NetworkSettings;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import java.net.InetAddress;
@@ -95,12 +96,13 @@ record NodeConfiguration(
     record Ovs(String bridge, Path rundir) {}
 
     /** What forwards packets, and how it takes them from the networks; whoever makes the bridge makes it so, and the node compares. */
-    record Dataplane(DatapathType datapathType, PortType portType) {
-        static final Dataplane DEFAULT = new Dataplane(DatapathType.NETDEV, PortType.AF_PACKET);
+    record Dataplane(DatapathType datapathType, PortType portType, ConntrackZones conntrackZones) {
+        static final Dataplane DEFAULT =
+                new Dataplane(DatapathType.NETDEV, PortType.AF_PACKET, new ConntrackZones.ByPoolId());
 
         /** Returns true if the switch's process itself takes frames from packet sockets. */
         boolean takesByPacketSocket() {
-            return equals(DEFAULT);
+            return datapathType == DatapathType.NETDEV && portType == PortType.AF_PACKET;
         }
     }
 
@@ -174,7 +176,8 @@ record NodeConfiguration(
                         segments)
                 .withRoster(Roster.configured(nodes))
                 .withVipRules(new VipRules(vipPrefixes))
-                .withDatapath(dataplane.datapathType());
+                .withDatapath(dataplane.datapathType())
+                .withConntrackZones(dataplane.conntrackZones());
     }
 
     /** Returns the same for a node whose cluster began with some of the nodes only: the others have to join it. */

@@ -82,6 +82,8 @@ record NodeFile(
         }
         values.put(ConfigurationField.NODE, self.value());
         values.put(ConfigurationField.CLUSTER_ID, cluster);
+        // Written out, because a file without the field keeps the zones that earlier releases used.
+        values.put(ConfigurationField.CONNTRACK_ZONES, ConfigurationField.CONNTRACK_ZONES.usual());
         nextHops.forEach((family, router) -> {
             boolean four = family == IpFamily.IPV4;
             values.put(

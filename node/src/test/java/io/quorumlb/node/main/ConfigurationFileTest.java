@@ -13,6 +13,7 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.access.PeerSettings;
 import io.quorumlb.node.core.state.network.Attachment;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import java.nio.charset.Charset;
@@ -93,7 +94,9 @@ class ConfigurationFileTest {
         assertEquals(new NodeConfiguration.Ports(7501, 7502, 7500, 7503, 7580), configuration.ports());
         assertEquals(Path.of("/var/lib/quorumlb"), configuration.data());
         assertEquals(new NodeConfiguration.Ovs("br-lb", Path.of("/run/openvswitch")), configuration.ovs());
-        assertEquals(new NodeConfiguration.Dataplane(DatapathType.NETDEV, PortType.AF_XDP), configuration.dataplane());
+        assertEquals(
+                new NodeConfiguration.Dataplane(DatapathType.NETDEV, PortType.AF_XDP, new ConntrackZones.ByPoolId()),
+                configuration.dataplane());
         assertEquals(
                 List.of(IpPrefix.parse("10.99.0.0/24"), IpPrefix.parse("fd00:99::/64")), configuration.vipPrefixes());
         assertEquals(
@@ -124,7 +127,8 @@ class ConfigurationFileTest {
 
         assertEquals(new NodeConfiguration.Ports(7401, 7402, 7400, 7403, 7480), configuration.ports());
         assertEquals(
-                new NodeConfiguration.Dataplane(DatapathType.NETDEV, PortType.AF_PACKET), configuration.dataplane());
+                new NodeConfiguration.Dataplane(DatapathType.NETDEV, PortType.AF_PACKET, new ConntrackZones.ByPoolId()),
+                configuration.dataplane());
         assertEquals(
                 new NodeConfiguration.Election(Duration.ofMillis(500), Duration.ofMillis(1000)),
                 configuration.election());
