@@ -113,6 +113,7 @@ public final class NodeCore {
                 MemberProbing.probeFinished(step, memberId, number, result);
             case NodeEvent.ProbeNotMade(int memberId, long number, String trouble) ->
                 MemberProbing.probeNotMade(step, memberId, number, trouble);
+            case NodeEvent.EffectFailed(String effect, String error) -> Containment.effectFailed(step, effect, error);
             case NodeEvent.PathNotLooked(String trouble) -> NetworkPolling.cannotAsk(step, trouble);
             case NodeEvent.GossipReceived(var from, var message) -> GossipExchange.received(step, from, message);
             case NodeEvent.LogAdvanced(long index, var cluster) -> LogFollowing.advanced(step, index, cluster);

@@ -48,7 +48,12 @@ final class EffectFailures {
         if (logged.add(kind + " " + cause.getClass().getName())) {
             LOG.error("event=effect-failed internal error effect={}", kind, cause);
         }
-        return PlainText.of(cause.toString(), ERROR_LENGTH_MAX);
+        String error = PlainText.of(cause.toString(), ERROR_LENGTH_MAX);
+        // A probe's result event reports the error together with the member.
+        if (!(effect instanceof NodeEffect.Probe)) {
+            events.accept(new NodeEvent.EffectFailed(kind, error));
+        }
+        return error;
     }
 
     private static Optional<NodeEvent> result(NodeEffect effect, String error) {

@@ -28,6 +28,7 @@ import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -50,6 +51,7 @@ class EffectPerformerTest {
     private static final NodeEffect.Withdraw WITHDRAW = new NodeEffect.Withdraw("test");
 
     private final BlockingQueue<NodeEvent> answers = new LinkedBlockingQueue<>();
+    private final List<String> failed = new ArrayList<>();
 
     @Test
     void whileTheAnnouncerIsBusyOnlyTheLatestCallWaits() throws InterruptedException {
@@ -201,6 +203,7 @@ class EffectPerformerTest {
             assertInstanceOf(NodeEvent.PathNotLooked.class, next());
             performer.accept(new NodeEffect.AskNeighbours(List.of()));
             assertInstanceOf(NodeEvent.NeighboursNotAsked.class, next());
+            assertEquals(List.of("Propose", "ReadBarrier", "LookAtPath", "AskNeighbours"), failed);
             performer.accept(new NodeEffect.ConnectNodes(new TreeMap<>()));
             performer.accept(new NodeEffect.ReadNetwork());
             performer.accept(new NodeEffect.ReadNetwork());
@@ -226,7 +229,13 @@ class EffectPerformerTest {
     }
 
     private NodeEvent next() throws InterruptedException {
-        return Optional.ofNullable(answers.poll(30, TimeUnit.SECONDS)).orElseThrow();
+        NodeEvent event =
+                Optional.ofNullable(answers.poll(30, TimeUnit.SECONDS)).orElseThrow();
+        if (event instanceof NodeEvent.EffectFailed failure) {
+            failed.add(failure.effect());
+            return next();
+        }
+        return event;
     }
 
     private EffectPerformer performer(Announcer announcer, Datapath datapath) {

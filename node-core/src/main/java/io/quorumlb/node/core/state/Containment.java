@@ -3,6 +3,7 @@ package io.quorumlb.node.core.state;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.record.Defect;
 import java.util.Locale;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -42,6 +43,15 @@ public final class Containment {
                 defect.task(),
                 defect.error());
         step.news = true;
+    }
+
+    /** Records an exception that the shell caught while it performed an effect. */
+    public static void effectFailed(StepContext step, String effect, String error) {
+        var defect = new Defect(Defect.Scope.NODE, 0, effect, error, new TreeSet<>());
+        if (!step.defects.contains(defect)) {
+            announce(step, defect);
+        }
+        step.defects = step.defects.with(defect, step.now);
     }
 
     private static boolean run(StepContext step, Defect.Scope scope, int id, String task, Runnable work) {

@@ -39,6 +39,9 @@ public sealed interface NodeEvent {
     /** Another node's data path was not looked at, for a reason of this node's own. */
     record PathNotLooked(String trouble) implements NodeEvent {}
 
+    /** An effect of this kind threw an unexpected exception. Its own result event, if it has one, is delivered too. */
+    record EffectFailed(String effect, String error) implements NodeEvent {}
+
     /** A peer sent a message, of itself and of others it has heard. */
     record GossipReceived(NodeId from, GossipMessage message) implements NodeEvent {}
 
