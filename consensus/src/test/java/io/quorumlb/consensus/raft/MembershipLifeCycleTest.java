@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.RaftMembers;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
@@ -220,6 +221,24 @@ class MembershipLifeCycleTest {
 
             cluster.node(N1).close();
             cluster.writeAndAwait(n3);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void committedVoterThatRatisLacksIsReported() throws Exception {
+        try (var cluster = new MembershipCluster(directory, 2)) {
+            cluster.found(1);
+            TestNode n2 = cluster.admit(N2, 2, VotingRole.JOINING);
+            cluster.setRole(N2, VotingRole.VOTER);
+            RatisLog n1 = cluster.node(N1).log();
+            cluster.await(
+                    "the difference is reported",
+                    () -> n1.members().voterDifferences().size() == 1);
+            assertEquals(Set.of(N2), n1.members().unreplicated());
+
+            n2.open();
+            cluster.await("the difference ends", () -> n1.members().equals(RaftMembers.AS_COMMITTED));
         }
     }
 
