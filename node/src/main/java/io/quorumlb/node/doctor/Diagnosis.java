@@ -86,6 +86,10 @@ public final class Diagnosis {
 
     /** A leader tells of others what they may tell of themselves. */
     private void take(Finding finding) {
+        if (finding.getCode().equals(FindingCode.NO_QUORUM.code())) {
+            takeNoQuorum(finding);
+            return;
+        }
         boolean told = found.stream()
                 .anyMatch(other -> other.getNode().equals(finding.getNode())
                         && other.getCode().equals(finding.getCode())
@@ -95,6 +99,14 @@ public final class Diagnosis {
                                 || other.getCode().equals(FindingCode.DEAF_LEADER.code())));
         if (!told) {
             found.add(finding);
+        }
+    }
+
+    /** Lists a lost quorum once and first, because it explains most other findings. A known leader refutes it. */
+    private void takeNoQuorum(Finding finding) {
+        if (QuorumFindings.leader(view).isEmpty()
+                && found.stream().noneMatch(other -> other.getCode().equals(finding.getCode()))) {
+            found.addFirst(finding);
         }
     }
 

@@ -131,6 +131,9 @@ public final class Doctor implements AutoCloseable {
 
     private static List<Judgement> ofState(NodeState now, MonotonicTime time) {
         List<Judgement> found = new ArrayList<>(LocalJudge.of(Symptoms.of(now, time)));
+        QuorumFindings.of(now, time).ifPresent(found::add);
+        found.addAll(RouteFindings.of(
+                now.settings().self().value(), now.announcement().report()));
         found.addAll(LocalJudge.ofService(UnservedListeners.of(now.cluster())));
         new UnobservedMembers(now, time)
                 .describeAll()

@@ -2,6 +2,11 @@ package io.quorumlb.node.doctor;
 
 /** Every kind of finding; docs/runbook.md has the same codes and remedies. The order is that in which they are shown. */
 enum FindingCode {
+    NO_QUORUM(
+            "no-quorum",
+            Severity.ERROR,
+            "Start the missing controllers or repair the control network; forwarding continues meanwhile. If a majority"
+                    + " of the voters is lost permanently, use lbnode recover."),
     POOL_EMPTY(
             "pool-empty",
             Severity.ERROR,
@@ -87,6 +92,15 @@ enum FindingCode {
             "bird-down",
             Severity.ERROR,
             "Look whether BIRD runs and at its log: without it the node gets no traffic; the supervisor restarts it."),
+    VIP_NOT_EXPORTED(
+            "vip-not-exported",
+            Severity.ERROR,
+            "Run birdc show protocols all on the node and check the router: the node gets no traffic for these VIPs"
+                    + " until an Established session of their address family exports them."),
+    NO_LEADER(
+            "no-leader",
+            Severity.ERROR,
+            "Check the Raft port between this node and the leader: the node forwards by the last tables it received."),
     ANNOUNCER(
             "announcer-trouble",
             Severity.ERROR,
@@ -133,6 +147,11 @@ enum FindingCode {
             Severity.WARNING,
             "Clients are served. Mend the member or node that is named; lbctl member explain POOL/MEMBER shows what each"
                     + " node has found."),
+    BGP_SESSION_DOWN(
+            "bgp-session-down",
+            Severity.WARNING,
+            "Run birdc show protocols all on the node and check the router's side of the session. Remove an unused"
+                    + " session from BIRD's configuration."),
     DISK_SLOW(
             "disk-slow",
             Severity.WARNING,

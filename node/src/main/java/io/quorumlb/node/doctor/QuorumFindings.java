@@ -1,0 +1,60 @@
+package io.quorumlb.node.doctor;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.node.core.report.ClusterView;
+import io.quorumlb.node.core.report.ClusterView.NodeView;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.LastCommit;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Detects a lost Raft quorum. An ordinary election is over before it counts as one. */
+final class QuorumFindings {
+    private QuorumFindings() {}
+
+    /**
+     * Returns the finding of a node that has had no leader for longer than an election takes: about the cluster if no
+     * node that it hears leads, otherwise about this node alone.
+     */
+    static Optional<Judgement> of(NodeState state, MonotonicTime now) {
+        Duration leaderless = LastCommit.leaderless(state, now);
+        if (leaderless.isZero()) {
+            return Optional.empty();
+        }
+        ClusterView view = ClusterViews.of(state, now);
+        Optional<NodeView> leader = leader(view);
+        if (leader.isPresent()) {
+            return Optional.of(new Judgement(
+                    state.settings().self().value(),
+                    FindingCode.NO_LEADER,
+                    "the node has had no Raft leader for %d s, although %s leads"
+                            .formatted(leaderless.toSeconds(), leader.get().node())));
+        }
+        String silent = view.nodes().stream()
+                .filter(node -> !node.reachable())
+                .map(node -> "; %s %s".formatted(node.node(), ClusterViews.unreachable(node)))
+                .collect(Collectors.joining());
+        return Optional.of(new Judgement(
+                "",
+                FindingCode.NO_QUORUM,
+                "no Raft leader for %d s as seen from %s, and an election needs %d of %d voters: writes fail and a member that dies keeps its traffic%s"
+                        .formatted(
+                                leaderless.toSeconds(),
+                                state.settings().self(),
+                                state.settings().majority(),
+                                state.settings().voters().size(),
+                                silent)));
+    }
+
+    /** Returns a node whose fresh report claims the leadership. */
+    static Optional<NodeView> leader(ClusterView view) {
+        return view.nodes().stream()
+                .filter(node -> node.freshReport()
+                        .filter(report -> report.leadership() instanceof Leadership.Leading)
+                        .isPresent())
+                .findFirst();
+    }
+}

@@ -1,0 +1,23 @@
+package io.quorumlb.node.doctor;
+
+import io.quorumlb.node.core.state.record.RouteReport;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Turns a node's BGP sessions and unexported VIPs into findings. */
+final class RouteFindings {
+    private RouteFindings() {}
+
+    static List<Judgement> of(String node, RouteReport routes) {
+        List<Judgement> found = new ArrayList<>();
+        routes.exportProblems()
+                .forEach(problem -> found.add(new Judgement(node, FindingCode.VIP_NOT_EXPORTED, problem)));
+        routes.sessions().stream()
+                .filter(session -> !session.established())
+                .forEach(session -> found.add(new Judgement(
+                        node,
+                        FindingCode.BGP_SESSION_DOWN,
+                        "BGP session %s is not Established: %s".formatted(session.name(), session.state()))));
+        return found;
+    }
+}

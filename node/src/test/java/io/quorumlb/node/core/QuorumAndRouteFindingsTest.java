@@ -1,0 +1,88 @@
+package io.quorumlb.node.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.network.RouteExports;
+import io.quorumlb.node.core.state.record.BgpSession;
+import io.quorumlb.node.doctor.Diagnosis;
+import io.quorumlb.node.doctor.Doctor;
+import io.quorumlb.proto.v1.Finding;
+import io.quorumlb.proto.v1.FindingSeverity;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The doctor's findings for a cluster that has lost its quorum or its BGP sessions. */
+@Tag("slow")
+class QuorumAndRouteFindingsTest {
+    private final SimCluster cluster = SimCluster.converged();
+
+    /** Returns the findings that n1 collects from the running nodes. */
+    private List<Finding> findings() {
+        NodeState n1 = cluster.node(Site.N1).state();
+        List<Diagnosis.Answer> answers = cluster.nodes().stream()
+                .filter(node -> !node.frozen)
+                .map(node -> new Diagnosis.Answer(
+                        node.self, Doctor.withoutSurroundings(node.state(), cluster.now()), 0, Long.MAX_VALUE))
+                .toList();
+        return Diagnosis.of(
+                        Site.N1, ClusterViews.of(n1, cluster.now()), ServiceStandings.of(n1, cluster.now()), answers)
+                .getFindingsList();
+    }
+
+    private List<String> codes() {
+        return findings().stream()
+                .map(finding -> (finding.getNode() + " " + finding.getCode()).strip())
+                .toList();
+    }
+
+    @Test
+    void lostQuorumIsTheFirstError() {
+        cluster.node(Site.N2).frozen = true;
+        cluster.node(Site.N3).frozen = true;
+        cluster.log.loseLeader();
+        cluster.run(Duration.ofSeconds(5));
+        assertEquals(List.of("no-quorum", "service-degraded"), codes());
+        Finding first = findings().getFirst();
+        assertEquals(FindingSeverity.FINDING_SEVERITY_ERROR, first.getSeverity());
+        assertTrue(first.getProblem().matches(".*2 of 3 voters.*n2 unreachable.*n3 unreachable.*"), first::getProblem);
+    }
+
+    @Test
+    void electionIsNoFindingAndLostQuorumIsListedOnce() {
+        cluster.log.loseLeader();
+        cluster.run(Duration.ofSeconds(1));
+        assertEquals(List.of(), codes());
+        cluster.run(Duration.ofSeconds(4));
+        assertEquals(List.of("no-quorum"), codes());
+    }
+
+    @Test
+    void nodeCutOffFromTheLeaderIsNotALostQuorum() {
+        cluster.log.cutOff.add(Site.N3);
+        cluster.node(Site.N3).deliver(new NodeEvent.LeadershipChanged(new Leadership.Searching(9)));
+        cluster.run(Duration.ofSeconds(5));
+        assertEquals(List.of("n3 no-leader"), codes());
+    }
+
+    @Test
+    void lostSessionsAreNamedOnEachNode() {
+        for (NodeDriver node : cluster.nodes()) {
+            node.network = node.network.withRoutes(new RouteExports(
+                    node.state().announcement().vips(),
+                    new TreeSet<>(),
+                    false,
+                    List.of(new BgpSession("router", false, "Active"))));
+        }
+        cluster.run(Duration.ofSeconds(2));
+        assertEquals(List.of("service-down", "n1 vip-not-exported", "n1 bgp-session-down"), codes().subList(0, 3));
+    }
+}
