@@ -8,10 +8,12 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.query.Symptom;
 import io.quorumlb.node.core.query.Symptoms;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.record.CommittedDigest;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -61,12 +63,13 @@ class CommittedStateCheckTest {
                 .filter(node -> node.state().leadership() instanceof Leadership.Leading)
                 .findFirst()
                 .orElseThrow();
-        leader.deliver(new NodeEvent.LogAdvanced(
-                leader.state().appliedIndex(), bitFlipped(leader.state().cluster())));
-        assertEquals(List.of(), leader.wanted(NodeEffect.HandOver.class));
         cluster.run(LOOKED);
+        assertEquals(List.of(), leader.wanted(NodeEffect.HandOver.class));
+        long index = leader.state().committed().known().orElseThrow().index();
+        leader.deliver(new NodeEvent.CommittedDigested(new CommittedDigest(index, new Digest("0".repeat(64)))));
+        cluster.run(Duration.ofSeconds(1));
         List<NodeEffect.HandOver> transfers = leader.wanted(NodeEffect.HandOver.class);
-        assertEquals(1, transfers.size());
+        assertEquals(1, transfers.size(), () -> leader.state().committed() + " " + leader.said(""));
         assertTrue(transfers.getFirst().reason().startsWith("what is committed differs"), transfers::toString);
     }
 
