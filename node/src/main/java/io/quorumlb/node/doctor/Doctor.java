@@ -51,6 +51,7 @@ public final class Doctor implements AutoCloseable {
      * @param conntrackSysctls the sysctls that the datapath depends on; none for the userspace datapath
      * @param unheard asks the kernel whether it has nobody to hand new packets to
      * @param differences asks the switch how the bridge is made otherwise than configured; throws if it does not answer
+     * @param zoneConflicts lists the other bridges that use conntrack zones of this node; throws if the database is unreachable
      * @param certificates says until when the node's certificates are good
      * @param strangers says who was refused where only nodes speak with each other, in no order
      * @param readableSecrets says which files with secrets everybody on the machine may read
@@ -67,6 +68,7 @@ public final class Doctor implements AutoCloseable {
             List<ConntrackSysctl> conntrackSysctls,
             Callable<Boolean> unheard,
             Callable<List<String>> differences,
+            Callable<List<String>> zoneConflicts,
             Supplier<CertificateReport> certificates,
             Supplier<List<AuditRecord>> strangers,
             Supplier<List<Path>> readableSecrets,

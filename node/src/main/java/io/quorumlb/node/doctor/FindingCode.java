@@ -79,6 +79,11 @@ enum FindingCode {
             Severity.ERROR,
             "Turn it off outside the node, for virtio-net in the hypervisor (guest_tso4=off,guest_tso6=off), or use"
                     + " the kernel datapath: the switch drops coalesced segments, and bulk TCP stalls."),
+    CONNTRACK_ZONES_SHARED(
+            "conntrack-zones-shared",
+            Severity.ERROR,
+            "Set dataplane.conntrackZones in node.yaml to a free range such as 40000-59999 and restart the controller"
+                    + " while no handover runs: until then a drain can flush that bridge's connections."),
     GUARD_MISSING(
             "guard-missing",
             Severity.ERROR,

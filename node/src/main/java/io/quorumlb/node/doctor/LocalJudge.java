@@ -50,6 +50,10 @@ final class LocalJudge {
             // A switch that cannot be asked is told by the node's own state.
             differences.forEach(sentence -> judge.add(FindingCode.DATAPLANE_DIFFERS, sentence));
         }
+        if (surroundings.zoneConflicts() instanceof Read.Known<List<String>>(var conflicts)) {
+            // An unreachable database has its own finding.
+            conflicts.forEach(message -> judge.add(FindingCode.CONNTRACK_ZONES_SHARED, message));
+        }
         CertificateReport certificates = surroundings.certificates();
         certificates.clients().ifPresent(end -> judge.certificate("clients", end, surroundings.now()));
         certificates.peers().ifPresent(end -> judge.certificate("other nodes", end, surroundings.now()));

@@ -29,6 +29,7 @@ import java.util.TreeSet;
  * @param watchdog why nobody would take the routes back if the controller died; empty if somebody would
  * @param unheard true if the kernel has nobody to hand new packets to
  * @param differences how the bridge is made otherwise than configured
+ * @param zoneConflicts other bridges that use conntrack zones of this node
  * @param certificates until when they are good
  * @param strangers who was refused where only nodes speak with each other
  * @param readableSecrets files with secrets that everybody on the machine may read
@@ -47,6 +48,7 @@ record Surroundings(
         Optional<String> watchdog,
         Read<Boolean> unheard,
         Read<List<String>> differences,
+        Read<List<String>> zoneConflicts,
         CertificateReport certificates,
         List<AuditRecord> strangers,
         List<Path> readableSecrets,

@@ -55,6 +55,7 @@ final class SurroundingsReader {
                 watchdog(places.lease(), now),
                 asked(places.unheard()),
                 asked(places.differences()),
+                asked(places.zoneConflicts()),
                 places.certificates().get(),
                 places.strangers().get(),
                 places.readableSecrets().get(),

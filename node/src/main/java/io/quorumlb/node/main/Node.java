@@ -363,6 +363,7 @@ final class Node {
                         : List.of(),
                 () -> configuration.dataplane().datapathType() == DatapathType.SYSTEM && KernelDatapath.unheard(),
                 () -> DataplaneCheck.differences(configuration, DatapathForm.read(bridge)),
+                () -> ZoneConflicts.find(bridge, configuration.dataplane()),
                 certificates::get,
                 access::strangers,
                 () -> Stream.concat(access.readableSecrets().stream(), peers.readableSecrets().stream())

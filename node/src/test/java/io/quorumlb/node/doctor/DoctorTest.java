@@ -52,6 +52,7 @@ class DoctorTest {
                 List.of(),
                 () -> false,
                 differences,
+                List::of,
                 () -> CertificateReport.NONE,
                 List::of,
                 List::of,

@@ -42,6 +42,7 @@ class LocalJudgeTest {
     private Optional<String> watchdog = Optional.empty();
     private Read<Boolean> unheard = new Read.Known<>(false);
     private Read<List<String>> differences = new Read.Known<>(List.of());
+    private final List<String> zoneConflicts = new ArrayList<>();
     private CertificateReport certificates = CertificateReport.NONE;
     private List<AuditRecord> strangers = List.of();
     private final List<Path> secrets = new ArrayList<>();
@@ -70,6 +71,7 @@ class LocalJudgeTest {
                 watchdog,
                 unheard,
                 differences,
+                new Read.Known<>(zoneConflicts),
                 certificates,
                 strangers,
                 secrets,
@@ -122,6 +124,12 @@ class LocalJudgeTest {
                         "n1 conntrack-sysctl: net.netfilter.nf_conntrack_tcp_timeout_unacknowledged is 300, must be at"
                                 + " least 86400"),
                 found());
+    }
+
+    @Test
+    void zonesSharedWithAnotherBridgeAreReported() {
+        zoneConflicts.add("bridge br-int uses zone 1");
+        assertEquals(List.of("n1 conntrack-zones-shared: bridge br-int uses zone 1"), found());
     }
 
     @Test

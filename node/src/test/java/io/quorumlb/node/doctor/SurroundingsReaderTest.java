@@ -41,6 +41,7 @@ class SurroundingsReaderTest {
                 List.of(ConntrackSysctl.values()),
                 () -> false,
                 differences,
+                List::of,
                 () -> CertificateReport.NONE,
                 List::of,
                 List::of,
