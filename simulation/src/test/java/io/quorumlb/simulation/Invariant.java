@@ -54,6 +54,8 @@ enum Invariant {
     HEALTH_CHANGES_UNDER_WRITE_LOAD,
     /** A reply says that it comes from the VIP that the client has asked, at whichever node it comes in. */
     REPLIES_NAME_THE_VIP,
+    /** A service reported as serving is reachable, and one reported as down is not, but for stale reports. */
+    STATUS_MATCHES_REACHABILITY,
     /** A node in maintenance announces nothing once its routes have gone, whatever becomes of it. */
     MAINTENANCE_LASTS,
     /** After all faults have healed the cluster converges by itself, on the truth, within the bound. */

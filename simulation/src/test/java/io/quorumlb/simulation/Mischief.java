@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.network.RouteExports;
 import io.quorumlb.node.core.state.record.GossipMessage;
 import io.quorumlb.node.core.state.record.Heartbeat;
 import io.quorumlb.node.core.state.record.RecordDelta;
@@ -136,6 +137,15 @@ final class Mischief {
             case HOLDS_NEVER_END ->
                 effect instanceof NodeEffect.Propose(Command.PassTime _) ? Optional.empty() : Optional.of(effect);
             default -> Optional.of(effect);
+        };
+    }
+
+    /** Returns what a node reads from its BIRD. */
+    RouteExports exports(RouteExports actual) {
+        return switch (planted) {
+            case IGNORES_BGP_SESSIONS -> RouteExports.all(actual.offered());
+            case MISSES_EXPORTS -> RouteExports.NONE;
+            default -> actual;
         };
     }
 

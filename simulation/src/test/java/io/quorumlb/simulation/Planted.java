@@ -38,6 +38,10 @@ enum Planted {
     HOLDS_NEVER_END,
     /** A switch gives packets to all enabled members though some are up. */
     OPENS_WITHOUT_NEED,
+    /** Routes count as exported although the BGP session is down. */
+    IGNORES_BGP_SESSIONS,
+    /** Exported routes are not seen. */
+    MISSES_EXPORTS,
     /** A bundle is applied in part. */
     HALF_A_BUNDLE,
     /** A node of an older version is taken for one of this. */

@@ -42,6 +42,8 @@ class PlantedFaultsTest {
                         Planted.COUNTS_NOT_CONSECUTIVELY,
                         19,
                         EnumSet.of(Invariant.VERDICT_BY_MAJORITY, Invariant.BLIND_OBSERVER_CHANGES_NOTHING)),
+                Arguments.of(Planted.IGNORES_BGP_SESSIONS, 2, EnumSet.of(Invariant.STATUS_MATCHES_REACHABILITY)),
+                Arguments.of(Planted.MISSES_EXPORTS, 1, EnumSet.of(Invariant.STATUS_MATCHES_REACHABILITY)),
                 Arguments.of(Planted.NUMBERS_BY_CLOCK, 1, EnumSet.of(Invariant.NUMBERS_WITHOUT_GAPS)),
                 Arguments.of(Planted.FORGETS_INCARNATIONS, 1, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
                 Arguments.of(

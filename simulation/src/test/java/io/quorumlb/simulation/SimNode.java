@@ -26,6 +26,7 @@ final class SimNode {
 
     final NodeId id;
     final SimSwitch ovs;
+    final SimBird bird;
     private final World world;
     private final NodeClock clock;
     private final CoreEdge edge;
@@ -52,6 +53,7 @@ final class SimNode {
         this.id = id;
         this.clock = NodeClock.drawn(dice.fork("clock"));
         this.ovs = new SimSwitch(world, this, dice.fork("switch"));
+        this.bird = new SimBird(world, this);
         this.edge = new CoreEdge(world, this, dice.fork("edge"));
         this.state = initial(1);
     }
@@ -162,7 +164,7 @@ final class SimNode {
             gossipWaiting--;
             return;
         }
-        inbox.add(event);
+        inbox.add(bird.withExports(event));
         wake();
     }
 
@@ -221,6 +223,7 @@ final class SimNode {
         step.effects().forEach(effect -> {
             world.noteEffect(this, effect);
             world.checks.wanted(this, effect);
+            bird.perform(effect);
             world.mischief.outgoing(this, effect).ifPresent(edge::perform);
         });
         world.checks.after(this, taken);

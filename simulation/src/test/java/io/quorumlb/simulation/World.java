@@ -47,6 +47,11 @@ final class World {
             int level = nodes.size() < settings.old() ? settings.oldLevel() : FeatureLevel.known();
             nodes.put(id, new SimNode(this, id, level, dice.fork("node " + id)));
         }
+        new StatusChecks(this).watch();
+        // The other kinds of run rely on undisturbed nodes that can take over traffic.
+        if (settings.kind() == Settings.Kind.ANYTHING) {
+            SimBird.planSessionLosses(this, dice.fork("BGP sessions"));
+        }
     }
 
     List<SimNode> nodes() {

@@ -1,0 +1,73 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.network.RouteExports;
+import io.quorumlb.node.core.state.record.BgpSession;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** A node's BIRD and its BGP session with the router. Both outlive the controller. */
+final class SimBird {
+    private final World world;
+    private final SimNode node;
+    private SortedSet<IpAddress> routes = new TreeSet<>();
+    private int sessionFaults;
+
+    SimBird(World world, SimNode node) {
+        this.world = world;
+        this.node = node;
+    }
+
+    /**
+     * Plans up to two session losses, each of one node or of all. They have their own random stream, so the seed's other
+     * faults stay the same, and many outlast {@link StatusChecks#STALENESS_MAX}.
+     */
+    static void planSessionLosses(World world, Dice dice) {
+        for (int i = dice.below(3); i > 0; i--) {
+            List<SimNode> nodes = dice.percent(30) ? world.nodes() : List.of(dice.pick(world.nodes()));
+            Duration start = dice.between(Duration.ZERO, world.settings.faults());
+            Duration end = start.plus(dice.millis(500, 20_000));
+            for (SimNode node : nodes) {
+                world.scheduler.after(start, () -> node.bird.changeSession(1, "FAULT"));
+                world.scheduler.after(end, () -> node.bird.changeSession(-1, "HEALS"));
+            }
+        }
+    }
+
+    private void changeSession(int faults, String verb) {
+        sessionFaults += faults;
+        world.note(() -> "%s BGP session of %s is down".formatted(verb, node.id));
+    }
+
+    /** Applies an effect that changes the routes; ignores any other. */
+    void perform(NodeEffect effect) {
+        if (effect instanceof NodeEffect.Announce(var vips)) {
+            routes = vips;
+        } else if (effect instanceof NodeEffect.Withdraw) {
+            routes = new TreeSet<>();
+        }
+    }
+
+    /** Returns true if the router has a route to the VIP through this node, with or without a prepended AS path. */
+    boolean advertises(IpAddress vip) {
+        return sessionFaults == 0 && routes.contains(vip);
+    }
+
+    /** Adds BIRD's exports to a network poll, as a real node does; returns any other event unchanged. */
+    NodeEvent withExports(NodeEvent event) {
+        if (!(event instanceof NodeEvent.NetworkRead(var view))) {
+            return event;
+        }
+        boolean established = sessionFaults == 0;
+        var exports = new RouteExports(
+                routes,
+                established ? routes : new TreeSet<>(),
+                !routes.isEmpty() && !node.announced(),
+                List.of(new BgpSession("router", established, established ? "Established" : "Active")));
+        return new NodeEvent.NetworkRead(view.withRoutes(world.mischief.exports(exports)));
+    }
+}

@@ -1,0 +1,172 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.ServiceStanding;
+import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.state.RouteState;
+import io.quorumlb.simulated.ovs.Packet;
+import io.quorumlb.simulated.ovs.Verdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Compares the status that each node reports for each committed listener with the path of a client's packet: a route
+ * at the router, then the flows of that node's switch.
+ */
+final class StatusChecks {
+    /**
+     * How long a status may be wrong without interruption. BIRD is read every second, a report counts as fresh for two,
+     * and a damaged switch is noticed by the next audit, after up to two more and one slow call.
+     */
+    static final Duration STALENESS_MAX = Duration.ofSeconds(5).plus(SimSwitch.CALL_MAX);
+
+    /** One client is enough unless a fault has removed the flow of its slot. */
+    private static final int CLIENTS = 8;
+
+    private static final Duration PERIOD = Duration.ofMillis(500);
+
+    private final World world;
+
+    /** Since when a status has been wrong in every sample, by reporting node, listener and status. */
+    private SortedMap<String, Long> wrongSince = new TreeMap<>();
+
+    StatusChecks(World world) {
+        this.world = world;
+    }
+
+    /** Samples from now on. */
+    void watch() {
+        world.scheduler.after(PERIOD, () -> {
+            check();
+            watch();
+        });
+    }
+
+    private void check() {
+        SortedMap<String, Long> wrong = new TreeMap<>();
+        for (SimNode observer : world.nodes()) {
+            if (!observer.acting()) {
+                continue;
+            }
+            for (ServiceStanding service : ServiceStandings.of(observer.state(), observer.now())) {
+                if (isCurrent(observer.state().cluster(), service.listener())) {
+                    contradiction(observer, service).ifPresent(fact -> {
+                        String claim = "%s reports listener %s as %s"
+                                .formatted(observer.id, service.listener().name(), service.state());
+                        long since = wrongSince.getOrDefault(claim, world.now());
+                        if (world.now() - since > STALENESS_MAX.toNanos()) {
+                            throw new Violation(
+                                    Invariant.STATUS_MATCHES_REACHABILITY,
+                                    "%s %s for over %d ms, but %s"
+                                            .formatted(claim, service.reasons(), STALENESS_MAX.toMillis(), fact));
+                        }
+                        wrong.put(claim, since);
+                    });
+                }
+            }
+        }
+        wrongSince = wrong;
+    }
+
+    /** A node that is cut off from the log reports on the configuration that it has, which may be gone. */
+    private boolean isCurrent(ClusterState seen, Listener listener) {
+        ClusterState latest = world.checks.canon.latest();
+        return listener.equals(latest.model().listeners().get(listener.id()))
+                && seen.model().disabledVips().equals(latest.model().disabledVips())
+                && servingPool(seen, listener) == servingPool(latest, listener)
+                && seen.empty(servingPool(seen, listener)) == latest.empty(servingPool(latest, listener));
+    }
+
+    private static int servingPool(ClusterState cluster, Listener listener) {
+        return cluster.model()
+                .fallbackOf(listener)
+                .filter(_ -> cluster.empty(listener.poolId()))
+                .map(Pool::id)
+                .orElse(listener.poolId());
+    }
+
+    private Optional<String> contradiction(SimNode observer, ServiceStanding service) {
+        Listener listener = service.listener();
+        return switch (service.state()) {
+            case SERVING ->
+                unreachable(listener)
+                        .or(() -> world.nodes().stream()
+                                .filter(node -> expected(observer, node) && !node.bird.advertises(listener.vip()))
+                                .findFirst()
+                                .map(node -> "the router has no route through " + node.id));
+            case DEGRADED -> unreachable(listener);
+            case DOWN ->
+                world.nodes().stream()
+                        .filter(node -> observable(observer, node)
+                                && reaches(node, listener, packet -> isEligible(listener, packet)))
+                        .findFirst()
+                        .map(node -> "clients reach an eligible member through " + node.id);
+            case IDLE -> Optional.empty();
+        };
+    }
+
+    private Optional<String> unreachable(Listener listener) {
+        return world.nodes().stream().anyMatch(node -> reaches(node, listener, _ -> true))
+                ? Optional.empty()
+                : Optional.of("no client reaches a member");
+    }
+
+    /** Returns true if {@code serving} claims that the node carries traffic. */
+    private static boolean expected(SimNode observer, SimNode node) {
+        return observer.state().settings().nodes().contains(node.id)
+                && observer.state().cluster().nodes().carries(node.id);
+    }
+
+    /** A switch also forwards without a controller, or with one that is still starting. No report can show that. */
+    private static boolean observable(SimNode observer, SimNode node) {
+        return node.acting()
+                && ClusterViews.view(observer.state(), node.id, observer.now()).reachable()
+                && node.state().announcement().wish() != RouteState.Wish.UNDECIDED;
+    }
+
+    /** Packets that an empty pool sends to any member, up or not, do not make a service reachable. */
+    private boolean isEligible(Listener listener, Packet packet) {
+        ClusterState latest = world.checks.canon.latest();
+        int pool = servingPool(latest, listener);
+        return !latest.empty(pool)
+                && latest.generation(pool).stream()
+                        .flatMap(generation -> generation.eligible().stream())
+                        .anyMatch(member -> member.key().address().equals(packet.destination()));
+    }
+
+    private static boolean reaches(SimNode node, Listener listener, Predicate<Packet> accepted) {
+        // The simulated network has no IPv6.
+        if (listener.vip().family() != IpFamily.IPV4 || !node.bird.advertises(listener.vip())) {
+            return false;
+        }
+        List<Integer> memberPorts = SimSite.SEGMENTS.stream().map(SimSite::port).toList();
+        for (int client = 0; client < CLIENTS; client++) {
+            if (node.ovs.trace(packet(node, listener, client)) instanceof Verdict.Sent sent
+                    && memberPorts.contains(sent.first().port())
+                    && accepted.test(sent.first().packet())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Packet packet(SimNode node, Listener listener, int client) {
+        int uplink = SimSite.port(SimSite.UPLINK);
+        var mac = SimSite.ownMac(node.id, SimSite.UPLINK);
+        var source = new Ipv4Address(0x0a62_0001 + client * 251);
+        int port = Math.max(1, listener.traffic().ports().first());
+        return listener.traffic().transport().equals(Optional.of(Protocol.UDP))
+                ? Packet.udp(uplink, SimSite.ROUTER_MAC, mac, source, 20_000 + client, listener.vip(), port)
+                : Packet.tcp(uplink, SimSite.ROUTER_MAC, mac, source, 20_000 + client, listener.vip(), port);
+    }
+}
