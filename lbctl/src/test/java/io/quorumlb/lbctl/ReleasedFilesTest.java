@@ -71,6 +71,20 @@ class ReleasedFilesTest {
                         .byName());
     }
 
+    @Test
+    void contextOfFormat2KeepsItsUnixSocket() throws IOException {
+        Path file = ReleasedFiles.ALL.resolve("format-2/contexts-of-node.yaml");
+        assertEquals(
+                Map.of(
+                        "node",
+                        settings(Map.of(
+                                "endpoints", "unix:/run/quorumlb/api.sock,https://172.30.0.12:7403,https://172.30.0.13:7403",
+                                "tls-ca", "/etc/quorumlb/access/ca.crt",
+                                "tls-cert", "/etc/quorumlb/access/admin.crt",
+                                "tls-key", "/etc/quorumlb/access/admin.key"))),
+                ContextText.parse(Files.readString(file)).byName());
+    }
+
     private static ConnectionSettings settings(Map<String, String> values) {
         return new ConnectionSettings(new TreeMap<>(values));
     }

@@ -99,7 +99,7 @@ class ReleasedStateTest {
     private static SnapshotStore.Snapshot snapshot(Path node) throws IOException {
         try (Stream<Path> groups = Files.list(node);
                 RaftStorage storage = RaftStorage.newBuilder()
-                        .setDirectory(groups.findFirst().orElseThrow().toFile())
+                        .setDirectory(groups.filter(Files::isDirectory).findFirst().orElseThrow().toFile())
                         .setOption(StartupOption.RECOVER)
                         .setStorageFreeSpaceMin(SizeInBytes.ONE_KB)
                         .build()) {
@@ -123,7 +123,7 @@ class ReleasedStateTest {
                 LogEntry read = LogEntry.parseFrom(
                         entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
                 found.add(read.getCommandCase().getNumber());
-                if (read.getCommitGeneration().getEvidenceCount() > 0) {
+                if (read.hasCommitGeneration()) {
                     footings.add(read.getCommitGeneration().getFooting());
                 }
                 read.getBatch()
@@ -134,6 +134,7 @@ class ReleasedStateTest {
         SortedMap<Integer, String> missing = new TreeMap<>(released.kindsOfEntries());
         missing.keySet().removeAll(found);
         assertEquals(new TreeMap<>(), missing);
-        assertEquals(2, footings.size(), footings::toString);
+        assertTrue(footings.contains(GenerationFooting.GENERATION_FOOTING_PREVIOUS), footings::toString);
+        assertTrue(footings.contains(GenerationFooting.GENERATION_FOOTING_UNSPECIFIED), footings::toString);
     }
 }

@@ -1,5 +1,8 @@
 package io.quorumlb.node.main;
 
+import io.quorumlb.node.access.PeerSettings;
+import io.quorumlb.consensus.model.PeerTls;
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.model.NodeId;
@@ -109,5 +112,45 @@ class ReleasedConfigurationTest {
                         Path.of("/etc/quorumlb/access/ca.crt"),
                         Optional.of(Path.of("/etc/quorumlb/access/tokens"))),
                 site.access());
+    }
+
+    private static NodeConfiguration readFormat2(String file) throws ConfigurationException {
+        return ConfigurationFile.load(FORMAT_1.resolveSibling("format-2").resolve(file));
+    }
+
+    @Test
+    void fieldsOfFormat2() throws Exception {
+        NodeConfiguration full = readFormat2("full.yaml");
+        assertEquals(DatapathType.SYSTEM, full.dataplane().datapathType());
+        assertEquals(new Attachment("eth1", "up0"), full.uplink().attachment());
+        assertEquals(Map.of("blue", new Attachment("eth2", "blue")), full.segments());
+        assertEquals(2, full.links().size());
+        assertEquals(
+                Optional.of(new PeerSettings(
+                        Path.of("/etc/quorumlb/peer.crt"),
+                        Path.of("/etc/quorumlb/peer.key"),
+                        Path.of("/etc/quorumlb/ca.crt"),
+                        PeerTls.SPEAK)),
+                full.peers());
+        assertEquals(List.of("lb2", "lb2.example"), List.copyOf(full.hostNames()));
+        assertEquals("[192.0.2.128/25]", full.vipPrefixes().toString());
+        assertEquals(Optional.of(Path.of("/run/shop/api.sock")), full.socket());
+    }
+
+    @Test
+    void defaultsOfFormat2() throws Exception {
+        NodeConfiguration written = readFormat2("init.yaml");
+        assertEquals(nodes("172.30.0.", 11, 3), written.nodes());
+        assertEquals(DatapathType.NETDEV, written.dataplane().datapathType());
+        assertEquals(Map.of("servers", new Attachment("eno3", "servers")), written.segments());
+        assertEquals(Optional.of(PeerTls.REQUIRE), written.peers().map(PeerSettings::tls));
+        assertEquals(Optional.of(Path.of("/run/quorumlb/api.sock")), written.socket());
+    }
+
+    @Test
+    void labOfFormat2() throws Exception {
+        NodeConfiguration lab = readFormat2("site.yaml");
+        assertEquals(new Attachment("x-uplink", "uplink"), lab.uplink().attachment());
+        assertEquals(Map.of("p2", new Attachment("x-p2", "p2"), "p3", new Attachment("x-p3", "p3")), lab.segments());
     }
 }

@@ -1,0 +1,49 @@
+package io.quorumlb.consensus.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.backup.BackupFile;
+import io.quorumlb.backup.Passphrase;
+import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.proto.v1.ClusterSnapshot;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Backups of released versions open with the state that was recorded. Format 1 had no backups. */
+@Tag("slow")
+class ReleasedBackupTest {
+    private static final Passphrase PASSPHRASE = new Passphrase("recorded for the tests");
+
+    private static List<ReleasedState> formats() {
+        return ReleasedState.all().stream().skip(1).toList();
+    }
+
+    private static BackupFile read(ReleasedState released, String file, Optional<Passphrase> passphrase)
+            throws Exception {
+        return BackupFile.read(Files.readAllBytes(released.directory().resolve(file)), passphrase);
+    }
+
+    @ParameterizedTest
+    @MethodSource("formats")
+    void encryptedBackupHasTheWholeState(ReleasedState released) throws Exception {
+        BackupFile backup = read(released, "encrypted.backup", Optional.of(PASSPHRASE));
+        assertEquals(List.of(), ReleasedState.missing(released.state(), SnapshotCodec.toWire(Founding.state(backup))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("formats")
+    void plainBackupLacksOnlySecrets(ReleasedState released) throws Exception {
+        BackupFile backup = read(released, "plain.backup", Optional.empty());
+        ClusterSnapshot restored = SnapshotCodec.toWire(Founding.state(backup));
+        List<String> missing = ReleasedState.missing(released.state(), restored);
+        assertFalse(missing.isEmpty());
+        assertTrue(missing.stream().allMatch(line -> line.contains("/headers[Authorization]")), missing::toString);
+        assertFalse(backup.header().leftOut().isEmpty());
+    }
+}
