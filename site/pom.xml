@@ -86,6 +86,8 @@
               <argLine>${jvm.access} ${jvm.short} -Xmx512m</argLine>
               <groups>cluster</groups>
               <excludedGroups>${tests.without}</excludedGroups>
+              <!-- Only these tests, which drive containers and real packets, are retried. scripts/list-retries names each retry. -->
+              <rerunFailingTestsCount>1</rerunFailingTestsCount>
               <trimStackTrace>true</trimStackTrace>
               <!-- Taking the site down is part of the JVM's end. -->
               <forkedProcessExitTimeoutInSeconds>180</forkedProcessExitTimeoutInSeconds>
