@@ -11,10 +11,7 @@ BESIDE = xargs -0 -n 1 -P 2 bash -c
 # What comes before the tests. The compiler's last modules wait for each other: the linters have the other processor meanwhile.
 PREPARE = scripts/prepare && printf '%s\0' scripts/compile scripts/lint | $(BESIDE)
 # Error Prone takes what the tests leave of the processors. What it finds is said again at the end: the tests say much.
-TESTED = printf '%s\0' 'nice -n 19 scripts/error-prone' '$(NEEDS) $(MAVEN) -T3 verify -Pcluster $(SECOND_GO)' | $(BESIDE) || { cat verify/lint/target/findings; exit 1; }
-# One test that fails by bad luck does not throw away the answer of all the others: it has a second go, and is named at the end.
-SECOND_GO := -Dsurefire.rerunFailingTestsCount=1 -Dfailsafe.rerunFailingTestsCount=1
-NAME_FLAKY = grep -rl --include='TEST-*.xml' '<flaky' */target/*-reports | sed 's/.*TEST-/WARNING: passed only at its second go: /; s/\.xml$$//'
+TESTED = printf '%s\0' 'nice -n 19 scripts/error-prone' '$(NEEDS) $(MAVEN) -T3 verify -Pcluster' | $(BESIDE) || { cat verify/lint/target/findings; false; }
 .PHONY: help build dev package test-package install-client test-client up down status check test test-all test-long bench bench-maglev bench-install bench-dataplane bench-connections bench-api chaos soak
 
 help: ## this list
@@ -47,8 +44,8 @@ check: ## what has changed since the last good check and what depends on it, in 
 
 test: ## all that decides: unit and property tests, architecture rules, simulated clusters, real switches, and the site with real packets
 	@$(PREPARE)
-	@$(TESTED)
-	@$(NAME_FLAKY)
+	@rm -rf */target/*-reports
+	@$(TESTED); status=$$?; scripts/list-retries; exit $$status
 
 test-all: test ## the same, then every long case and fault, the packages and the client (about two hours on two cores)
 	@$(MAKE) --no-print-directory --keep-going -j1 test-long test-package test-client
@@ -57,9 +54,10 @@ test-long: ## only the long cases and faults; TESTS="TraceIT FaultsIT": only tho
 	@scripts/prepare && scripts/compile
 	@$(NEEDS) scripts/long-tests $(TESTS)
 
-test-package: package ## install the packages in bare Debian 12 and 13, serve clients there, upgrade, purge; move three machines of the first release to them (as root, a quarter of an hour)
+test-package: package ## install the packages in bare Debian 12 and 13, serve clients there, upgrade, purge; upgrade three machines of each release to them (as root, half an hour)
 	@packaging/test
 	@packaging/test-upgrade
+	@packaging/test-upgrade first
 
 test-client: install-client ## build proto/example, a project of its own, with the installed classes
 	$(MAVEN) -q -f proto/example/pom.xml package

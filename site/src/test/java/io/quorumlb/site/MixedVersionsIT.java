@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A cluster of the first release is upgraded node by node. For as long as one is not, it takes part in everything; what it does
- * not know yet reaches no log. Then the nodes change over to TLS among each other.
+ * A cluster of a released version is upgraded node by node. The last released node takes part in everything, and no entry that it
+ * does not know reaches the Raft log.
  */
 @ClusterTest
 @Tag("long")
@@ -28,8 +28,6 @@ final class MixedVersionsIT {
     private static final List<String> NEW = Site.others(OLD);
     private static final String IMAGE_OLD = "quorumlb/node-released";
     private static final String IMAGE_NEW = "quorumlb/node";
-    /** Of changing over to TLS; each node takes one after the other. */
-    private static final List<String> STEPS = List.of("accept", "speak", "require");
 
     private static final Duration REPLACED = Duration.ofMinutes(2);
     private static final Duration WRITE = Duration.ofSeconds(10);
@@ -37,11 +35,22 @@ final class MixedVersionsIT {
     private static final Duration ELECTED = Duration.ofMinutes(2);
 
     @Test
-    void theLastReleasedNodeTakesPartInEverything(Site site) {
-        SiteScript.run("scripts/released-image");
+    void upgradesFromTheLastRelease(Site site) {
+        upgradeFrom(site, "491c91d4", 1, List.of("require"));
+    }
+
+    /** The first release had no TLS between nodes, so the cluster changes over to it. */
+    @Test
+    void upgradesFromTheFirstRelease(Site site) {
+        upgradeFrom(site, "2f01b72", 0, List.of("accept", "speak", "require"));
+    }
+
+    /** Each node takes the values of {@code peers.tls} one after the other. */
+    private static void upgradeFrom(Site site, String commit, int level, List<String> tlsSteps) {
+        SiteScript.run("scripts/released-image", commit);
         try {
             site.remake("released");
-            NEW.forEach(node -> upgrade(site, node, STEPS.getFirst()));
+            NEW.forEach(node -> upgrade(site, node, tlsSteps.getFirst()));
             assertEquals(IMAGE_OLD, site.container(OLD).image());
 
             writesThroughBoth(site);
@@ -52,21 +61,22 @@ final class MixedVersionsIT {
 
             NEW.forEach(node -> {
                 GetClusterStatusResponse status = site.api(node).status();
-                assertEquals(0, status.getFeatureLevel(), status.toString());
+                assertEquals(level, status.getFeatureLevel(), status.toString());
                 assertTrue(status.getFeatureLevelHeldBy().startsWith("node " + OLD), status.getFeatureLevelHeldBy());
             });
         } finally {
             site.heal();
-            STEPS.forEach(tls -> Site.NODES.forEach(node -> upgrade(site, node, tls)));
+            tlsSteps.forEach(tls -> Site.NODES.forEach(node -> upgrade(site, node, tls)));
         }
         Waiting.start().until("a higher feature level", REPLACED, () -> {
             GetClusterStatusResponse status = site.api(OLD).status();
             int known = NodeApi.reportOf(status, OLD).getFeatureLevel();
-            return status.getFeatureLevel() == known && known > 0
+            return status.getFeatureLevel() == known && known > level
                     ? Optional.empty()
                     : Optional.of(
                             "%d, held by '%s'".formatted(status.getFeatureLevel(), status.getFeatureLevelHeldBy()));
         });
+        writesThroughBoth(site);
     }
 
     private static void upgrade(Site site, String node, String peerTls) {
