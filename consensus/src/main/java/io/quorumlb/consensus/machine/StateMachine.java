@@ -8,6 +8,9 @@ public final class StateMachine {
     /** The checkpoint of a caller that never gives up. */
     static final Runnable RUN_TO_COMPLETION = () -> {};
 
+    /** The field that a rejection names if its cause is a bug in this program. */
+    public static final String INTERNAL_ERROR = "internal_error";
+
     private StateMachine() {}
 
     /** The first feature level at which the state knows what its configuration was. */
@@ -16,6 +19,22 @@ public final class StateMachine {
     /** Returns the state after the command and what became of it; a refused command leaves the state as it was. */
     public static Applied apply(ClusterState state, Command command) {
         return apply(state, command, RUN_TO_COMPLETION);
+    }
+
+    /**
+     * Applies a committed entry of the Raft log. An exception rejects the entry and leaves the state as it was: every node would
+     * throw it, also after each restart, so it must not stop them.
+     */
+    public static Applied applyCommitted(ClusterState state, Command command) {
+        try {
+            return apply(state, command);
+        } catch (RuntimeException e) {
+            return Reply.refused(
+                    state,
+                    Cause.INVALID,
+                    INTERNAL_ERROR,
+                    "an internal error rejected this change and nothing was written; report it as a bug: " + e);
+        }
     }
 
     /**

@@ -194,7 +194,7 @@ final class RatisStateMachine extends BaseStateMachine {
         LogEntryProto entry = Objects.requireNonNull(transaction.getLogEntry());
         Applied applied;
         try {
-            applied = StateMachine.apply(
+            applied = StateMachine.applyCommitted(
                     state,
                     EntryCodec.parse(
                             entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));

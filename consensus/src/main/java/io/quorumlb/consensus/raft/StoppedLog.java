@@ -138,7 +138,7 @@ public final class StoppedLog {
         int unconfirmed = 0;
         for (LogEntryProto entry : entries) {
             if (entry.hasStateMachineLogEntry()) {
-                last = StateMachine.apply(
+                last = StateMachine.applyCommitted(
                                 last,
                                 EntryCodec.parse(entry.getStateMachineLogEntry()
                                         .getLogData()
