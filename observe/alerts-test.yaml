@@ -71,6 +71,22 @@ tests:
               runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-service-down
       - {<<: *told, eval_time: 8m}
 
+  - name: a contained defect raises one alert for the cluster
+    external_url: http://prometheus.example.com:9090
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_defects{job="quorumlb",instance="a"}', values: "0+0x3 1+0x8"}
+      - {series: 'quorumlb_defects{job="quorumlb",instance="b"}', values: "0+0x3 1+0x8"}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: QuorumlbDefectContained}
+      - eval_time: 2m
+        alertname: QuorumlbDefectContained
+        exp_alerts:
+          - exp_labels: {severity: critical, job: quorumlb}
+            exp_annotations:
+              summary: An internal error keeps a pool, a listener or a task from being updated. Run lbctl doctor.
+              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-defect-contained
+
   - name: a probe that keeps throwing raises both of its alerts
     external_url: http://prometheus.example.com:9090
     interval: 15s

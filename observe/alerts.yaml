@@ -52,6 +52,14 @@ groups:
             Pool {{ $labels.pool_name }} has members without fresh health check results ({{ $value }}): one that dies keeps its traffic.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-members-unobserved'
 
+      - alert: QuorumlbDefectContained
+        expr: max by (job) (quorumlb_defects) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: An internal error keeps a pool, a listener or a task from being updated. Run lbctl doctor.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-defect-contained'
+
       - alert: QuorumlbEffectFails
         expr: sum by (job, instance) (increase(quorumlb_events_total{code="effect-failed"}[10m])) > 0
         for: 1m

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.quorumlb.consensus.monitor.HealthMonitor;
-import io.quorumlb.maglev.HashAlgoVersion;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class CommittedEntryTest {

@@ -99,7 +99,10 @@ class ReleasedStateTest {
     private static SnapshotStore.Snapshot snapshot(Path node) throws IOException {
         try (Stream<Path> groups = Files.list(node);
                 RaftStorage storage = RaftStorage.newBuilder()
-                        .setDirectory(groups.filter(Files::isDirectory).findFirst().orElseThrow().toFile())
+                        .setDirectory(groups.filter(Files::isDirectory)
+                                .findFirst()
+                                .orElseThrow()
+                                .toFile())
                         .setOption(StartupOption.RECOVER)
                         .setStorageFreeSpaceMin(SizeInBytes.ONE_KB)
                         .build()) {

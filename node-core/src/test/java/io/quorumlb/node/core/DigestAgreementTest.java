@@ -139,6 +139,7 @@ class DigestAgreementTest {
                 CertificateReport.NONE,
                 1,
                 "",
+                List.of(),
                 List.of());
         long version = sequence * 2;
         var beat = new Heartbeat(

@@ -43,6 +43,10 @@ final class ReportMeters {
                 "Things that an operator should look at",
                 report -> report.problems().size());
         gauge(
+                "quorumlb.defects",
+                "Internal errors that are contained to a pool, a listener or a task",
+                report -> report.defects().size());
+        gauge(
                 "quorumlb.switch.connected",
                 "1 if the last read-back succeeded",
                 report -> flag(report.datapath().connected()));

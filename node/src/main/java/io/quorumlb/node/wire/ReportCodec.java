@@ -80,6 +80,7 @@ public final class ReportCodec {
                 message.setRole(RaftRole.RAFT_ROLE_FOLLOWER).setLeader(leader.value());
             case Leadership.Searching _ -> message.setRole(RaftRole.RAFT_ROLE_SEARCHING);
         }
+        report.defects().forEach(defect -> message.addDefects(DefectCodec.toWire(defect)));
         report.pools().forEach(pool -> message.addPools(toWire(pool)));
         message.addAllPeers(toWire(report.peers()));
         return message.build();
@@ -112,7 +113,8 @@ public final class ReportCodec {
                         PEER_TLS.value(message.getPeerTls()).orElse(PeerTls.OFF)),
                 WireField.number("report.feature_level", message.getFeatureLevel(), 0, Integer.MAX_VALUE),
                 message.getDisk(),
-                message.getProblemsList());
+                message.getProblemsList(),
+                message.getDefectsList().stream().map(DefectCodec::fromWire).toList());
     }
 
     private static long seconds(Optional<Instant> time) {

@@ -103,6 +103,7 @@ class DiagnosisTest {
                 new CertificateReport(Optional.empty(), Optional.empty(), tls.getOrDefault(node, PeerTls.OFF)),
                 levels.getOrDefault(node, 1),
                 "",
+                List.of(),
                 List.of());
         return new NodeView(node, true, Duration.ZERO, Optional.of(new NodeRecord(node, 1, 1, Duration.ZERO, report)));
     }

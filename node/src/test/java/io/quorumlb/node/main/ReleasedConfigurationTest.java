@@ -1,20 +1,20 @@
 package io.quorumlb.node.main;
 
-import io.quorumlb.node.access.PeerSettings;
-import io.quorumlb.consensus.model.PeerTls;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
+import io.quorumlb.node.access.PeerSettings;
 import io.quorumlb.node.core.state.network.Attachment;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -123,6 +123,7 @@ class NodeMetersTest {
                 CertificateReport.NONE,
                 1,
                 "",
+                List.of(),
                 List.of())));
         String text = node.meters.scrape();
 
@@ -250,6 +251,7 @@ class NodeMetersTest {
                 CertificateReport.NONE,
                 1,
                 "",
-                List.of("clock steps"));
+                List.of("clock steps"),
+                List.of());
     }
 }

@@ -12,6 +12,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.record.BgpSession;
 import io.quorumlb.node.core.state.record.CertificateReport;
 import io.quorumlb.node.core.state.record.CommittedDigest;
+import io.quorumlb.node.core.state.record.Defect;
 import io.quorumlb.node.core.state.record.EntryContent;
 import io.quorumlb.node.core.state.record.EntryKey;
 import io.quorumlb.node.core.state.record.GatewayReport;
@@ -218,7 +219,13 @@ public final class Messages {
                         List.of(PeerTls.values()).get(random.nextInt(PeerTls.values().length))),
                 random.nextInt(3),
                 text(random),
-                List.of(text(random), text(random)));
+                List.of(text(random), text(random)),
+                List.of(new Defect(
+                        Defect.Scope.POOL,
+                        3,
+                        "planning",
+                        "java.lang.IllegalStateException",
+                        new TreeSet<>(List.of(4)))));
     }
 
     private static RouteReport routes(RandomGenerator random) {

@@ -155,6 +155,7 @@ public final class RouteAnnouncement {
                 step.datapath.snapshot(),
                 step.datapath.reading().failure(),
                 step.datapath.proven(),
+                step.datapath.quarantine(),
                 step.announcement.wish(),
                 leaves);
         if (!inputs.isSameAs(step.announcement.decidedBy())) {
@@ -177,6 +178,7 @@ public final class RouteAnnouncement {
         step.datapath.proven().ifPresent(proven -> {
             SortedSet<IpAddress> disabled = step.log.cluster().model().disabledVips();
             SortedSet<IpAddress> vips = provenVips(proven);
+            vips.addAll(step.datapath.quarantine().vips());
             vips.removeAll(disabled);
             Optional<String> withheld = withhold(step, proven, vips);
             if (!vips.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install;
 
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
@@ -87,10 +88,7 @@ final class Quarantining {
             // Flows that are no longer retained must go, even if the intent is the same.
             step.datapath = step.datapath.forgotten();
         }
-        step.datapath = step.datapath.withQuarantine(next.with()
-                .retained(retained)
-                .forwarding(forwarding(next, snapshot, intent))
-                .build());
+        step.datapath = step.datapath.withQuarantine(withImpact(next.withRetained(retained), snapshot, intent));
         return rest;
     }
 
@@ -102,18 +100,23 @@ final class Quarantining {
         return pools;
     }
 
-    private static SortedSet<Integer> forwarding(Quarantine quarantine, SwitchSnapshot snapshot, SwitchIntent intent) {
-        SortedSet<Integer> affected = new TreeSet<>();
+    /** Finds out which of the affected listeners still forward by their installed flows. */
+    private static Quarantine withImpact(Quarantine quarantine, SwitchSnapshot snapshot, SwitchIntent intent) {
+        SortedSet<Integer> unserved = new TreeSet<>();
+        SortedSet<IpAddress> vips = new TreeSet<>();
         if (!quarantine.defects().isEmpty()) {
+            SortedSet<Integer> forwarding = RetainedFlows.forwardingListeners(snapshot.flows());
             for (ServedListener listener : intent.listeners()) {
-                if (quarantine.of(Scope.LISTENER, listener.id()).isPresent()
-                        || quarantine.of(Scope.POOL, listener.poolId()).isPresent()) {
-                    affected.add(listener.id());
+                boolean affected = quarantine.of(Scope.LISTENER, listener.id()).isPresent()
+                        || quarantine.of(Scope.POOL, listener.poolId()).isPresent();
+                if (affected && forwarding.contains(listener.id())) {
+                    vips.add(listener.vip());
+                } else if (affected) {
+                    unserved.add(listener.id());
                 }
             }
-            affected.retainAll(RetainedFlows.forwardingListeners(snapshot.flows()));
         }
-        return affected;
+        return quarantine.with().unserved(unserved).vips(vips).build();
     }
 
     private static void logChanges(StepContext step, Quarantine before, Quarantine after) {
@@ -129,6 +132,6 @@ final class Quarantining {
                         defect.scope().name().toLowerCase(Locale.ROOT),
                         defect.id()));
         step.news |= !before.excluded().equals(after.excluded())
-                || !before.forwarding().equals(after.forwarding());
+                || !before.unserved().equals(after.unserved());
     }
 }

@@ -12,7 +12,6 @@ import io.quorumlb.node.core.report.NodeDisks;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.record.InstallState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,8 +71,7 @@ public final class MembershipChanges {
     private static boolean isReady(NodeState state, NodeId node, MonotonicTime now) {
         return ClusterViews.caughtUp(state, node, now)
                 .filter(report ->
-                        report.pools().size() == state.cluster().model().pools().size()
-                                && report.pools().stream().allMatch(pool -> pool.state() == InstallState.CONVERGED))
+                        report.pools().size() == state.cluster().model().pools().size() && report.settled())
                 .isPresent();
     }
 }

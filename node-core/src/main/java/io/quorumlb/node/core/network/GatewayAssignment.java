@@ -192,9 +192,7 @@ public final class GatewayAssignment {
     private static boolean proven(StepContext step, NodeId node) {
         return node.equals(step.settings.self())
                 ? step.datapath.proven().isPresent()
-                : report(step, node).stream()
-                        .flatMap(said -> said.pools().stream())
-                        .allMatch(pool -> pool.state() == InstallState.CONVERGED);
+                : report(step, node).stream().allMatch(NodeReport::settled);
     }
 
     /** A node that is on its way from one generation to the next forwards by one of them. */

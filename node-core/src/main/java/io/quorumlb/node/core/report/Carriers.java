@@ -8,6 +8,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.RouteState;
+import io.quorumlb.node.core.state.record.Defect;
 import io.quorumlb.node.core.state.record.InstallState;
 import io.quorumlb.node.core.state.record.NodeReport;
 import io.quorumlb.node.core.state.record.PoolReport;
@@ -80,7 +81,10 @@ public final class Carriers {
         if (required.contains(listener.vip())) {
             int pool = servingPool(listener);
             reporters.forEach((node, reporter) -> {
-                if (reporter.report.announces(listener.vip()) && reporter.tables.containsKey(pool)) {
+                if (reporter.report.announces(listener.vip())
+                        && reporter.report.defects().stream()
+                                .noneMatch(defect -> defect.unserved().contains(listener.id()))
+                        && reporter.tables.containsKey(pool)) {
                     nodes.add(node);
                 }
             });
@@ -116,6 +120,16 @@ public final class Carriers {
             case FROZEN -> pool.generation() < cluster.generationNumber(pool.poolId());
             default -> true;
         };
+    }
+
+    /** Returns a message about the first defect that a node reports for the listener or its pool. */
+    Optional<String> defect(Listener listener) {
+        return reporters.values().stream()
+                .flatMap(reporter -> reporter.report.defects().stream())
+                .filter(defect -> defect.concerns(Defect.Scope.LISTENER, listener.id())
+                        || defect.concerns(Defect.Scope.POOL, servingPool(listener)))
+                .findFirst()
+                .map(defect -> Defects.describe(cluster.model(), defect));
     }
 
     /** Returns the nodes without a fresh report: whether they carry traffic is unknown. */

@@ -21,6 +21,7 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.state.dataplane.BuiltTable;
 import io.quorumlb.node.core.state.dataplane.SwitchSetup;
 import io.quorumlb.node.core.state.dataplane.SwitchState;
+import io.quorumlb.node.core.state.record.Defect;
 import io.quorumlb.node.core.state.record.GatewayReport;
 import io.quorumlb.node.core.state.record.InstallState;
 import io.quorumlb.node.core.state.record.NodeReport;
@@ -71,7 +72,8 @@ public final class ReportBuilder {
                 state.certificates().known(),
                 state.settings().featureLevel(),
                 state.settings().disk(),
-                problems(state));
+                problems(state),
+                state.defectsInEffect());
     }
 
     private static GatewayReport gateways(NodeState state) {
@@ -152,7 +154,10 @@ public final class ReportBuilder {
                 built.map(BuiltTable::digest),
                 installed,
                 install,
-                detail(state, install, built),
+                datapath.quarantine()
+                        .of(Defect.Scope.POOL, pool.id())
+                        .map(defect -> Defects.describe(state.cluster().model(), defect))
+                        .orElseGet(() -> detail(state, install, built)),
                 state.lead().pool(pool.id()).holds(),
                 Optional.ofNullable(datapath.reading().installed().get(SlotSets.failOpen(pool.id()))),
                 built.flatMap(BuiltTable::coming).map(BuiltTable.Coming::digest),
@@ -262,6 +267,7 @@ public final class ReportBuilder {
         if (state.log().searches()) {
             problems.add("no leader: nothing can be committed; forwarding goes on with the last generation");
         }
+        problems.addAll(Defects.describeAll(state));
         problems.addAll(NodeDisks.lost(state));
         problems.addAll(UnservedListeners.of(state.cluster()));
         state.datapath()

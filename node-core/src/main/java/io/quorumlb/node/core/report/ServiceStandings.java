@@ -62,6 +62,7 @@ public final class ServiceStandings {
         OfPool pool = pools.computeIfAbsent(listener.poolId(), this::pool);
         SortedSet<NodeId> nodes = carriers.nodes(listener);
         List<String> reasons = new ArrayList<>();
+        carriers.defect(listener).ifPresent(reasons::add);
         State found = judge(listener, pool, nodes, reasons);
         return new ServiceStanding(listener, found, pool.serving, pool.wanted, nodes.size(), reasons, pool.sinceMillis);
     }

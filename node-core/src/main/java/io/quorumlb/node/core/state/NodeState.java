@@ -206,7 +206,7 @@ public record NodeState(
     public List<Defect> defectsInEffect() {
         Quarantine quarantine = datapath.quarantine();
         return Stream.concat(
-                        quarantine.defects().stream().map(defect -> defect.withForwarding(quarantine.forwarding())),
+                        quarantine.defects().stream().map(defect -> defect.withUnserved(quarantine.unserved())),
                         defects.all().stream())
                 .toList();
     }

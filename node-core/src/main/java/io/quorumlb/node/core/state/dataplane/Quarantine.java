@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.state.dataplane;
 
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.record.Defect;
 import io.quorumlb.ovs.pipeline.RetainedFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
  * @param excluded pools and listeners whose flows cannot be computed; the node installs the intent without them
  * @param examined the complete intent in which the excluded objects were found; empty if there are none
  * @param retained selects the installed flows that stay; also those of pools that only wait, for example for a MAC address
- * @param forwarding ids of the quarantined listeners, and of the listeners of quarantined pools, that have installed flows
+ * @param unserved ids of the quarantined listeners, and of the listeners of quarantined pools, that have no installed flows
+ * @param vips the VIPs of those that have: they stay announced
  */
 @RecordBuilder
 public record Quarantine(
@@ -28,15 +30,17 @@ public record Quarantine(
         List<Defect> excluded,
         Optional<SwitchIntent> examined,
         RetainedFlows retained,
-        SortedSet<Integer> forwarding)
+        SortedSet<Integer> unserved,
+        SortedSet<IpAddress> vips)
         implements QuarantineBuilder.With {
-    public static final Quarantine NONE =
-            new Quarantine(new TreeMap<>(), List.of(), Optional.empty(), RetainedFlows.NONE, new TreeSet<>());
+    public static final Quarantine NONE = new Quarantine(
+            new TreeMap<>(), List.of(), Optional.empty(), RetainedFlows.NONE, new TreeSet<>(), new TreeSet<>());
 
     public Quarantine {
         unbuilt = Collections.unmodifiableSortedMap(new TreeMap<>(unbuilt));
         excluded = List.copyOf(excluded);
-        forwarding = Collections.unmodifiableSortedSet(new TreeSet<>(forwarding));
+        unserved = Collections.unmodifiableSortedSet(new TreeSet<>(unserved));
+        vips = Collections.unmodifiableSortedSet(new TreeSet<>(vips));
     }
 
     public List<Defect> defects() {

@@ -11,9 +11,9 @@ import java.util.TreeSet;
  * @param id id of the pool or listener; 0 for {@link Scope#NODE}
  * @param task the work that failed, for example {@code flow computation}
  * @param error class, message and origin of the exception
- * @param forwarding ids of the affected listeners whose flows are still installed in this node's switch
+ * @param unserved ids of the affected listeners that have no flows in this node's switch
  */
-public record Defect(Scope scope, int id, String task, String error, SortedSet<Integer> forwarding) {
+public record Defect(Scope scope, int id, String task, String error, SortedSet<Integer> unserved) {
     private static final int MESSAGE_MAX = 300;
 
     /** The kind of object that a defect affects. */
@@ -26,7 +26,7 @@ public record Defect(Scope scope, int id, String task, String error, SortedSet<I
 
     /** Copies the set. */
     public Defect {
-        forwarding = Collections.unmodifiableSortedSet(new TreeSet<>(forwarding));
+        unserved = Collections.unmodifiableSortedSet(new TreeSet<>(unserved));
     }
 
     /** Returns the defect for a caught exception. */
@@ -45,8 +45,8 @@ public record Defect(Scope scope, int id, String task, String error, SortedSet<I
         return shortened;
     }
 
-    /** Returns this defect with the listeners that still forward. */
-    public Defect withForwarding(SortedSet<Integer> listeners) {
+    /** Returns this defect with the listeners that have no flows. */
+    public Defect withUnserved(SortedSet<Integer> listeners) {
         return new Defect(scope, id, task, error, listeners);
     }
 

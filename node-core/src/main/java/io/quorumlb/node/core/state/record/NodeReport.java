@@ -30,6 +30,7 @@ import java.util.TreeMap;
  * @param featureLevel the highest that its version knows; 0 for the versions that did not say
  * @param disk tells the folder of its log from any other; empty for the versions that did not say
  * @param problems what an operator should look at, one sentence each
+ * @param defects the exceptions that it has contained
  */
 @RecordBuilder
 public record NodeReport(
@@ -48,7 +49,8 @@ public record NodeReport(
         CertificateReport certificates,
         int featureLevel,
         String disk,
-        List<String> problems)
+        List<String> problems,
+        List<Defect> defects)
         implements NodeReportBuilder.With {
     private static final String STOPPED = "has stopped: ";
 
@@ -57,6 +59,16 @@ public record NodeReport(
         pools = List.copyOf(pools);
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
         problems = List.copyOf(problems);
+        defects = List.copyOf(defects);
+    }
+
+    /** Returns true if every pool is verified, except those that a defect keeps from being installed. */
+    public boolean settled() {
+        return pools.stream()
+                .allMatch(pool -> pool.state() == InstallState.CONVERGED
+                        || (pool.state() == InstallState.INSTALLING
+                                && defects.stream()
+                                        .anyMatch(defect -> defect.concerns(Defect.Scope.POOL, pool.poolId()))));
     }
 
     /** Returns the problem of a node that is about to end, which the others remember. */
