@@ -70,7 +70,7 @@ final class PackageTable {
         pure("ovs.pipeline", "ovs.flow", "ovs.hash", "maglev", "net").with("java.util.regex");
         core("time");
         core("state.probe", "time");
-        core("state.network", "time");
+        core("state.network", "state.record", "time");
         core("state.record", "state.probe", "time");
         core("state.dataplane", "state.network", "state.record", "time");
         core("state", "state", "time");
