@@ -1,5 +1,8 @@
 package io.quorumlb.simulation;
 
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
@@ -32,6 +35,7 @@ final class SimNode {
     private final CoreEdge edge;
     private final List<NodeEvent> inbox = new ArrayList<>();
     private NodeState state;
+    private Optional<UnaryOperator<ClusterState>> injected = Optional.empty();
     private int featureLevel;
     private int life;
     private int stopped = 1;
@@ -204,7 +208,7 @@ final class SimNode {
             woken();
         }
         steppedAt = world.scheduler.nowNanos();
-        List<NodeEvent> taken = world.mischief.incoming(this, events);
+        List<NodeEvent> taken = world.mischief.incoming(this, events).stream().map(this::withInjectedDefect).toList();
         world.noteEvents(this, taken);
         world.checks.before(this, events);
         Step step;
@@ -220,6 +224,10 @@ final class SimNode {
                                     List.of(e.getStackTrace()).subList(0, Math.min(4, e.getStackTrace().length))));
         }
         state = step.state();
+        if (injected.isEmpty() && !state.defectsInEffect().isEmpty()) {
+            // Containment keeps the controller running, but the exception is a bug all the same.
+            throw new Violation(Invariant.THE_CORE_GOES_ON, "%s contained %s".formatted(id, state.defectsInEffect()));
+        }
         step.effects().forEach(effect -> {
             world.noteEffect(this, effect);
             world.checks.wanted(this, effect);
@@ -228,6 +236,17 @@ final class SimNode {
         });
         world.checks.after(this, taken);
         planTick();
+    }
+
+    /** From now on the core gets each committed state in this altered form, and may throw on it. */
+    void inject(UnaryOperator<ClusterState> defect) {
+        injected = Optional.of(defect);
+    }
+
+    private NodeEvent withInjectedDefect(NodeEvent event) {
+        return injected.isPresent() && event instanceof NodeEvent.LogAdvanced(long index, ClusterState cluster)
+                ? new NodeEvent.LogAdvanced(index, injected.get().apply(cluster))
+                : event;
     }
 
     private void woken() {

@@ -133,6 +133,11 @@ enum FindingCode {
             "Mend what the sentence names on the node itself: its limit of open files (LimitNOFILE, ulimit -n), memory,"
                     + " addresses, routes, its own firewall. Until a minute after the last time it may have no word on who"
                     + " is up; the others decide."),
+    DEFECT_CONTAINED(
+            "defect-contained",
+            Severity.ERROR,
+            "This is a bug: report it with this message. The pool or listener keeps its installed flows but gets no updates;"
+                    + " all others are unaffected. Revert its last change with lbctl undo, or delete it."),
     MEMBERS_UNOBSERVED(
             "members-unobserved",
             Severity.ERROR,
