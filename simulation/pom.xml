@@ -17,6 +17,11 @@
     </dependency>
     <dependency>
       <groupId>io.quorumlb</groupId>
+      <artifactId>node</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorumlb</groupId>
       <artifactId>simulated</artifactId>
       <scope>test</scope>
     </dependency>

@@ -3,10 +3,10 @@ package io.quorumlb.simulation;
 import io.quorumlb.consensus.machine.Applied;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
@@ -34,7 +34,7 @@ final class Canon {
     private final SortedMap<Long, ClusterState> states = new TreeMap<>();
     private final SortedMap<Long, Command> makers = new TreeMap<>();
     private final SortedMap<Long, List<Command>> done = new TreeMap<>();
-    private final SortedMap<RequestId, Outcome.Done> requests = new TreeMap<>();
+    private final SortedMap<String, Outcome.Done> requests = new TreeMap<>();
     private final SortedMap<Integer, SortedMap<Long, Committed>> generations = new TreeMap<>();
     private final SortedMap<NodeId, SortedMap<Integer, Long>> numbers = new TreeMap<>();
     private final SortedSet<Integer> eligibleOnce = new TreeSet<>();
@@ -209,7 +209,9 @@ final class Canon {
     }
 
     /** Takes in what a write that says who it is was answered: once it has made a revision, always the same. */
-    void answered(RequestId request, long before, Applied applied) {
+    void answered(Origin origin, long before, Applied applied) {
+        // The API looks an ID up under the digests of two feature levels; only one of them is the write.
+        String request = origin.request() + " " + origin.content();
         Outcome.Done known = requests.get(request);
         if (known != null && before >= known.revision() && !applied.outcome().equals(known)) {
             throw new Violation(

@@ -195,7 +195,7 @@ final class Checks {
             canon.configured(before.revision(), applied.state().revision(), command);
         }
         if (command instanceof Command.Requested(Origin origin, var _)) {
-            canon.answered(origin.request(), before.revision(), applied);
+            canon.answered(origin, before.revision(), applied);
         }
         return applied;
     }

@@ -49,7 +49,7 @@ final class Simulate {
             System.err.println("cannot use the arguments: " + e.getMessage());
         }
         System.err.println(
-                "usage: simulate SEED [--nodes N] [--planted FAULT] | --seeds COUNT [--from SEED] [--nodes N] [--planted FAULT]");
+                "usage: simulate SEED [--nodes N] [--planted FAULT] [--clients api] | --seeds COUNT [--from SEED] [--nodes N] [--planted FAULT]");
         return 64;
     }
 
@@ -61,9 +61,17 @@ final class Simulate {
         return Planted.valueOf(options.getOrDefault("--planted", Planted.NOTHING.name()));
     }
 
+    private Clients clients() {
+        return switch (options.getOrDefault("--clients", "none")) {
+            case "none" -> Clients.NONE;
+            case "api" -> ApiClients.random(_ -> {});
+            default -> throw new IllegalArgumentException("--clients must be none or api");
+        };
+    }
+
     private int one() {
         var settings = Settings.drawn(number("seed", 1), (int) number("--nodes", 3));
-        var result = Simulation.run(settings, planted(), Transcript.to(out::println));
+        var result = Simulation.run(settings, planted(), Transcript.to(out::println), clients());
         out.println(Failure.line(result));
         return result.violation().isPresent() ? 1 : 0;
     }

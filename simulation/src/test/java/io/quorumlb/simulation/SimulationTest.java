@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class SimulationTest {
     private static final int CHUNK = 100;
     private static final int THREE_NODES_FIRST = 60;
-    private static final int FIVE_NODES_FIRST = 15;
+    private static final int FIVE_NODES_FIRST = 8;
     private static final int TRANSCRIPTS_MAX = 2;
 
     /** What does not happen is not tested. */

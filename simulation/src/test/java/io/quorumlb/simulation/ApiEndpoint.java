@@ -1,0 +1,181 @@
+package io.quorumlb.simulation;
+
+import com.google.protobuf.Descriptors;
+import com.google.protobuf.Message;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.quorumlb.consensus.log.GenerationLog;
+import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.api.ControlEndpoint;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.gossip.PeerLinks;
+import io.quorumlb.node.gossip.PeerTally;
+import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.proto.v1.Examination;
+import io.quorumlb.proto.v1.NodeTrace;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The product's API endpoint for one life of a simulated controller.
+ *
+ * <p>The endpoint blocks on real time, so a call runs only until it proposes an entry. That entry is returned, and the caller
+ * sends it through the simulated log. If the log rejects it, the call is replayed on the same state up to its next proposal.
+ */
+final class ApiEndpoint {
+    private static final String INTERCEPTED = "intercepted by the simulation";
+
+    /** How far a call got. */
+    sealed interface Result {}
+
+    /** It proposed an entry. */
+    record Proposed(Command.Requested write) implements Result {}
+
+    /** It asked the log to transfer the leadership. */
+    record Transferred(Optional<NodeId> to) implements Result {}
+
+    /** It responded without a proposal. */
+    record Responded(Message response) implements Result {}
+
+    /** It failed without a proposal. */
+    record Rejected(Status status) implements Result {}
+
+    private final World world;
+    private final SimNode node;
+    private final StateWatch watch;
+    private final ServerServiceDefinition service;
+    private final Deque<Outcome.Refused> replayed = new ArrayDeque<>();
+    private Optional<Result> result = Optional.empty();
+
+    ApiEndpoint(World world, SimNode node) {
+        this.world = world;
+        this.node = node;
+        this.watch = new StateWatch(node.state());
+        var noLinks = new PeerLinks(
+                node.state().settings(),
+                new TreeMap<>(),
+                _ -> InsecureChannelCredentials.create(),
+                new PeerTally(_ -> {}),
+                () -> node.now().nanos());
+        this.service = new ControlEndpoint(
+                        watch,
+                        new InterceptingLog(),
+                        noLinks,
+                        new ChangeJournal(),
+                        _ -> NodeTrace.getDefaultInstance(),
+                        List::of,
+                        Examination::getDefaultInstance,
+                        () -> node.now().nanos())
+                .bindService();
+    }
+
+    /**
+     * Calls the method on a state of the node.
+     *
+     * @param rejections the log's outcomes of the call's first proposals
+     */
+    Result call(
+            Descriptors.MethodDescriptor method, Message request, NodeState state, List<Outcome.Refused> rejections) {
+        watch.publish(state);
+        replayed.clear();
+        replayed.addAll(rejections);
+        result = Optional.empty();
+        call(
+                Objects.requireNonNull(service.getMethod(method.getService().getFullName() + "/" + method.getName())),
+                request);
+        return result.orElseThrow();
+    }
+
+    private <Q, A> void call(ServerMethodDefinition<Q, A> method, Message request) {
+        MethodDescriptor<Q, A> descriptor = method.getMethodDescriptor();
+        ServerCall.Listener<Q> listener =
+                method.getServerCallHandler().startCall(new Call<>(descriptor), new Metadata());
+        listener.onMessage(descriptor.parseRequest(request.toByteString().newInput()));
+        listener.onHalfClose();
+    }
+
+    private void finish(Result first) {
+        result = result.or(() -> Optional.of(first));
+    }
+
+    private final class InterceptingLog implements GenerationLog {
+        @Override
+        public CompletableFuture<ProposeOutcome> propose(Command command) {
+            if (!replayed.isEmpty()) {
+                return CompletableFuture.completedFuture(new ProposeOutcome.Committed(replayed.remove()));
+            }
+            finish(new Proposed((Command.Requested) command));
+            return CompletableFuture.completedFuture(
+                    new ProposeOutcome.Committed(new Outcome.Refused(Outcome.Cause.INVALID, "log", INTERCEPTED)));
+        }
+
+        /** A node that lags cannot wait here, so it gives up. */
+        @Override
+        public CompletableFuture<Boolean> readBarrier() {
+            return CompletableFuture.completedFuture(node.state().appliedIndex() >= world.log.committed());
+        }
+
+        @Override
+        public CompletableFuture<Boolean> handOver(Optional<NodeId> to) {
+            finish(new Transferred(to));
+            return CompletableFuture.completedFuture(false);
+        }
+
+        @Override
+        public void close() {
+            // The simulated log belongs to the world.
+        }
+    }
+
+    private final class Call<Q, A> extends ServerCall<Q, A> {
+        private final MethodDescriptor<Q, A> method;
+
+        Call(MethodDescriptor<Q, A> method) {
+            this.method = method;
+        }
+
+        @Override
+        public void request(int messages) {
+            // The only request is delivered at once.
+        }
+
+        @Override
+        public void sendHeaders(Metadata headers) {
+            // No client reads them.
+        }
+
+        @Override
+        public void sendMessage(A message) {
+            finish(new Responded((Message) Objects.requireNonNull(message)));
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            finish(new Rejected(status));
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return false;
+        }
+
+        @Override
+        public MethodDescriptor<Q, A> getMethodDescriptor() {
+            return method;
+        }
+    }
+}

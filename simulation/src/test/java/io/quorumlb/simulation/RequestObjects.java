@@ -1,0 +1,164 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.wire.GuardCodec;
+import io.quorumlb.consensus.wire.MonitorCodec;
+import io.quorumlb.proto.v1.Affinity;
+import io.quorumlb.proto.v1.EmptyPolicy;
+import io.quorumlb.proto.v1.Gateway;
+import io.quorumlb.proto.v1.HashAlgorithm;
+import io.quorumlb.proto.v1.HashFields;
+import io.quorumlb.proto.v1.HealthMonitor;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.LoadBalancer;
+import io.quorumlb.proto.v1.LoadBalancerState;
+import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.MonitorType;
+import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PoolGuards;
+import io.quorumlb.proto.v1.Protocol;
+import io.quorumlb.proto.v1.Segment;
+import java.util.List;
+import java.util.Map;
+
+/** Draws the objects of write requests. Names and addresses are few, so that deleted objects are often created again. */
+final class RequestObjects {
+    static final List<String> POOLS = List.of("a", "b", "c");
+    static final List<String> LISTENERS = List.of("l1", "l2", "l3", "l4");
+    static final List<String> LOAD_BALANCERS = List.of("lb1", "lb2");
+
+    /** No node is attached to these. */
+    static final List<String> SEGMENTS = List.of("p4", "p5");
+
+    /** The label by which Apply prunes. */
+    static final Map<String, String> OWNED = Map.of("team", "api");
+
+    private final World world;
+    private final Dice dice;
+
+    RequestObjects(World world, Dice dice) {
+        this.world = world;
+        this.dice = dice;
+    }
+
+    /** Returns any value of a protobuf enum except the unspecified one. */
+    <E extends Enum<E>> E any(E[] values) {
+        return dice.pick(List.of(values).subList(1, values.length - 1));
+    }
+
+    Map<String, String> labels() {
+        return dice.percent(50) ? OWNED : Map.of("tier", "t" + dice.below(3));
+    }
+
+    Segment segment(String name) {
+        int network = 40 + 10 * (1 + SEGMENTS.indexOf(name));
+        var segment = Segment.newBuilder()
+                .setName(name)
+                .setPrefix("10.%d.1.0/24".formatted(network))
+                .putAllLabels(labels());
+        for (SimNode node : world.nodes()) {
+            if (dice.percent(80)) {
+                segment.addGateways(Gateway.newBuilder()
+                        .setNode(node.id.value())
+                        .setAddress("10.%d.1.%d".formatted(network, 250 - SimSite.number(node.id))));
+            }
+        }
+        return segment.build();
+    }
+
+    Pool pool(String name) {
+        var pool = Pool.newBuilder()
+                .setName(name)
+                .setAlgorithm(any(HashAlgorithm.values()))
+                .setSlots(world.settings.slots())
+                .setMonitor(monitor())
+                .setGuards(guards())
+                .setMinEligible(1 + dice.below(2))
+                .putAllLabels(labels());
+        if (dice.percent(20)) {
+            pool.setFollow(dice.percent(50) ? SimSite.POOL : dice.pick(POOLS)).setPort(9000 + POOLS.indexOf(name));
+        }
+        return pool.build();
+    }
+
+    /** The timing stays that of the world, by which {@link ProbeBook} counts. */
+    HealthMonitor monitor() {
+        var monitor = MonitorCodec.toWire(world.settings.monitor()).toBuilder();
+        return switch (dice.below(3)) {
+            case 0 -> monitor.setPath("/health" + dice.below(3)).build();
+            case 1 -> monitor.setPort(7000 + dice.below(2)).build();
+            default ->
+                monitor.clearPath()
+                        .clearMethod()
+                        .clearExpectStatus()
+                        .clearTls()
+                        .setType(dice.pick(List.of(MonitorType.MONITOR_TYPE_TCP, MonitorType.MONITOR_TYPE_GRPC)))
+                        .build();
+        };
+    }
+
+    /** Flapping and timing stay those of the world, from which {@link Bound} is computed. */
+    PoolGuards guards() {
+        return GuardCodec.toWire(world.settings.guards()).toBuilder()
+                .setMovedMaxPercent(dice.pick(List.of(30, 60, 100)))
+                .setMassFailurePercent(dice.pick(List.of(50, 100)))
+                .build();
+    }
+
+    Member member(String pool) {
+        int host = (int) dice.between(1, Settings.HOSTS_MAX);
+        var member = Member.newBuilder()
+                .setPool(pool)
+                .setName(SimSite.hostName(host))
+                .setSegment(SimSite.segmentOf(host))
+                .setAddress(SimSite.key(host).address() + ":" + (8081 + dice.below(3)))
+                .setWeight(dice.below(5))
+                .putAllLabels(labels());
+        if (dice.percent(5)) {
+            member.setSegment(SEGMENTS.getFirst()).setAddress("10.50.1.%d:8080".formatted(100 + host));
+        }
+        return member.build();
+    }
+
+    LoadBalancer loadBalancer(String name) {
+        return LoadBalancer.newBuilder()
+                .setName(name)
+                .setVip("10.99.0." + (30 + LOAD_BALANCERS.indexOf(name)))
+                .setState(any(LoadBalancerState.values()))
+                .putAllLabels(labels())
+                .build();
+    }
+
+    Listener listener(String name, String pool) {
+        var listener = Listener.newBuilder()
+                .setName(name)
+                .setPool(pool)
+                .setHash(any(HashFields.values()))
+                .putAllLabels(labels());
+        if (dice.percent(20)) {
+            listener.setLoadBalancer(dice.pick(LOAD_BALANCERS));
+        } else {
+            listener.setVip(dice.pick(List.of(
+                    "10.99.0.20", "10.99.0.20", "10.99.0.20", "10.99.0.21", SimSite.VIP.toString(), "fd00:99::20")));
+        }
+        listener.setProtocol(dice.percent(70) ? Protocol.PROTOCOL_TCP : Protocol.PROTOCOL_UDP);
+        switch (dice.below(10)) {
+            case 0 -> listener.setProtocol(Protocol.PROTOCOL_ANY);
+            case 1 -> listener.setAllPorts(true);
+            case 2 -> listener.setPort(440).setPortLast(450);
+            case 3 -> listener.setPort(443).setMemberPort(8443);
+            default -> listener.setPort(443);
+        }
+        if (listener.getProtocol() == Protocol.PROTOCOL_UDP && dice.percent(50)) {
+            listener.setAffinity(Affinity.AFFINITY_REMEMBERED);
+        }
+        EmptyPolicy policy = any(EmptyPolicy.values());
+        return listener.setWhenEmpty(policy).setFallbackPool(fallback(policy)).build();
+    }
+
+    String fallback(EmptyPolicy policy) {
+        if (policy != EmptyPolicy.EMPTY_POLICY_FALLBACK_POOL) {
+            return "";
+        }
+        return dice.percent(30) ? SimSite.POOL : dice.pick(POOLS);
+    }
+}

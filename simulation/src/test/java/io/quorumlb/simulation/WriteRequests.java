@@ -1,0 +1,298 @@
+package io.quorumlb.simulation;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.proto.v1.AddNodeRequest;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.CompactPoolRequest;
+import io.quorumlb.proto.v1.CreateListenerRequest;
+import io.quorumlb.proto.v1.CreateLoadBalancerRequest;
+import io.quorumlb.proto.v1.CreateMemberRequest;
+import io.quorumlb.proto.v1.CreatePoolRequest;
+import io.quorumlb.proto.v1.CreateSegmentRequest;
+import io.quorumlb.proto.v1.DeleteListenerRequest;
+import io.quorumlb.proto.v1.DeleteLoadBalancerRequest;
+import io.quorumlb.proto.v1.DeleteMemberRequest;
+import io.quorumlb.proto.v1.DeletePoolRequest;
+import io.quorumlb.proto.v1.DeleteSegmentRequest;
+import io.quorumlb.proto.v1.DrainAction;
+import io.quorumlb.proto.v1.DrainMemberRequest;
+import io.quorumlb.proto.v1.EmptyPolicy;
+import io.quorumlb.proto.v1.EnableMemberRequest;
+import io.quorumlb.proto.v1.Guard;
+import io.quorumlb.proto.v1.HashAlgorithm;
+import io.quorumlb.proto.v1.HeldAs;
+import io.quorumlb.proto.v1.HoldMemberRequest;
+import io.quorumlb.proto.v1.LoadBalancerState;
+import io.quorumlb.proto.v1.ObjectKind;
+import io.quorumlb.proto.v1.OfferJoinRequest;
+import io.quorumlb.proto.v1.OverrideGuardsRequest;
+import io.quorumlb.proto.v1.ReleaseMemberRequest;
+import io.quorumlb.proto.v1.RemoveNodeRequest;
+import io.quorumlb.proto.v1.ReplaceNodeRequest;
+import io.quorumlb.proto.v1.RollbackPoolRequest;
+import io.quorumlb.proto.v1.SetHealthMonitorRequest;
+import io.quorumlb.proto.v1.SetLabelsRequest;
+import io.quorumlb.proto.v1.SetListenerWhenEmptyRequest;
+import io.quorumlb.proto.v1.SetLoadBalancerRequest;
+import io.quorumlb.proto.v1.SetMemberCeilingRequest;
+import io.quorumlb.proto.v1.SetMemberMacRequest;
+import io.quorumlb.proto.v1.SetMemberWeightRequest;
+import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
+import io.quorumlb.proto.v1.SetNodeRoleRequest;
+import io.quorumlb.proto.v1.SetPoolGuardsRequest;
+import io.quorumlb.proto.v1.SetPoolMinEligibleRequest;
+import io.quorumlb.proto.v1.SetSlotFunctionRequest;
+import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.SlotFunction;
+import io.quorumlb.proto.v1.TransferLeadershipRequest;
+import io.quorumlb.proto.v1.UndoRequest;
+import io.quorumlb.proto.v1.UpgradePoolRequest;
+import io.quorumlb.proto.v1.VotingRole;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Draws requests of every write RPC. Many are rejected; that is part of the test.
+ *
+ * <p>The site's segments, its pool and its listener are never deleted: the checks send their packets through them.
+ */
+final class WriteRequests {
+    /** Node operations add, change and remove this node. It never starts: the simulated log has fixed voters. */
+    static final String SPARE_NODE = "n9";
+
+    /** Drawn several times as often, so that the other RPCs find objects. */
+    private static final List<String> FREQUENT = List.of(
+            "CreatePool",
+            "CreateMember",
+            "CreateMember",
+            "CreateListener",
+            "CreateListener",
+            "DeleteListener",
+            "Apply",
+            "Undo");
+
+    private final World world;
+    private final Dice dice;
+    private final RequestObjects objects;
+    private final long setUpRevision;
+    private final List<String> names = new ArrayList<>(FREQUENT);
+
+    WriteRequests(World world, Dice dice) {
+        this.world = world;
+        this.dice = dice;
+        this.objects = new RequestObjects(world, dice);
+        this.setUpRevision = state().revision();
+        names.addAll(FREQUENT);
+        WriteRpcs.ALL.forEach(method -> names.add(method.getName()));
+    }
+
+    private ClusterState state() {
+        return world.checks.canon.latest();
+    }
+
+    private Model model() {
+        return state().model();
+    }
+
+    /** Returns a request of a random write RPC. */
+    Message next() {
+        return of(dice.pick(names)).build();
+    }
+
+    private Message.Builder of(String rpc) {
+        String pool = dice.percent(20)
+                ? SimSite.POOL
+                : existing(RequestObjects.POOLS, io.quorumlb.consensus.model.ObjectKind.POOL);
+        String ownPool = existing(RequestObjects.POOLS, io.quorumlb.consensus.model.ObjectKind.POOL);
+        String listener = existing(RequestObjects.LISTENERS, io.quorumlb.consensus.model.ObjectKind.LISTENER);
+        String loadBalancer = dice.pick(RequestObjects.LOAD_BALANCERS);
+        String segment = dice.pick(RequestObjects.SEGMENTS);
+        String member = member(pool);
+        return switch (rpc) {
+            case "CreateSegment" -> CreateSegmentRequest.newBuilder().setSegment(objects.segment(segment));
+            case "DeleteSegment" -> DeleteSegmentRequest.newBuilder().setName(segment);
+            case "CreatePool" -> CreatePoolRequest.newBuilder().setPool(objects.pool(dice.pick(RequestObjects.POOLS)));
+            case "DeletePool" -> DeletePoolRequest.newBuilder().setName(ownPool);
+            case "CompactPool" -> CompactPoolRequest.newBuilder().setPool(pool).setMovedMax(dice.below(256));
+            case "SetPoolGuards" ->
+                SetPoolGuardsRequest.newBuilder().setPool(pool).setGuards(objects.guards());
+            case "OverrideGuards" ->
+                OverrideGuardsRequest.newBuilder().setPool(pool).addGuards(objects.any(Guard.values()));
+            case "SetPoolMinEligible" ->
+                SetPoolMinEligibleRequest.newBuilder().setPool(pool).setMinEligible(1 + dice.below(3));
+            case "SetHealthMonitor" ->
+                SetHealthMonitorRequest.newBuilder().setPool(pool).setMonitor(objects.monitor());
+            case "UpgradePool" ->
+                dice.percent(25)
+                        ? UpgradePoolRequest.newBuilder().setPool(pool).setCancel(true)
+                        : UpgradePoolRequest.newBuilder()
+                                .setPool(pool)
+                                .setAlgorithm(objects.any(HashAlgorithm.values()))
+                                .setSlots(world.settings.slots() << dice.below(2))
+                                .setMayBreak(dice.percent(50));
+            case "RollbackPool" ->
+                RollbackPoolRequest.newBuilder()
+                        .setPool(pool)
+                        .setGeneration(Math.max(
+                                1,
+                                model().pool(pool)
+                                                .map(found -> state().generationNumber(found.id()))
+                                                .orElse(0L)
+                                        - dice.below(4)));
+            case "CreateMember" -> CreateMemberRequest.newBuilder().setMember(objects.member(ownPool));
+            case "DeleteMember" ->
+                DeleteMemberRequest.newBuilder().setPool(pool).setMember(member);
+            case "DrainMember" ->
+                dice.percent(50)
+                        ? DrainMemberRequest.newBuilder().setPool(pool).setMember(member)
+                        : DrainMemberRequest.newBuilder()
+                                .setPool(pool)
+                                .setMember(member)
+                                .setDeadlineMillis(millis())
+                                .setFinalAction(DrainAction.DRAIN_ACTION_DELETE);
+            case "EnableMember" ->
+                EnableMemberRequest.newBuilder()
+                        .setPool(pool)
+                        .setMember(member)
+                        .setRampMillis(dice.percent(30) ? millis() : 0);
+            case "SetMemberWeight" ->
+                SetMemberWeightRequest.newBuilder()
+                        .setPool(pool)
+                        .setMember(member)
+                        .setWeight(dice.below(7))
+                        .setRampMillis(dice.percent(30) ? millis() : 0);
+            case "SetMemberCeiling" ->
+                SetMemberCeilingRequest.newBuilder()
+                        .setPool(pool)
+                        .setMember(member)
+                        .setCeiling(dice.below(3));
+            case "SetMemberMac" ->
+                SetMemberMacRequest.newBuilder()
+                        .setPool(pool)
+                        .setMember(member)
+                        .setMac(dice.percent(50) ? "" : "02:00:00:00:cc:0" + dice.below(2));
+            case "HoldMember" ->
+                HoldMemberRequest.newBuilder()
+                        .setPool(pool)
+                        .setMember(member)
+                        .setHeldAs(objects.any(HeldAs.values()))
+                        .setDurationMillis(millis());
+            case "ReleaseMember" ->
+                ReleaseMemberRequest.newBuilder().setPool(pool).setMember(member);
+            case "CreateListener" ->
+                CreateListenerRequest.newBuilder()
+                        .setListener(objects.listener(dice.pick(RequestObjects.LISTENERS), pool));
+            case "SetListenerWhenEmpty" -> {
+                EmptyPolicy policy = objects.any(EmptyPolicy.values());
+                yield SetListenerWhenEmptyRequest.newBuilder()
+                        .setListener(listener)
+                        .setWhenEmpty(policy)
+                        .setFallbackPool(objects.fallback(policy));
+            }
+            case "DeleteListener" -> DeleteListenerRequest.newBuilder().setName(listener);
+            case "CreateLoadBalancer" ->
+                CreateLoadBalancerRequest.newBuilder().setLoadBalancer(objects.loadBalancer(loadBalancer));
+            case "SetLoadBalancer" ->
+                SetLoadBalancerRequest.newBuilder()
+                        .setName(loadBalancer)
+                        .setState(objects.any(LoadBalancerState.values()));
+            case "DeleteLoadBalancer" -> DeleteLoadBalancerRequest.newBuilder().setName(loadBalancer);
+            case "SetLabels" -> {
+                ObjectKind kind = objects.any(ObjectKind.values());
+                yield SetLabelsRequest.newBuilder()
+                        .setKind(kind)
+                        .putAllLabels(objects.labels())
+                        .setName(
+                                switch (kind) {
+                                    case OBJECT_KIND_SEGMENT -> segment;
+                                    case OBJECT_KIND_MEMBER -> ownPool + "/" + member(ownPool);
+                                    case OBJECT_KIND_LISTENER -> listener;
+                                    case OBJECT_KIND_LOAD_BALANCER -> loadBalancer;
+                                    default -> ownPool;
+                                });
+            }
+            case "Apply" -> apply();
+            case "Undo" ->
+                UndoRequest.newBuilder().setRevision(Math.max(setUpRevision + 1, state().revision() - dice.below(4)));
+            case "SetSlotFunction" ->
+                SetSlotFunctionRequest.newBuilder().setSlotFunction(objects.any(SlotFunction.values()));
+            case "AddNode" ->
+                AddNodeRequest.newBuilder()
+                        .setId(SPARE_NODE)
+                        .setAddress("10.40.0.9")
+                        .setRole(role());
+            case "SetNodeRole" ->
+                SetNodeRoleRequest.newBuilder().setId(SPARE_NODE).setRole(role());
+            case "ReplaceNode" ->
+                ReplaceNodeRequest.newBuilder().setId(SPARE_NODE).setAddress("10.40.0." + (9 + dice.below(2)));
+            case "RemoveNode" -> RemoveNodeRequest.newBuilder().setId(SPARE_NODE);
+            case "OfferJoin" ->
+                OfferJoinRequest.newBuilder().setName("0".repeat(32)).setLocked(ByteString.copyFromUtf8("offer"));
+            case "TransferLeadership" -> TransferLeadershipRequest.newBuilder().setTo(dice.percent(50) ? "" : node());
+            case "SetNodeMaintenance" ->
+                SetNodeMaintenanceRequest.newBuilder().setNode(node()).setMaintenance(dice.percent(40));
+            default ->
+                throw new IllegalStateException(
+                        "the simulation does not draw %s: add it to WriteRequests".formatted(rpc));
+        };
+    }
+
+    /** A manifest of some owned objects; with prune, the other owned ones are deleted. */
+    private ApplyRequest.Builder apply() {
+        var site = Site.newBuilder();
+        String pool = dice.pick(RequestObjects.POOLS);
+        if (dice.percent(80)) {
+            site.addPools(objects.pool(pool).toBuilder().putAllLabels(RequestObjects.OWNED));
+            for (int i = dice.below(3); i > 0; i--) {
+                site.addMembers(objects.member(pool).toBuilder().putAllLabels(RequestObjects.OWNED));
+            }
+        }
+        if (dice.percent(60)) {
+            site.addListeners(
+                    objects
+                            .listener(dice.pick(RequestObjects.LISTENERS), dice.percent(70) ? pool : SimSite.POOL)
+                            .toBuilder()
+                            .putAllLabels(RequestObjects.OWNED));
+        }
+        if (dice.percent(20)) {
+            site.addSegments(objects.segment(dice.pick(RequestObjects.SEGMENTS)).toBuilder()
+                    .putAllLabels(RequestObjects.OWNED));
+        }
+        if (dice.percent(20)) {
+            site.addLoadBalancers(objects.loadBalancer(dice.pick(RequestObjects.LOAD_BALANCERS)).toBuilder()
+                    .putAllLabels(RequestObjects.OWNED));
+        }
+        boolean prune = dice.percent(50);
+        return ApplyRequest.newBuilder().setSite(site).setPrune(prune).setLabelSelector(prune ? "team=api" : "");
+    }
+
+    /** Returns one of the names, usually of an object that exists. */
+    private String existing(List<String> all, io.quorumlb.consensus.model.ObjectKind kind) {
+        List<String> existing =
+                all.stream().filter(model().ids(kind)::containsKey).toList();
+        return dice.pick(existing.isEmpty() || dice.percent(10) ? all : existing);
+    }
+
+    private String member(String pool) {
+        List<String> members = model().pool(pool).stream()
+                .flatMap(found -> model().presentMembersOf(found.id()).stream())
+                .map(found -> found.name())
+                .toList();
+        return members.isEmpty() ? SimSite.hostName(1) : dice.pick(members);
+    }
+
+    private String node() {
+        return dice.pick(world.nodes()).id.value();
+    }
+
+    private VotingRole role() {
+        return dice.pick(List.of(VotingRole.VOTING_ROLE_JOINING, VotingRole.VOTING_ROLE_NON_VOTER));
+    }
+
+    private long millis() {
+        return dice.between(1_000, Operators.TIMED_MAX.toMillis());
+    }
+}
