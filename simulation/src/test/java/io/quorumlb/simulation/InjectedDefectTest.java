@@ -55,7 +55,7 @@ class InjectedDefectTest {
         List<Flow> before = otherFlows();
         assertFalse(before.isEmpty());
 
-        inject(scope == Defect.Scope.POOL ? InjectedDefectTest::withDuplicateMember : InjectedDefectTest::withConflictingListener);
+        inject(scope == Defect.Scope.POOL ? InjectedDefectTest::withDuplicateMember : InjectedDefectTest::withoutHashFields);
         until("all nodes report the defect", () -> allReport(scope));
         changeWeb(2);
         assertEquals(before, otherFlows());
@@ -84,12 +84,12 @@ class InjectedDefectTest {
         return state.withHistory(state.history().with(OTHER, history));
     }
 
-    /** Listener 2 would take the same packets as listener 1. */
-    private static ClusterState withConflictingListener(ClusterState state) {
+    @SuppressWarnings("NullAway") // The null is the injected defect.
+    private static ClusterState withoutHashFields(ClusterState state) {
         Model model = state.model();
         return model.listeners()
                 .find(OTHER)
-                .map(listener -> listener.withVip(SimSite.VIP))
+                .map(listener -> listener.withHash(null))
                 .map(listener -> state.withModel(new Model(
                         model.segments(),
                         model.pools(),

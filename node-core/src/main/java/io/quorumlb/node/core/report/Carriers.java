@@ -81,15 +81,20 @@ public final class Carriers {
         if (required.contains(listener.vip())) {
             int pool = servingPool(listener);
             reporters.forEach((node, reporter) -> {
-                if (reporter.report.announces(listener.vip())
-                        && reporter.report.defects().stream()
-                                .noneMatch(defect -> defect.unserved().contains(listener.id()))
-                        && reporter.tables.containsKey(pool)) {
+                if (reporter.report.announces(listener.vip()) && forwards(reporter, listener, pool)) {
                     nodes.add(node);
                 }
             });
         }
         return nodes;
+    }
+
+    /** A quarantined pool forwards by its retained flows, although the node may be unable to compute their digest. */
+    private static boolean forwards(Reporter reporter, Listener listener, int pool) {
+        List<Defect> defects = reporter.report.defects();
+        return defects.stream().noneMatch(defect -> defect.unserved().contains(listener.id()))
+                && (reporter.tables.containsKey(pool)
+                        || defects.stream().anyMatch(defect -> defect.concerns(Defect.Scope.POOL, pool)));
     }
 
     private int servingPool(Listener listener) {
