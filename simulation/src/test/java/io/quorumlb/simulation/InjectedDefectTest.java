@@ -14,7 +14,6 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.report.ServiceStanding;
 import io.quorumlb.node.core.report.ServiceStandings;
@@ -55,7 +54,10 @@ class InjectedDefectTest {
         List<Flow> before = otherFlows();
         assertFalse(before.isEmpty());
 
-        inject(scope == Defect.Scope.POOL ? InjectedDefectTest::withDuplicateMember : InjectedDefectTest::withoutHashFields);
+        inject(
+                scope == Defect.Scope.POOL
+                        ? InjectedDefectTest::withDuplicateMember
+                        : InjectedDefectTest::withoutHashFields);
         until("all nodes report the defect", () -> allReport(scope));
         changeWeb(2);
         assertEquals(before, otherFlows());
@@ -108,7 +110,9 @@ class InjectedDefectTest {
         write(new Command.CreateMember(
                 "other", SimSite.segmentOf(1), new Member(0, 0, 0, "one", key, 1, AdminState.ENABLED)));
         write(new Command.CreateListener("other", SimSite.listener("other", OTHER_VIP)));
-        until("both serve", () -> services().equals(List.of(ServiceStanding.State.SERVING, ServiceStanding.State.SERVING)));
+        until(
+                "both serve",
+                () -> services().equals(List.of(ServiceStanding.State.SERVING, ServiceStanding.State.SERVING)));
         world.run(Duration.ofSeconds(5));
     }
 
@@ -134,7 +138,8 @@ class InjectedDefectTest {
 
     private boolean allReport(Defect.Scope scope) {
         return world.nodes().stream()
-                .allMatch(node -> node.state().defectsInEffect().stream().anyMatch(defect -> defect.concerns(scope, OTHER)));
+                .allMatch(node ->
+                        node.state().defectsInEffect().stream().anyMatch(defect -> defect.concerns(scope, OTHER)));
     }
 
     private List<Flow> otherFlows() {
@@ -165,7 +170,9 @@ class InjectedDefectTest {
         long end = world.now() + LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
             SimNode node = world.nodes().getFirst();
-            assertTrue(world.now() < end, () -> "not in time: " + what + ": " + ServiceStandings.of(node.state(), node.now()));
+            assertTrue(
+                    world.now() < end,
+                    () -> "not in time: " + what + ": " + ServiceStandings.of(node.state(), node.now()));
             world.run(Duration.ofMillis(100));
         }
     }

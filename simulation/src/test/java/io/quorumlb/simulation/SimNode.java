@@ -1,9 +1,7 @@
 package io.quorumlb.simulation;
 
-import java.util.Optional;
-import java.util.function.UnaryOperator;
-import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.log.GenerationLog;
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.NodeCore;
@@ -14,6 +12,8 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** One node: the real core, its inbox and its loop, which faults can stop, freeze and start again. */
 final class SimNode {
@@ -208,7 +208,9 @@ final class SimNode {
             woken();
         }
         steppedAt = world.scheduler.nowNanos();
-        List<NodeEvent> taken = world.mischief.incoming(this, events).stream().map(this::withInjectedDefect).toList();
+        List<NodeEvent> taken = world.mischief.incoming(this, events).stream()
+                .map(this::withInjectedDefect)
+                .toList();
         world.noteEvents(this, taken);
         world.checks.before(this, events);
         Step step;

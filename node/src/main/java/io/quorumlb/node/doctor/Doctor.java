@@ -1,7 +1,7 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.node.core.report.Defects;
 import io.quorumlb.node.core.query.Symptoms;
+import io.quorumlb.node.core.report.Defects;
 import io.quorumlb.node.core.report.UnobservedMembers;
 import io.quorumlb.node.core.report.UnservedListeners;
 import io.quorumlb.node.core.state.NodeState;
@@ -139,8 +139,8 @@ public final class Doctor implements AutoCloseable {
                 now.settings().self().value(), now.announcement().report()));
         found.addAll(LocalJudge.ofService(UnservedListeners.of(now.cluster())));
         Defects.describeAll(now)
-                .forEach(problem -> found.add(
-                        new Judgement(now.settings().self().value(), FindingCode.DEFECT_CONTAINED, problem)));
+                .forEach(problem ->
+                        found.add(new Judgement(now.settings().self().value(), FindingCode.DEFECT_CONTAINED, problem)));
         new UnobservedMembers(now, time)
                 .describeAll()
                 .forEach(problem -> found.add(new Judgement("", FindingCode.MEMBERS_UNOBSERVED, problem)));
