@@ -53,8 +53,9 @@ function must(so, complaint) {
 
 /** Makes a write that the watch is to tell of, and waits until all nodes have proven what follows from it. */
 async function change(method, request, event, options) {
-  expected.push(event);
   const { revision } = await cluster.write(method, request, options);
+  // Only now: a write that loses against another client is rejected, and has no event.
+  expected.push(event);
   const generation = await cluster.proven(pool, revision, patience);
   await witness.generation(generation);
   return { revision, generation };
