@@ -99,7 +99,9 @@ class FoundingTest {
         BackupFile backup = BackupFile.of(
                 new BackupHeader("test", "n1", Instant.EPOCH, 500, recorded.getRevision(), 0, List.of()),
                 recorded.toByteArray());
-        ClusterState state = Founding.state(backup);
+        // The new cluster has its own nodes.
+        ClusterState state = Founding.state(
+                BackupFile.of(backup.header(), recorded.toBuilder().clearNodes().build().toByteArray()));
         try (TestCluster cluster = restored(backup)) {
             for (TestNode node : cluster.nodes()) {
                 node.awaitState(state);

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.consensus.model.FeatureLevel;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -40,13 +41,14 @@ class FeatureLevelRiseTest {
     @Test
     void whatEveryNodeKnowsIsCommittedOnce() {
         cluster.log.elect(Site.N1);
-        cluster.until(() -> committed() == 1, SOON);
+        int known = FeatureLevel.known();
+        cluster.until(() -> committed() == known, SOON);
         cluster.run(MINUTE);
-        assertEquals(List.of(new NodeEffect.Propose(new Command.SetFeatureLevel(1))), raises());
-        assertEquals("", heldBy(1));
+        assertEquals(List.of(new NodeEffect.Propose(new Command.SetFeatureLevel(known))), raises());
+        assertEquals("", heldBy(known));
         assertEquals(
-                "node n1 runs a version that has 1, node n2 runs a version that has 1, node n3 runs a version that has 1",
-                heldBy(2));
+                "node n1 runs a version that has %1$d, node n2 runs a version that has %1$d, node n3 runs a version that has %1$d".formatted(known),
+                heldBy(known + 1));
     }
 
     @Test

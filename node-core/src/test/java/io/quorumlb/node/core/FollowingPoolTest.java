@@ -35,7 +35,6 @@ class FollowingPoolTest {
 
     @BeforeEach
     void follow() {
-        cluster.log.operator(new Command.SetFeatureLevel(1));
         for (int member = 5; member <= 8; member++) {
             cluster.answers(member, true);
         }
