@@ -100,8 +100,8 @@ class FoundingTest {
                 new BackupHeader("test", "n1", Instant.EPOCH, 500, recorded.getRevision(), 0, List.of()),
                 recorded.toByteArray());
         // The new cluster has its own nodes.
-        ClusterState state = Founding.state(
-                BackupFile.of(backup.header(), recorded.toBuilder().clearNodes().build().toByteArray()));
+        ClusterState state = Founding.state(BackupFile.of(
+                backup.header(), recorded.toBuilder().clearNodes().build().toByteArray()));
         try (TestCluster cluster = restored(backup)) {
             for (TestNode node : cluster.nodes()) {
                 node.awaitState(state);

@@ -17,6 +17,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.query.Remainder;
+import io.quorumlb.node.core.report.Carriers;
 import io.quorumlb.node.core.report.ServiceStanding;
 import io.quorumlb.node.core.report.ServiceStanding.State;
 import io.quorumlb.node.core.report.ServiceStandings;
@@ -114,6 +115,18 @@ class BgpSessionStatusTest {
                         "without n3 nobody else would be left: n1 carries no traffic (%1$s); n2 carries no traffic (%1$s)"
                                 .formatted(NO_SESSION)),
                 objection(N3));
+    }
+
+    @Test
+    void lastAnnouncingNodeIsTheOnlyCarrier() {
+        setSessions(false, N1);
+        assertEquals(
+                Optional.empty(),
+                Carriers.of(cluster.node(N2).state(), cluster.now()).carriedOnlyBy(N3));
+        setSessions(false, N2);
+        Carriers carriers = Carriers.of(cluster.node(N2).state(), cluster.now());
+        assertEquals("web-http", carriers.carriedOnlyBy(N3).orElseThrow().name());
+        assertEquals(Optional.empty(), carriers.carriedOnlyBy(N1));
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.consensus.model.FeatureLevel;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.node.core.leader.FeatureLevelRise;
 import io.quorumlb.node.core.state.NodeEffect;
 import java.time.Duration;
@@ -47,7 +47,8 @@ class FeatureLevelRiseTest {
         assertEquals(List.of(new NodeEffect.Propose(new Command.SetFeatureLevel(known))), raises());
         assertEquals("", heldBy(known));
         assertEquals(
-                "node n1 runs a version that has %1$d, node n2 runs a version that has %1$d, node n3 runs a version that has %1$d".formatted(known),
+                "node n1 runs a version that has %1$d, node n2 runs a version that has %1$d, node n3 runs a version that has %1$d"
+                        .formatted(known),
                 heldBy(known + 1));
     }
 

@@ -10,6 +10,7 @@ import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.query.Remainder;
+import io.quorumlb.node.core.report.Carriers;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.AddNodeRequest;
@@ -111,6 +112,16 @@ final class NodeCalls {
     static Command.RemoveNode of(RemoveNodeRequest request, NodeState state, MonotonicTime now) {
         ClusterNode node = known(state, request.getId());
         requireMajority(state, node.id(), now);
+        if (state.settings().nodes().size() > 1) {
+            Carriers.of(state, now).carriedOnlyBy(node.id()).ifPresent(listener -> {
+                throw Refusals.refused(new Outcome.Refused(
+                        Outcome.Cause.LIMIT,
+                        "id",
+                        ("only node %1$s carries listener %2$s, which would go down: 'lbctl doctor' shows why the others do not."
+                                        + " To remove it anyway, run 'lbctl node maintenance on %1$s --force' first")
+                                .formatted(node.id(), listener.name())));
+            });
+        }
         return new Command.RemoveNode(node.id());
     }
 

@@ -175,6 +175,13 @@ public final class Carriers {
                                         .orElse("'lbctl cluster status' shows why")));
     }
 
+    /** Returns the first listener that this node carries and no other does. */
+    public Optional<Listener> carriedOnlyBy(NodeId node) {
+        return cluster.model().listeners().values().stream()
+                .filter(listener -> List.copyOf(nodes(listener)).equals(List.of(node)))
+                .findFirst();
+    }
+
     static String names(List<NodeId> nodes) {
         return nodes.stream().map(NodeId::value).collect(Collectors.joining(", "));
     }
