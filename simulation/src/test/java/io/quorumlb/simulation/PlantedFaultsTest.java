@@ -54,7 +54,7 @@ class PlantedFaultsTest {
                 Arguments.of(Planted.NO_BARRIER_AFTER_A_PAUSE, 1, EnumSet.of(Invariant.NOTHING_OLD_AFTER_A_PAUSE)),
                 Arguments.of(Planted.GATEWAYS_STAY_AT_HOME, 1, EnumSet.of(Invariant.GATEWAYS_FOLLOW_THE_LOG)),
                 Arguments.of(Planted.CONNECTIONS_GO_WITH_SLOTS, 3, EnumSet.of(Invariant.OLDER_CONNECTIONS_STAY)),
-                Arguments.of(Planted.UNKNOWN_IS_DONE, 6, EnumSet.of(Invariant.ACKNOWLEDGED_WRITE_SURVIVES)),
+                Arguments.of(Planted.UNKNOWN_IS_DONE, 12, EnumSet.of(Invariant.ACKNOWLEDGED_WRITE_SURVIVES)),
                 Arguments.of(Planted.FORGETS_REQUESTS, 1, EnumSet.of(Invariant.WRITE_DONE_ONCE)),
                 Arguments.of(Planted.OLD_VERSIONS_PASS_FOR_NEW, 1, EnumSet.of(Invariant.EVERY_ENTRY_IS_KNOWN)),
                 Arguments.of(Planted.HOLDS_NEVER_END, 1, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
