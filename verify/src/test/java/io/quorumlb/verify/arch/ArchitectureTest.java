@@ -18,9 +18,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The rules that keep the core pure and the arrows pointing one way. */
 @Tag("slow")
+// The first test imports every class of the product, which takes minutes on a busy host.
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ArchitectureTest {
     private static final List<String> PURE_JDK = List.of(
             "java.lang",
