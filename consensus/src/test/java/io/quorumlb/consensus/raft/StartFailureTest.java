@@ -32,8 +32,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("slow")
+@Isolated("counts the threads of the whole JVM, and other tests start Ratis servers too")
 class StartFailureTest {
     private static final NodeId N1 = new NodeId("n1");
 
