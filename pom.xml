@@ -314,7 +314,7 @@
             <forkCount>1</forkCount>
             <systemPropertyVariables>
               <!-- Ends what hangs. Many tests compute for seconds, and have a quarter of a processor or less. -->
-              <junit.jupiter.execution.timeout.default>180 s</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.default>600 s</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
               <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
               <junit.jupiter.execution.parallel.config.executor-service>WORKER_THREAD_POOL</junit.jupiter.execution.parallel.config.executor-service>
