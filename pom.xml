@@ -17,25 +17,29 @@
 
   <modules>
     <module>proto</module>
+    <module>base</module>
     <module>maglev</module>
-    <module>consensus</module>
     <module>dataplane-ovs</module>
-    <module>site</module>
-    <module>simulated</module>
-    <module>node-core</module>
+    <module>verify/cluster</module>
+    <module>consensus</module>
+    <module>node/core</module>
+    <module>node/host</module>
+    <module>node/server</module>
+    <module>node/dev</module>
     <module>node</module>
+    <module>proto/client</module>
     <module>lbctl</module>
-    <module>contracts</module>
-    <module>verify</module>
-    <module>simulation</module>
-    <module>verify/lint</module>
+    <module>verify/contracts</module>
+    <module>verify/architecture</module>
+    <module>verify/simulation</module>
+    <module>verify/benchmarks</module>
   </modules>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- What the programs say of themselves; packages say it more exactly. -->
+    <!-- The version that the programs report. The package build sets a more exact one. -->
     <quorumlb.version>${project.version}</quorumlb.version>
 
     <archunit.version>1.5.1</archunit.version>
@@ -44,6 +48,7 @@
     <bouncycastle.version>1.84</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <jackson.version>3.3.0</jackson.version>
+    <jmh.version>1.37</jmh.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -63,13 +68,17 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
-    <!-- Also given by the launchers: quiet Netty's and Ratis' native access on JDK 25. -->
+    <!-- Allows the native access of Netty and Ratis without warnings. The launchers set the same flags. -->
     <jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.access>
-    <!-- For JVMs that live for seconds: the optimizing compiler and a collector with threads of its own cost more than they bring. -->
+    <!-- For short-lived JVMs, where the optimizing compiler and a parallel GC cost more than they save. -->
     <jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jvm.short>
 
-    <!-- Tests that Maven leaves out, by their tags; "none" runs all. -->
-    <tests.without>long</tests.without>
+    <!-- Test selection, by JUnit tag expression. -->
+    <tests.included/>
+    <tests.excluded>long</tests.excluded>
+    <lab.groups>cluster</lab.groups>
+    <tests.parallel>true</tests.parallel>
+    <tests.timeout>600 s</tests.timeout>
   </properties>
 
   <dependencyManagement>
@@ -135,17 +144,22 @@
       </dependency>
       <dependency>
         <groupId>io.quorumlb</groupId>
+        <artifactId>client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>base</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
         <artifactId>maglev</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.quorumlb</groupId>
         <artifactId>consensus</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.quorumlb</groupId>
-        <artifactId>simulated</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -160,13 +174,70 @@
       </dependency>
       <dependency>
         <groupId>io.quorumlb</groupId>
-        <artifactId>node</artifactId>
+        <artifactId>node-host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>node-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>node-dev</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.quorumlb</groupId>
         <artifactId>lbctl</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>base</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>consensus</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>dataplane-ovs</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>node-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>node-host</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>node-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>verify-cluster</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.openjdk.jmh</groupId>
+        <artifactId>jmh-core</artifactId>
+        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>
@@ -224,7 +295,7 @@
         <version>${jspecify.version}</version>
       </dependency>
       <dependency>
-        <!-- Makes copies of records with a few components changed; nothing of it is left at run time. -->
+        <!-- Generates the with-methods of records. Not needed at run time. -->
         <groupId>io.soabase.record-builder</groupId>
         <artifactId>record-builder-core</artifactId>
         <version>${record-builder.version}</version>
@@ -251,12 +322,6 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Runs the tests of scripts/check. -->
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-console</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -291,7 +356,8 @@
           <configuration>
             <parameters>true</parameters>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-restricted</arg>
+              <!-- -path: test-only modules have no classes directory. -->
+              <arg>-Xlint:all,-processing,-restricted,-path</arg>
               <arg>-Werror</arg>
             </compilerArgs>
             <annotationProcessorPaths>
@@ -309,13 +375,16 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${jvm.access} ${jvm.short} -Xmx2g</argLine>
-            <excludedGroups>${tests.without}</excludedGroups>
-            <!-- One JVM for a module, with its classes side by side: each JVM more would load and compile the same again. -->
+            <groups>${tests.included}</groups>
+            <!-- Failsafe runs the lab tests; see verify/cluster. -->
+            <excludedGroups>cluster,${tests.excluded}</excludedGroups>
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+            <!-- One JVM per module, with test classes in parallel: a second JVM would load and compile the same code again. -->
             <forkCount>1</forkCount>
             <systemPropertyVariables>
-              <!-- Ends what hangs. Many tests compute for seconds, and have a quarter of a processor or less. -->
-              <junit.jupiter.execution.timeout.default>600 s</junit.jupiter.execution.timeout.default>
-              <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+              <!-- Only ends hung tests. Many tests compute for seconds and get a quarter of a CPU or less. -->
+              <junit.jupiter.execution.timeout.default>${tests.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.parallel.enabled>${tests.parallel}</junit.jupiter.execution.parallel.enabled>
               <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
               <junit.jupiter.execution.parallel.config.executor-service>WORKER_THREAD_POOL</junit.jupiter.execution.parallel.config.executor-service>
               <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
@@ -327,6 +396,9 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
+          <configuration>
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -336,21 +408,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,26)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -375,10 +432,12 @@
 
   <profiles>
     <profile>
-      <!-- An older JDK runs Maven: the compiler runs beside it. -->
-      <id>compiler-beside-maven</id>
+      <!-- Error Prone and NullAway, unless -Dquick is given. -->
+      <id>error-prone</id>
       <activation>
-        <jdk>(,25)</jdk>
+        <property>
+          <name>!quick</name>
+        </property>
       </activation>
       <build>
         <pluginManagement>
@@ -387,12 +446,24 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <fork>true</fork>
                 <compilerArgs combine.children="append">
-                  <!-- As jvm.short. -->
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:JdkObsolete:OFF -Xep:AnnotateFormatMethod:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.quorumlb -XepOpt:NullAway:UnannotatedSubPackages=io.quorumlb.proto -XepOpt:NullAway:JSpecifyMode=true</arg>
                 </compilerArgs>
+                <annotationProcessorPaths combine.children="append">
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
               </configuration>
             </plugin>
           </plugins>
@@ -400,7 +471,47 @@
       </build>
     </profile>
     <profile>
-      <!-- The formatter parses with the compiler of the JVM that runs Maven, so it needs Maven itself on JDK 25: the Makefile does that. -->
+      <!-- -Dquick builds the programs without static checks, as make build and make up do. -->
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <!-- Only NullAway needs these files. Leaving them out changes the source list, so the next full build compiles and checks everything. -->
+                <excludes>
+                  <exclude>**/package-info.java</exclude>
+                </excludes>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Only the tests tagged "long", one class at a time. -->
+      <id>long</id>
+      <properties>
+        <tests.included>long</tests.included>
+        <tests.excluded>none</tests.excluded>
+        <lab.groups>cluster &amp; long</lab.groups>
+        <tests.parallel>false</tests.parallel>
+        <tests.timeout>900 s</tests.timeout>
+        <jvm.short>-XX:+UseSerialGC</jvm.short>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The formatter parses with the compiler of the JVM that runs Maven. mvnw selects JDK 25 for that. -->
       <id>format</id>
       <activation>
         <jdk>[25,)</jdk>
@@ -424,6 +535,57 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- An older JDK runs Maven, without mvnw: a JDK 25 toolchain compiles and tests in separate processes. -->
+      <id>toolchain</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <fork>true</fork>
+                <compilerArgs combine.children="append">
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                </compilerArgs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.2.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+                <configuration>
+                  <version>[25,26)</version>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -9,7 +9,7 @@ services:
     stop_grace_period: 5s
     tmpfs: [/var/lib/prometheus]
     volumes:
-      - ../observe:/opt/observe:ro
+      - ../packaging/observe:/opt/observe:ro
       - ../docs:/opt/docs:ro
       - ./.state/access/ca.crt:/etc/quorumlb/ca.crt:ro
       - ./.state/access/viewer.token:/etc/quorumlb/viewer.token:ro

@@ -7,9 +7,13 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consensus</artifactId>
-  <description>Model, verdicts, planner, replicated state machine and its Raft log</description>
+  <description>Model, verdicts, planner, replicated state machine and Raft log</description>
 
   <dependencies>
+    <dependency>
+      <groupId>io.quorumlb</groupId>
+      <artifactId>base</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.quorumlb</groupId>
       <artifactId>maglev</artifactId>
@@ -35,13 +39,13 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.soabase.record-builder</groupId>
+      <artifactId>record-builder-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.soabase.record-builder</groupId>
-      <artifactId>record-builder-core</artifactId>
     </dependency>
   </dependencies>
 
@@ -52,7 +56,6 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- verify opens real logs with small snapshots; node draws random states. How tests log is up to them. -->
             <id>test-fixtures</id>
             <goals>
               <goal>test-jar</goal>
@@ -68,4 +71,23 @@
     </plugins>
   </build>
 
+  <profiles>
+    <profile>
+      <!-- A build that skips the tests does not build these. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.quorumlb</groupId>
+          <artifactId>base</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

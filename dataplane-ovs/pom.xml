@@ -7,9 +7,13 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>dataplane-ovs</artifactId>
-  <description>Pipeline, OpenFlow, control socket and neighbours of Open vSwitch</description>
+  <description>Open vSwitch: flow pipeline, OpenFlow, OVSDB, control socket and neighbours</description>
 
   <dependencies>
+    <dependency>
+      <groupId>io.quorumlb</groupId>
+      <artifactId>base</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.quorumlb</groupId>
       <artifactId>maglev</artifactId>
@@ -40,13 +44,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- A switch in a container. Who uses it has this dependency too. -->
+      <!-- Runs a switch in a container. Users of the test jar need this dependency too. -->
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Tests that run in an emulated machine have no Maven there. -->
+      <!-- Starts tests inside the emulated machine, which has no Maven. -->
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
@@ -59,7 +63,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Each JVM has its own network namespaces and switch. The long tests are in packages late in the alphabet. -->
+          <!-- Each JVM has its own network namespaces and switch. The slowest packages come late in the alphabet. -->
           <forkCount>3</forkCount>
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
@@ -72,7 +76,6 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- verify and site run a private Open vSwitch. -->
             <id>test-fixtures</id>
             <goals>
               <goal>test-jar</goal>
@@ -83,4 +86,23 @@
     </plugins>
   </build>
 
+  <profiles>
+    <profile>
+      <!-- A build that skips the tests does not build these. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.quorumlb</groupId>
+          <artifactId>base</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -12,11 +12,19 @@
   <dependencies>
     <dependency>
       <groupId>io.quorumlb</groupId>
+      <artifactId>base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorumlb</groupId>
       <artifactId>maglev</artifactId>
     </dependency>
     <dependency>
       <groupId>io.quorumlb</groupId>
       <artifactId>proto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorumlb</groupId>
+      <artifactId>client</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
@@ -31,7 +39,7 @@
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
-      <!-- Certificates of 'lbctl ca'. -->
+      <!-- Signs certificates for 'lbctl ca'. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
@@ -45,7 +53,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- A reader of YAML 1.1, as many tools still are. -->
+      <!-- A YAML 1.1 parser, as many tools still use. -->
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
       <scope>test</scope>
@@ -76,7 +84,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The launcher puts them on the class path for the commands that sign certificates. -->
+            <!-- The launcher adds these to the class path only for commands that sign certificates. -->
             <id>certificate-libraries</id>
             <phase>package</phase>
             <goals>
@@ -131,7 +139,7 @@
 
   <profiles>
     <profile>
-      <!-- A build that skips all tests need not wait for the node. -->
+      <!-- A build that skips the tests does not build these. -->
       <id>tests</id>
       <activation>
         <property>
@@ -140,9 +148,14 @@
       </activation>
       <dependencies>
         <dependency>
-          <!-- The port that lbctl talks to is the node's own, in front of prepared answers. -->
           <groupId>io.quorumlb</groupId>
-          <artifactId>node</artifactId>
+          <artifactId>base</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.quorumlb</groupId>
+          <artifactId>node-dev</artifactId>
           <scope>test</scope>
           <exclusions>
             <exclusion>

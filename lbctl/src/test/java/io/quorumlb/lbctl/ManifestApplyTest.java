@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ class ManifestApplyTest {
     @Test
     void everyExampleAppliesUnchanged() throws IOException {
         List<Path> examples;
-        try (Stream<Path> files = Files.list(Path.of("..", "docs", "examples"))) {
+        try (Stream<Path> files = Files.list(Repository.path("docs", "examples"))) {
             examples = files.sorted().toList();
         }
         assertTrue(examples.size() >= 6, examples::toString);

@@ -3,6 +3,7 @@ package io.quorumlb.lbctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import picocli.CommandLine.MissingParameterException;
 
 /** The commands that the manuals have operators type are commands. */
 class ManualCommandsTest {
-    private static final Path MANUALS = Path.of("..", "docs");
+    private static final Path MANUALS = Repository.path("docs");
     private static final List<String> PAGES =
             List.of("install.md", "runbook.md", "site.md", "network.md", "configuration.md", "dev.md", "api.md");
     /**

@@ -13,6 +13,7 @@ import io.quorumlb.lbctl.file.SiteWriter;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 class SiteSchemaTest {
-    private static final Path DOCS = Path.of("..", "docs");
+    private static final Path DOCS = Repository.path("docs");
 
     private final com.networknt.schema.Schema schema = SchemaRegistry.withDefaultDialect(
                     SpecificationVersion.DRAFT_2020_12)

@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.proto.v1.ClusterSnapshot;
+import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -38,7 +39,7 @@ record ReleasedState(Path directory) {
     static final String CLUSTER_ID = "quorumlb-site";
 
     /** Where the API of each released format is. */
-    private static final Path API = Path.of("..", "proto", "released");
+    private static final Path API = Repository.path("proto", "released");
 
     private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf(EntryCodec.ENTRY_BYTES_MAX);
 

@@ -13,6 +13,7 @@ import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.LevelProto;
 import io.quorumlb.proto.v1.LogEntry;
+import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class ReleasedLogTest {
     private static final List<Descriptor> ROOTS = List.of(LogEntry.getDescriptor(), ClusterSnapshot.getDescriptor());
 
     private static FileDescriptorSet released(int level) throws IOException {
-        Path file = Path.of("..", "proto", "released", "format-%d.binpb".formatted(level + 1));
+        Path file = Repository.path("proto", "released", "format-%d.binpb".formatted(level + 1));
         return Files.exists(file)
                 ? FileDescriptorSet.parseFrom(Files.readAllBytes(file))
                 : FileDescriptorSet.getDefaultInstance();

@@ -1,12 +1,12 @@
 package io.quorumlb.ovs.neighbour;
 
+import io.quorumlb.linux.Channel;
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.NetworkInterfaces;
+import io.quorumlb.linux.PacketSocket;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.linux.Channel;
-import io.quorumlb.ovs.linux.LinuxException;
-import io.quorumlb.ovs.linux.NetworkInterfaces;
-import io.quorumlb.ovs.linux.PacketSocket;
 import io.quorumlb.ovs.packet.ArpFrame;
 import io.quorumlb.ovs.packet.NeighbourFrame;
 import io.quorumlb.ovs.packet.NeighbourQuestion;

@@ -1,13 +1,13 @@
 package io.quorumlb.ovs.neighbour;
 
+import io.quorumlb.linux.Channel;
+import io.quorumlb.linux.Channels;
+import io.quorumlb.linux.KernelNeighbour;
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.NeighbourChanges;
+import io.quorumlb.linux.NeighbourTable;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.linux.Channel;
-import io.quorumlb.ovs.linux.Channels;
-import io.quorumlb.ovs.linux.KernelNeighbour;
-import io.quorumlb.ovs.linux.LinuxException;
-import io.quorumlb.ovs.linux.NeighbourChanges;
-import io.quorumlb.ovs.linux.NeighbourTable;
 import io.quorumlb.ovs.packet.NeighbourQuestion;
 import io.quorumlb.ovs.packet.NeighbourSighting;
 import io.quorumlb.ovs.packet.NeighbourSighting.Origin;

@@ -1,12 +1,12 @@
 package io.quorumlb.ovs.neighbour;
 
+import io.quorumlb.linux.KernelNeighbour;
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.NeighbourState;
+import io.quorumlb.linux.NeighbourTable;
+import io.quorumlb.linux.NetworkInterfaces;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.linux.KernelNeighbour;
-import io.quorumlb.ovs.linux.LinuxException;
-import io.quorumlb.ovs.linux.NeighbourState;
-import io.quorumlb.ovs.linux.NeighbourTable;
-import io.quorumlb.ovs.linux.NetworkInterfaces;
 import io.quorumlb.ovs.packet.NeighbourEntry;
 import java.util.Collections;
 import java.util.SortedMap;

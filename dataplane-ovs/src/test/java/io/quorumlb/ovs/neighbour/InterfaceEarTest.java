@@ -3,7 +3,7 @@ package io.quorumlb.ovs.neighbour;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorumlb.ovs.testbed.OvsTools;
+import io.quorumlb.testing.OvsTools;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.packet.ArpFrame;
-import io.quorumlb.ovs.testbed.OvsTools;
+import io.quorumlb.testing.OvsTools;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;

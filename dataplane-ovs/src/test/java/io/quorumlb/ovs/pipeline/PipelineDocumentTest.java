@@ -21,9 +21,9 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.testbed.DualStackSite;
 import io.quorumlb.ovs.testbed.EmptyPoolSite;
 import io.quorumlb.ovs.testbed.TwoNodes;
+import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -128,7 +128,7 @@ class PipelineDocumentTest {
     }
 
     private static List<String> document() throws IOException {
-        return Files.readAllLines(Path.of("../docs/pipeline.md"));
+        return Files.readAllLines(Repository.path("docs/pipeline.md"));
     }
 
     /** Returns the cells of all table rows between two lines, header and ruler left out. */

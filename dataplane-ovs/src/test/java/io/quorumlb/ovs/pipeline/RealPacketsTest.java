@@ -16,7 +16,7 @@ import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.testbed.DualStackLab;
 import io.quorumlb.ovs.testbed.DualStackSite;
 import io.quorumlb.ovs.testbed.DualStackSite.Role;
-import io.quorumlb.ovs.testbed.Namespace;
+import io.quorumlb.testing.Namespace;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

@@ -6,6 +6,7 @@ import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
+import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

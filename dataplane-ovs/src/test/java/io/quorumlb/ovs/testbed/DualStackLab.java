@@ -10,6 +10,8 @@ import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.testbed.DualStackSite.Role;
+import io.quorumlb.testing.Namespace;
+import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,6 +1,8 @@
 package io.quorumlb.ovs.testbed;
 
 import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.testing.Namespace;
+import io.quorumlb.testing.OvsTools;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,7 @@ public final class PrivateSwitch implements AutoCloseable {
         }
     }
 
-    /** Returns true if tests with real packets are to run on the kernel's datapath: in an emulated machine, see scripts/machine. */
+    /** Returns true if tests with real packets are to run on the kernel's datapath: in an emulated machine, see verify/tools/vm. */
     public static boolean onKernel() {
         return DatapathType.SYSTEM.word().equals(System.getProperty("quorumlb.datapath"));
     }

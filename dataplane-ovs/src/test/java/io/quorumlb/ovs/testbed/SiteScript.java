@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.testbed;
 
+import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -10,8 +11,7 @@ import java.util.Map;
 /** Runs the scripts that make and change the site. */
 public final class SiteScript {
     /** The checkout. */
-    public static final Path ROOT =
-            Path.of(System.getProperty("quorumlb.root", "..")).toAbsolutePath().normalize();
+    public static final Path ROOT = Repository.ROOT;
 
     private SiteScript() {}
 

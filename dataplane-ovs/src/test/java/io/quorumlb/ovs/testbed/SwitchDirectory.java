@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.testbed;
 
+import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -21,6 +21,8 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.testing.Namespace;
+import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.testbed;
 import io.quorumlb.ovs.unixctl.ControlSocket;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
+import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

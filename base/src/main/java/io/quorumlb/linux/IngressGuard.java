@@ -1,0 +1,105 @@
+package io.quorumlb.linux;
+
+import java.util.Collection;
+
+/**
+ * Our own table of nf_tables, which drops all that interfaces receive before the kernel's own network stack sees it. Packet
+ * sockets see it before. {@code nft list table netdev quorumlb_guard} shows it.
+ */
+public final class IngressGuard {
+    private static final String TABLE = "quorumlb_guard";
+    private static final int NFPROTO_NETDEV = 5;
+    private static final int NFNL_SUBSYS_NFTABLES = 10;
+    private static final int NFNL_MSG_BATCH_BEGIN = 0x10;
+    private static final int NFNL_MSG_BATCH_END = 0x11;
+    private static final int NFT_MSG_NEWTABLE = NFNL_SUBSYS_NFTABLES << 8;
+    private static final int NFT_MSG_GETTABLE = NFNL_SUBSYS_NFTABLES << 8 | 1;
+    private static final int NFT_MSG_DELTABLE = NFNL_SUBSYS_NFTABLES << 8 | 2;
+    private static final int NFTA_TABLE_NAME = 1;
+    private static final int NFTA_CHAIN_TABLE = 1;
+    private static final int NFTA_CHAIN_NAME = 3;
+    private static final int NFTA_CHAIN_HOOK = 4;
+    private static final int NFTA_CHAIN_POLICY = 5;
+    private static final int NFTA_CHAIN_TYPE = 7;
+    private static final int NFTA_HOOK_HOOKNUM = 1;
+    private static final int NFTA_HOOK_PRIORITY = 2;
+    private static final int NFTA_HOOK_DEVS = 4;
+    private static final int NFTA_DEVICE_NAME = 1;
+    private static final int NF_NETDEV_INGRESS = 0;
+    private static final int NF_DROP = 0;
+    private static final int FIRST = -500;
+    private static final int ENOENT = 2;
+
+    private IngressGuard() {}
+
+    /**
+     * Has the table guard exactly these interfaces; at no moment is one unguarded that was and is to be.
+     *
+     * @throws LinuxException if one of them does not exist, or the kernel refuses
+     */
+    public static void load(Collection<String> interfaces) throws LinuxException {
+        NetlinkBatch order = begin();
+        table(order, NFT_MSG_NEWTABLE);
+        message(order, Netlink.NFT_NEWCHAIN, NetlinkBatch.NLM_F_CREATE)
+                .attribute(NFTA_CHAIN_TABLE, TABLE)
+                .attribute(NFTA_CHAIN_NAME, "ingress")
+                .nested(
+                        NFTA_CHAIN_HOOK,
+                        () -> order.networkAttribute(NFTA_HOOK_HOOKNUM, NF_NETDEV_INGRESS)
+                                .networkAttribute(NFTA_HOOK_PRIORITY, FIRST)
+                                .nested(
+                                        NFTA_HOOK_DEVS,
+                                        () -> interfaces.forEach(name -> order.attribute(NFTA_DEVICE_NAME, name))))
+                .networkAttribute(NFTA_CHAIN_POLICY, NF_DROP)
+                .attribute(NFTA_CHAIN_TYPE, "filter");
+        end(order, "loading the ingress guard of " + String.join(", ", interfaces));
+    }
+
+    /**
+     * Returns whether there is the table.
+     *
+     * @throws LinuxException if the kernel refuses to say
+     */
+    public static boolean loaded() throws LinuxException {
+        try {
+            message(new NetlinkBatch(), NFT_MSG_GETTABLE, 0)
+                    .attribute(NFTA_TABLE_NAME, TABLE)
+                    .orderOfFilter("reading the ingress guard");
+            return true;
+        } catch (LinuxException refused) {
+            if (refused.errno() != ENOENT) {
+                throw refused;
+            }
+            return false;
+        }
+    }
+
+    /** Removes the table; nothing happens if there is none. */
+    public static void remove() throws LinuxException {
+        end(begin(), "removing the ingress guard");
+    }
+
+    /** Begins a batch, which the kernel carries out whole or not at all, with the removal of the table, whether it is there or not. */
+    private static NetlinkBatch begin() {
+        var order = new NetlinkBatch();
+        order.message(NFNL_MSG_BATCH_BEGIN, 0).bytes(0, 0, 0, NFNL_SUBSYS_NFTABLES);
+        table(order, NFT_MSG_NEWTABLE);
+        table(order, NFT_MSG_DELTABLE);
+        return order;
+    }
+
+    private static void end(NetlinkBatch order, String what) throws LinuxException {
+        order.message(NFNL_MSG_BATCH_END, 0)
+                .bytes(0, 0, 0, NFNL_SUBSYS_NFTABLES)
+                .orderOfFilter(what);
+    }
+
+    private static void table(NetlinkBatch order, int type) {
+        message(order, type, type == NFT_MSG_NEWTABLE ? NetlinkBatch.NLM_F_CREATE : 0)
+                .attribute(NFTA_TABLE_NAME, TABLE);
+    }
+
+    private static NetlinkBatch message(NetlinkBatch order, int type, int flags) {
+        return order.message(type, flags | NetlinkBatch.NLM_F_ACK).bytes(NFPROTO_NETDEV, 0, 0, 0);
+    }
+}

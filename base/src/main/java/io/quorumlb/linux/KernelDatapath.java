@@ -1,0 +1,114 @@
+package io.quorumlb.linux;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Open vSwitch's datapath in the kernel, which all bridges of type {@code system} share (linux/openvswitch.h). */
+public final class KernelDatapath {
+    private static final String FAMILY = "ovs_datapath";
+    private static final String NAME = "ovs-system";
+    private static final int GENL_ID_CTRL = 16;
+    private static final int CTRL_CMD_GETFAMILY = 3;
+    private static final int CTRL_ATTR_FAMILY_ID = 1;
+    private static final int CTRL_ATTR_FAMILY_NAME = 2;
+    private static final int OVS_DP_CMD_GET = 3;
+    private static final int OVS_DATAPATH_VERSION = 2;
+    private static final int OVS_DP_ATTR_NAME = 1;
+    private static final int OVS_DP_ATTR_USER_FEATURES = 5;
+    private static final int OVS_DP_ATTR_PER_CPU_PIDS = 8;
+    private static final int OVS_DP_F_DISPATCH_UPCALL_PER_CPU = 1 << 3;
+    /** Family, version and two unused bytes; the datapath's messages have the number of an interface after it. */
+    private static final int GENL_HEADER_BYTES = 4;
+
+    private static final int ENOENT = 2;
+    private static final Pattern RELEASE = Pattern.compile("(\\d+)\\.(\\d+).*");
+
+    private KernelDatapath() {}
+
+    /**
+     * Returns true if the kernel was never told whom to hand the packets that none of its flows takes: whatever the bridges'
+     * flows say, nothing is forwarded. So it is for a moment while the switch starts, and as long as the switch is told to wait
+     * ({@code flow-restore-wait}). False also if there is no datapath, or the kernel is too old to tell.
+     */
+    public static boolean unheard() throws LinuxException {
+        if (!tells(System.getProperty("os.version", ""))) {
+            return false;
+        }
+        int socket = Netlink.openGeneric();
+        try {
+            MemorySegment family = ask(
+                    socket,
+                    new NetlinkBatch()
+                            .message(GENL_ID_CTRL, 0)
+                            .bytes(CTRL_CMD_GETFAMILY, 1, 0, 0)
+                            .attribute(CTRL_ATTR_FAMILY_NAME, FAMILY));
+            Optional<byte[]> number =
+                    NetlinkAnswer.attribute(family, Netlink.HEADER_BYTES + GENL_HEADER_BYTES, CTRL_ATTR_FAMILY_ID);
+            int type = Short.toUnsignedInt(value(number, Short.BYTES).getShort());
+            return unheard(ask(
+                    socket,
+                    new NetlinkBatch()
+                            .message(type, 0)
+                            .bytes(OVS_DP_CMD_GET, OVS_DATAPATH_VERSION, 0, 0)
+                            .number(0)
+                            .attribute(OVS_DP_ATTR_NAME, NAME)));
+        } catch (LinuxException e) {
+            if (e.errno() == ENOENT || e.noInterface()) {
+                return false;
+            }
+            throw e;
+        } finally {
+            Libc.close(socket);
+        }
+    }
+
+    /** Says whether a kernel of the release tells whom it hands packets to: since Linux 6.1. */
+    static boolean tells(String release) {
+        Matcher number = RELEASE.matcher(release);
+        return number.matches()
+                && (Integer.parseInt(number.group(1)) > 6
+                        || (Integer.parseInt(number.group(1)) == 6 && Integer.parseInt(number.group(2)) >= 1));
+    }
+
+    /** Reads the kernel's description of the datapath. With a receiver for each port there is always one. */
+    static boolean unheard(MemorySegment datapath) throws LinuxException {
+        int from = Netlink.HEADER_BYTES + GENL_HEADER_BYTES + Integer.BYTES;
+        int features = value(NetlinkAnswer.attribute(datapath, from, OVS_DP_ATTR_USER_FEATURES), Integer.BYTES)
+                .getInt();
+        return (features & OVS_DP_F_DISPATCH_UPCALL_PER_CPU) != 0
+                && NetlinkAnswer.attribute(datapath, from, OVS_DP_ATTR_PER_CPU_PIDS)
+                        .isEmpty();
+    }
+
+    private static ByteBuffer value(Optional<byte[]> attribute, int bytes) throws LinuxException {
+        return ByteBuffer.wrap(attribute
+                        .filter(value -> value.length == bytes)
+                        .orElseThrow(() -> new LinuxException("question for the datapath", Errno.EPROTO)))
+                .order(ByteOrder.nativeOrder());
+    }
+
+    private static MemorySegment ask(int socket, NetlinkBatch question) throws LinuxException {
+        String call = "question for the datapath";
+        try (Arena arena = Arena.ofConfined()) {
+            Libc.send(socket, question.whole(arena));
+            MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
+            List<MemorySegment> answer = NetlinkAnswer.messages(buffer.asSlice(0, Libc.recv(socket, buffer)), call);
+            if (answer.isEmpty()) {
+                throw new LinuxException(call, Errno.EPROTO);
+            }
+            if (answer.getFirst().get(JAVA_SHORT_UNALIGNED, 4) == Netlink.NLMSG_ERROR) {
+                Netlink.acknowledged(call, answer.getFirst());
+            }
+            return MemorySegment.ofArray(answer.getFirst().toArray(JAVA_BYTE));
+        }
+    }
+}

@@ -1,0 +1,217 @@
+package io.quorumlb.linux;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.VarHandle;
+import java.util.Arrays;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/** The functions of the C library used here. Each throws a {@link LinuxException} where C returns -1. */
+final class Libc {
+    static final int POLLFD_BYTES = 8;
+    static final int CLOCK_BOOTTIME = 7;
+
+    private static final int MSG_DONTWAIT = 0x40;
+    private static final int PRIO_PROCESS = 0;
+    private static final Linker LINKER = Linker.nativeLinker();
+    private static final MemoryLayout CALL_STATE = Linker.Option.captureStateLayout();
+    private static final VarHandle ERRNO = CALL_STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
+    private static final MethodHandle SOCKET =
+            function("socket", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
+    private static final MethodHandle SETSOCKOPT =
+            function("setsockopt", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
+    private static final MethodHandle SEND =
+            function("send", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+    private static final MethodHandle RECV =
+            function("recv", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+    private static final MethodHandle BIND =
+            function("bind", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
+    private static final MethodHandle CONNECT =
+            function("connect", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
+    private static final MethodHandle POLL =
+            function("poll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+    private static final MethodHandle CLOSE = function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+    private static final MethodHandle SETPRIORITY =
+            function("setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
+    private static final MethodHandle CLOCK_GETTIME =
+            function("clock_gettime", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
+    private static final MethodHandle IF_NAMETOINDEX =
+            function("if_nametoindex", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+
+    private static final MethodHandle GETPWNAM = function("getpwnam", FunctionDescriptor.of(ADDRESS, ADDRESS));
+
+    /** Where a {@code struct passwd} has the number, behind two pointers. */
+    private static final long PW_UID = 16;
+
+    /** Its third argument stands where C has any number of any type. */
+    private static final MethodHandle IOCTL = function(
+            "ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS), Linker.Option.firstVariadicArg(2));
+
+    private Libc() {}
+
+    private static MethodHandle function(String name, FunctionDescriptor descriptor, Linker.Option... more) {
+        MemorySegment address = LINKER.defaultLookup()
+                .find(name)
+                .orElseThrow(() -> new ExceptionInInitializerError("the C library has no function " + name));
+        Linker.Option[] options = Arrays.copyOf(more, more.length + 1);
+        options[more.length] = Linker.Option.captureCallState("errno");
+        return LINKER.downcallHandle(address, descriptor, options);
+    }
+
+    /** A call of a function. */
+    @FunctionalInterface
+    private interface Call {
+        /**
+         * Makes it.
+         *
+         * @param state takes errno
+         * @return less than 0 if it failed
+         */
+        long make(MemorySegment state) throws Throwable;
+    }
+
+    /** Makes a call, and returns what it returns. */
+    private static long call(String name, Call call) throws LinuxException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment state = arena.allocate(CALL_STATE);
+            long result = call.make(state);
+            if (result < 0) {
+                throw new LinuxException(name, (int) ERRNO.get(state, 0L));
+            }
+            return result;
+        } catch (LinuxException failed) {
+            throw failed;
+        } catch (Throwable impossible) {
+            throw broken(name, impossible);
+        }
+    }
+
+    static int socket(int domain, int type, int protocol) throws LinuxException {
+        return (int) call("socket", state -> (int) SOCKET.invokeExact(state, domain, type, protocol));
+    }
+
+    static void setsockopt(int socket, int level, int option, MemorySegment value) throws LinuxException {
+        var _ = call("setsockopt", state ->
+                (int) SETSOCKOPT.invokeExact(state, socket, level, option, value, (int) value.byteSize()));
+    }
+
+    static void send(int socket, MemorySegment bytes) throws LinuxException {
+        var _ = call("send", state -> (long) SEND.invokeExact(state, socket, bytes, bytes.byteSize(), 0));
+    }
+
+    static void bind(int socket, MemorySegment address) throws LinuxException {
+        var _ = call("bind", state -> (int) BIND.invokeExact(state, socket, address, (int) address.byteSize()));
+    }
+
+    static void connect(int socket, MemorySegment address) throws LinuxException {
+        var _ = call("connect", state -> (int) CONNECT.invokeExact(state, socket, address, (int) address.byteSize()));
+    }
+
+    /**
+     * Waits until one of the sockets has something to say.
+     *
+     * @param sockets array of {@code struct pollfd}
+     * @param timeoutMillis most time to wait
+     * @return how many have; 0 also if a signal came
+     */
+    static int poll(MemorySegment sockets, int timeoutMillis) throws LinuxException {
+        long count = sockets.byteSize() / POLLFD_BYTES;
+        return (int) call("poll", state -> {
+            int result = (int) POLL.invokeExact(state, sockets, count, timeoutMillis);
+            return interrupted(result, state) ? 0 : result;
+        });
+    }
+
+    private static boolean interrupted(long result, MemorySegment state) {
+        return result < 0 && (int) ERRNO.get(state, 0L) == Errno.EINTR;
+    }
+
+    /** Returns the number of bytes received; empty if nothing is there now. */
+    static OptionalInt recvNow(int socket, MemorySegment buffer) throws LinuxException {
+        try {
+            return OptionalInt.of(recv(socket, buffer, MSG_DONTWAIT));
+        } catch (LinuxException failed) {
+            if (failed.errno() == Errno.EAGAIN) {
+                return OptionalInt.empty();
+            }
+            throw failed;
+        }
+    }
+
+    /** Returns the number of bytes received; a call interrupted by a signal is made again. */
+    static int recv(int socket, MemorySegment buffer) throws LinuxException {
+        return recv(socket, buffer, 0);
+    }
+
+    private static int recv(int socket, MemorySegment buffer, int flags) throws LinuxException {
+        return (int) call("recv", state -> {
+            long result;
+            do {
+                result = (long) RECV.invokeExact(state, socket, buffer, buffer.byteSize(), flags);
+            } while (interrupted(result, state));
+            return result;
+        });
+    }
+
+    static void close(int socket) throws LinuxException {
+        var _ = call("close", state -> (int) CLOSE.invokeExact(state, socket));
+    }
+
+    /** Has the kernel read and fill what the argument points to. */
+    static void ioctl(int socket, long request, MemorySegment argument) throws LinuxException {
+        var _ = call("ioctl", state -> (int) IOCTL.invokeExact(state, socket, request, argument));
+    }
+
+    /** Sets the nice value of the calling thread, -20..19. */
+    static void setpriority(int nice) throws LinuxException {
+        var _ = call("setpriority", state -> (int) SETPRIORITY.invokeExact(state, PRIO_PROCESS, 0, nice));
+    }
+
+    /** Returns what the clock says, in nanoseconds. */
+    static long clockGettime(int clock) throws LinuxException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment timespec = arena.allocate(JAVA_LONG, 2);
+            var _ = call("clock_gettime", state -> (int) CLOCK_GETTIME.invokeExact(state, clock, timespec));
+            return TimeUnit.SECONDS.toNanos(timespec.getAtIndex(JAVA_LONG, 0)) + timespec.getAtIndex(JAVA_LONG, 1);
+        }
+    }
+
+    static int ifNametoindex(String name) throws LinuxException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment text = arena.allocateFrom(name);
+            return (int) call("if_nametoindex(" + name + ")", state -> {
+                int result = (int) IF_NAMETOINDEX.invokeExact(state, text);
+                return result == 0 ? -1 : result;
+            });
+        }
+    }
+
+    /** Returns the number of a user; the answer of C lies where its next one will, so one is asked at a time. */
+    static synchronized OptionalLong getpwnam(String name) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment state = arena.allocate(CALL_STATE);
+            MemorySegment found = (MemorySegment) GETPWNAM.invokeExact(state, arena.allocateFrom(name));
+            return found.equals(MemorySegment.NULL)
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(Integer.toUnsignedLong(
+                            found.reinterpret(PW_UID + Integer.BYTES).get(JAVA_INT, PW_UID)));
+        } catch (Throwable impossible) {
+            throw broken("getpwnam", impossible);
+        }
+    }
+
+    /** A method handle may throw anything by its type; ours throws nothing unless the code here is wrong. */
+    private static IllegalStateException broken(String call, Throwable cause) {
+        return new IllegalStateException("calling " + call, cause);
+    }
+}

@@ -1,0 +1,63 @@
+package io.quorumlb.linux;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Whether an interface is up, and whether the kernel makes up link-local addresses for it. */
+public final class LinkSettings {
+    private static final int RTM_NEWLINK = 16;
+    private static final int IFF_UP = 1;
+    private static final int IFLA_AF_SPEC = 26;
+    private static final int IFLA_INET6_ADDR_GEN_MODE = 8;
+    private static final byte EUI64 = 0;
+    private static final byte NONE = 1;
+
+    private LinkSettings() {}
+
+    /** Returns true if the interface is switched on, with a cable or without. */
+    public static boolean up(String name) throws IOException {
+        String flags =
+                Files.readString(Path.of("/sys/class/net", name, "flags")).strip();
+        return (Integer.decode(flags) & IFF_UP) != 0;
+    }
+
+    /**
+     * Switches an interface on or off.
+     *
+     * @throws LinuxException if there is no such interface, or the kernel refuses
+     */
+    public static void setUp(String name, boolean up) throws LinuxException {
+        link(name, up ? IFF_UP : 0, IFF_UP).order("switching " + name + (up ? " on" : " off"));
+    }
+
+    /** Returns true if the kernel gives the interface link-local addresses by itself; false if it speaks no IPv6 there. */
+    public static boolean makesLinkLocal(String name) throws IOException {
+        Path mode = Path.of("/proc/sys/net/ipv6/conf", name, "addr_gen_mode");
+        return Files.exists(mode) && !Files.readString(mode).strip().equals(Byte.toString(NONE));
+    }
+
+    /**
+     * Says whether the kernel is to do that from the next time on that the interface is switched on.
+     *
+     * @throws LinuxException if there is no such interface, or the kernel refuses
+     */
+    public static void setMakesLinkLocal(String name, boolean makes) throws LinuxException {
+        NetlinkBatch order = link(name, 0, 0);
+        order.nested(
+                        IFLA_AF_SPEC,
+                        () -> order.nested(
+                                Netlink.AF_INET6,
+                                () -> order.attribute(IFLA_INET6_ADDR_GEN_MODE, new byte[] {makes ? EUI64 : NONE})))
+                .order("change of link-local addresses of " + name);
+    }
+
+    private static NetlinkBatch link(String name, int flags, int changed) throws LinuxException {
+        return new NetlinkBatch()
+                .message(RTM_NEWLINK, NetlinkBatch.NLM_F_ACK)
+                .bytes(Netlink.AF_UNSPEC, 0, 0, 0)
+                .number(NetworkInterfaces.index(name))
+                .number(flags)
+                .number(changed);
+    }
+}

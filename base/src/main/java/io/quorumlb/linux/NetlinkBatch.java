@@ -1,0 +1,131 @@
+package io.quorumlb.linux;
+
+import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+
+/** Orders to the kernel, built part by part and sent as one datagram (netlink(7)). */
+final class NetlinkBatch {
+    static final int NLM_F_REQUEST = 0x1;
+    static final int NLM_F_ACK = 0x4;
+    static final int NLM_F_REPLACE = 0x100;
+    static final int NLM_F_DUMP = 0x300;
+    static final int NLM_F_CREATE = 0x400;
+
+    private static final int BYTES_MAX = 1 << 14;
+    private static final int NLA_F_NESTED = 0x8000;
+
+    private final ByteBuffer out = ByteBuffer.allocate(BYTES_MAX).order(ByteOrder.nativeOrder());
+    private int messageAt;
+    private int sequence;
+    private int acknowledgements;
+
+    /** Begins the next message; {@link #NLM_F_REQUEST} is added to the flags. */
+    NetlinkBatch message(int type, int flags) {
+        finish();
+        messageAt = out.position();
+        out.putInt(0).putShort((short) type).putShort((short) (flags | NLM_F_REQUEST));
+        out.putInt(++sequence).putInt(0);
+        acknowledgements += (flags & NLM_F_ACK) == 0 ? 0 : 1;
+        return this;
+    }
+
+    NetlinkBatch bytes(int... values) {
+        for (int value : values) {
+            out.put((byte) value);
+        }
+        return this;
+    }
+
+    NetlinkBatch number(int value) {
+        out.putInt(value);
+        return this;
+    }
+
+    NetlinkBatch attribute(int type, byte[] value) {
+        out.putShort((short) (Netlink.ATTRIBUTE_HEADER_BYTES + value.length)).putShort((short) type);
+        out.put(value);
+        return align();
+    }
+
+    NetlinkBatch attribute(int type, int value) {
+        return attribute(type, order(ByteOrder.nativeOrder(), value));
+    }
+
+    /** Adds a number as the packet filter has them. */
+    NetlinkBatch networkAttribute(int type, int value) {
+        return attribute(type, order(ByteOrder.BIG_ENDIAN, value));
+    }
+
+    private static byte[] order(ByteOrder order, int value) {
+        return ByteBuffer.allocate(Integer.BYTES).order(order).putInt(value).array();
+    }
+
+    NetlinkBatch attribute(int type, String text) {
+        return attribute(type, (text + '\0').getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Adds an attribute of attributes. */
+    NetlinkBatch nested(int type, Runnable content) {
+        int at = out.position();
+        out.putShort((short) 0).putShort((short) (type | NLA_F_NESTED));
+        content.run();
+        out.putShort(at, (short) (out.position() - at));
+        return this;
+    }
+
+    private NetlinkBatch align() {
+        while (out.position() % 4 != 0) {
+            out.put((byte) 0);
+        }
+        return this;
+    }
+
+    private void finish() {
+        if (out.position() > messageAt) {
+            out.putInt(messageAt, out.position() - messageAt);
+        }
+    }
+
+    /** Returns the whole. */
+    MemorySegment whole(Arena arena) {
+        finish();
+        MemorySegment datagram = arena.allocate(out.position(), 4);
+        MemorySegment.copy(MemorySegment.ofArray(out.array()), 0, datagram, 0, out.position());
+        return datagram;
+    }
+
+    /** Has interfaces, addresses or routes changed; returns when the kernel has done it. */
+    void order(String what) throws LinuxException {
+        order(what, Netlink.open());
+    }
+
+    /** Has the packet filter changed; returns when the kernel has done it. */
+    void orderOfFilter(String what) throws LinuxException {
+        order(what, Netlink.openNetfilter());
+    }
+
+    private void order(String what, int socket) throws LinuxException {
+        try (Arena arena = Arena.ofConfined()) {
+            Libc.send(socket, whole(arena));
+            MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
+            int left = acknowledgements;
+            while (left > 0) {
+                MemorySegment answer = buffer.asSlice(0, Libc.recv(socket, buffer));
+                for (MemorySegment message : NetlinkAnswer.messages(answer, what)) {
+                    // What was asked for comes before its acknowledgement.
+                    if (message.get(JAVA_SHORT_UNALIGNED, 4) == Netlink.NLMSG_ERROR) {
+                        Netlink.acknowledged(what, message);
+                        left--;
+                    }
+                }
+            }
+        } finally {
+            Libc.close(socket);
+        }
+    }
+}

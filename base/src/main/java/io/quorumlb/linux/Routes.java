@@ -1,0 +1,103 @@
+package io.quorumlb.linux;
+
+import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.IpAddress;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** The kernel's routes, read from its text files and added to. */
+public final class Routes {
+    private static final int RTM_NEWROUTE = 24;
+    private static final int RT_TABLE_MAIN = 254;
+    private static final int RTPROT_BOOT = 3;
+    private static final int RTN_UNICAST = 1;
+    private static final int RTA_DST = 1;
+    private static final int RTA_OIF = 4;
+    private static final int RTA_GATEWAY = 5;
+    private static final int RTA_PRIORITY = 6;
+    private static final int IPV4_COLUMNS = 8;
+    private static final int IPV6_COLUMNS = 10;
+    /** Of routes that refuse, and of the machine's own addresses. */
+    private static final long RTF_REJECT_LOCAL = 0x8000_0200L;
+
+    private Routes() {}
+
+    /** Returns the routes of both versions of IP. */
+    public static List<Route> read() throws IOException {
+        List<Route> found = new ArrayList<>();
+        for (String line : lines(Path.of("/proc/net/route"))) {
+            ipv4(line.strip().split("\\s+", -1)).ifPresent(found::add);
+        }
+        for (String line : lines(Path.of("/proc/net/ipv6_route"))) {
+            ipv6(line.strip().split("\\s+", -1)).ifPresent(found::add);
+        }
+        return Collections.unmodifiableList(found);
+    }
+
+    private static List<String> lines(Path file) throws IOException {
+        return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.US_ASCII) : List.of();
+    }
+
+    /** Interface, destination, gateway, flags, two counters, metric, mask: addresses as this machine has numbers. */
+    static Optional<Route> ipv4(String[] columns) {
+        if (columns.length < IPV4_COLUMNS || columns[1].length() != 8) {
+            return Optional.empty();
+        }
+        IpAddress gateway = IpAddress.ofBytes(reversed(columns[2]));
+        int mask = HexFormat.fromHexDigits(columns[7]);
+        return Optional.of(new Route(
+                columns[0],
+                new InterfacePrefix(IpAddress.ofBytes(reversed(columns[1])), Integer.bitCount(mask)),
+                columns[2].equals("00000000") ? Optional.empty() : Optional.of(gateway),
+                Integer.parseUnsignedInt(columns[6])));
+    }
+
+    private static byte[] reversed(String hex) {
+        int number = Integer.reverseBytes(HexFormat.fromHexDigits(hex));
+        return new byte[] {(byte) (number >>> 24), (byte) (number >>> 16), (byte) (number >>> 8), (byte) number};
+    }
+
+    /** Destination, its length, source, its length, gateway, metric, two counters, flags, interface. */
+    static Optional<Route> ipv6(String[] columns) {
+        if (columns.length < IPV6_COLUMNS || (HexFormat.fromHexDigitsToLong(columns[8]) & RTF_REJECT_LOCAL) != 0) {
+            return Optional.empty();
+        }
+        boolean direct = columns[4].chars().allMatch(digit -> digit == '0');
+        return Optional.of(new Route(
+                columns[9],
+                new InterfacePrefix(
+                        IpAddress.ofBytes(HexFormat.of().parseHex(columns[0])), HexFormat.fromHexDigits(columns[1])),
+                direct
+                        ? Optional.empty()
+                        : Optional.of(IpAddress.ofBytes(HexFormat.of().parseHex(columns[4]))),
+                HexFormat.fromHexDigits(columns[5])));
+    }
+
+    /**
+     * Adds a route with a gateway, which may be there already.
+     *
+     * @throws LinuxException if there is no such interface, or the kernel refuses, as it does while the gateway cannot be reached
+     */
+    public static void add(Route route) throws LinuxException {
+        IpAddress gateway = route.gateway().orElseThrow();
+        NetlinkBatch order = new NetlinkBatch()
+                .message(RTM_NEWROUTE, NetlinkBatch.NLM_F_ACK | NetlinkBatch.NLM_F_CREATE | NetlinkBatch.NLM_F_REPLACE)
+                .bytes(Netlink.family(gateway), route.destination().length(), 0, 0)
+                .bytes(RT_TABLE_MAIN, RTPROT_BOOT, 0, RTN_UNICAST)
+                .number(0);
+        if (route.destination().length() > 0) {
+            order.attribute(RTA_DST, route.destination().address().bytes());
+        }
+        order.attribute(RTA_GATEWAY, gateway.bytes())
+                .attribute(RTA_OIF, NetworkInterfaces.index(route.interfaceName()))
+                .attribute(RTA_PRIORITY, route.metric())
+                .order("adding route %s by %s".formatted(route.text(), route.interfaceName()));
+    }
+}

@@ -1,0 +1,5 @@
+/** Test support that all modules share. */
+@NullMarked
+package io.quorumlb.testing;
+
+import org.jspecify.annotations.NullMarked;

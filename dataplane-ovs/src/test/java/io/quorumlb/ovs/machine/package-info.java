@@ -1,5 +1,0 @@
-/** Tests that run once more on the kernel's datapath, in an emulated machine. */
-@NullMarked
-package io.quorumlb.ovs.machine;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,148 @@
+package io.quorumlb.lbctl.manifest;
+
+import io.quorumlb.lbctl.option.ListOptions;
+import io.quorumlb.lbctl.option.MemberPath;
+import io.quorumlb.lbctl.option.ProvableWait;
+import io.quorumlb.lbctl.option.RevisionConverter;
+import io.quorumlb.lbctl.option.WaitLevel;
+import io.quorumlb.lbctl.output.ApplyView;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.run.Rejection;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.AdminState;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.ListPoolsRequest;
+import io.quorumlb.proto.v1.ObjectKind;
+import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.WriteOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Makes the configuration what a file asks for. */
+@Command(
+        description =
+                "Make the configuration what a file asks for, all of it or nothing. What the file does not have is"
+                        + " left alone unless --prune is given; with -l that deletes only objects with such labels. Exits with 1 if a guard holds the change back, unless --wait committed is given.")
+public final class Apply implements SessionCommand {
+    @Mixin
+    private final SiteFile file = new SiteFile();
+
+    @Option(names = "--dry-run", description = "Only show what would happen; exits with 0 also if something would.")
+    private boolean dryRun;
+
+    @Mixin
+    private final ListOptions part = new ListOptions();
+
+    @Option(names = "--prune", description = "Delete what the file does not have.")
+    private boolean prune;
+
+    @Option(names = "--allow-empty", description = "With --prune: a file without objects deletes everything.")
+    private boolean emptyAllowed;
+
+    @Option(
+            names = "--allow-outage",
+            description =
+                    "With --prune: go on even if more than half of the services that have clients would be deleted.")
+    private boolean outageAllowed;
+
+    @Option(
+            names = "--expected-revision",
+            paramLabel = "N",
+            converter = RevisionConverter.class,
+            description =
+                    "Refuse if the configuration is at another revision. Default: the one that the file says, or any.")
+    private Optional<Long> expectedRevision = Optional.empty();
+
+    @Mixin
+    private final ProvableWait wait = new ProvableWait();
+
+    @Override
+    public ExitCode run(Session session) {
+        var options = WriteOptions.newBuilder();
+        expectedRevision.ifPresent(options::setExpectedRevision);
+        var request = ApplyRequest.newBuilder()
+                .setSite(prune ? file.readToPrune(emptyAllowed) : file.read())
+                .setDryRun(dryRun)
+                .setPrune(prune)
+                .setLabelSelector(part.selector())
+                .setOptions(options)
+                .build();
+        session.allowLongerRequests(SiteFile.extraTime(request.getSite()));
+        try {
+            return apply(session, request);
+        } catch (CommandFailure e) {
+            boolean stale = e.rejection().filter(Rejection::isConflict).isPresent()
+                    && expectedRevision.isEmpty()
+                    && request.getSite().getRevision() != 0;
+            if (stale) {
+                var one = ListPoolsRequest.newBuilder().setPageSize(1).build();
+                throw file.stale(
+                        request.getSite(),
+                        session.ask(stub -> stub.listPools(one)).getRevision());
+            }
+            throw file.withLines(e);
+        }
+    }
+
+    private ExitCode apply(Session session, ApplyRequest request) {
+        if (dryRun) {
+            var planned = session.show(stub -> stub.apply(request), ApplyView.PLANNED);
+            if (expectedRevision.isEmpty()) {
+                file.warnIfOlder(request.getSite(), planned, session);
+            }
+            return ExitCode.YES;
+        }
+        if (prune && !outageAllowed && !emptyAllowed) {
+            LostServices.refuse(session, request.getSite(), part.selector());
+        }
+        WaitLevel wanted = wait.level(WaitLevel.COMMITTED);
+        ExitCode ended = switch (wanted) {
+            case NONE, COMMITTED -> {
+                boolean held = session.writeAndCheckGuards(
+                        stub -> stub.apply(request),
+                        response -> affectedPools(response, request.getSite()),
+                        ApplyResponse::getRevision,
+                        file.applied(request.getSite()));
+                // An explicit --wait committed asks for no more than the commit.
+                yield held && !wait.isGiven() ? ExitCode.NO : ExitCode.YES;
+            }
+            case INSTALLED, SERVING, GONE ->
+                session.writeAndProveAll(
+                        stub -> stub.apply(request),
+                        response -> ApplyView.proving(response.getChangesList()),
+                        response -> wanted == WaitLevel.SERVING ? serving(response, request.getSite()) : List.of(),
+                        ApplyResponse::getRevision,
+                        file.applied(request.getSite()));
+        };
+        return ended;
+    }
+
+    /** Includes pools whose members are unchanged: applying a held manifest a second time must not look like success. */
+    private static SortedSet<String> affectedPools(ApplyResponse response, Site site) {
+        SortedSet<String> pools = ApplyView.proving(response.getChangesList());
+        site.getMembersList().forEach(member -> pools.add(member.getPool()));
+        return pools;
+    }
+
+    /** Returns the members that the change has made or altered and that are to take traffic. */
+    private static List<MemberPath> serving(ApplyResponse response, Site site) {
+        SortedSet<String> wanted = new TreeSet<>();
+        site.getMembersList().stream()
+                .filter(member -> member.getAdmin() != AdminState.ADMIN_STATE_DRAINED)
+                .forEach(member -> wanted.add(member.getPool() + "/" + member.getName()));
+        return response.getChangesList().stream()
+                .filter(change ->
+                        change.getKind() == ObjectKind.OBJECT_KIND_MEMBER && wanted.contains(change.getName()))
+                .map(change -> change.getName().split("/", 2))
+                .map(name -> new MemberPath(name[0], name[1]))
+                .toList();
+    }
+}

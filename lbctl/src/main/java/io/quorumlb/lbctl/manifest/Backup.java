@@ -1,0 +1,163 @@
+package io.quorumlb.lbctl.manifest;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorumlb.backup.BackupException;
+import io.quorumlb.backup.BackupFile;
+import io.quorumlb.backup.BackupHeader;
+import io.quorumlb.backup.Passphrase;
+import io.quorumlb.lbctl.file.InputFile;
+import io.quorumlb.lbctl.file.WholeFiles;
+import io.quorumlb.lbctl.file.WholeFiles.Existing;
+import io.quorumlb.lbctl.file.WholeFiles.NewFile;
+import io.quorumlb.lbctl.file.WholeFiles.Readers;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.PagedList;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.BackupRequest;
+import io.quorumlb.proto.v1.BackupResponse;
+import io.quorumlb.proto.v1.ClusterSnapshot;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Keeps what a cluster has committed in a file, or looks into such a file. */
+@Command(
+        description = {
+            "Write all that the cluster has committed into FILE: configuration with ids, slot tables, history and audit, as they are at one"
+                    + " moment. Any node gives it, also without a majority; nothing stops meanwhile.",
+            "",
+            "'lbnode restore FILE' has new nodes begin with it.",
+            "",
+            "Values of headers that probes send may be secrets, such as Authorization. They are in an encrypted backup only."
+        })
+public final class Backup implements SessionCommand {
+    private static final int PASSPHRASE_MAX = 4_096;
+
+    @Parameters(paramLabel = "FILE", description = "File to write, or with --verify to read.")
+    private String file = "";
+
+    @Option(
+            names = "--verify",
+            description = "Only read FILE: whether it is whole, and what is in it. Asks no cluster.")
+    private boolean verify;
+
+    @Option(
+            names = "--passphrase-file",
+            paramLabel = "FILE",
+            description = "Encrypt the backup with the words in this file, or read one that is encrypted.")
+    private Optional<String> passphrase = Optional.empty();
+
+    @Option(names = "--replace", description = "Replace FILE if it is there.")
+    private boolean replace;
+
+    @Override
+    public ExitCode run(Session session) {
+        Optional<Passphrase> secret = passphrase.map(Backup::passphrase);
+        BackupFile backup = verify ? read(secret) : write(session, secret);
+        var view = new BackupView(file, backup, snapshot(backup.state()));
+        session.print(view.data(), view);
+        return ExitCode.YES;
+    }
+
+    private static Passphrase passphrase(String name) {
+        var from = new InputFile("passphrase file", name);
+        String words = from.text(PASSPHRASE_MAX).strip();
+        if (words.isEmpty()) {
+            throw from.unfit("it is empty: write a passphrase into it");
+        }
+        return new Passphrase(words);
+    }
+
+    private BackupFile read(Optional<Passphrase> secret) {
+        byte[] bytes = new InputFile("backup", file).bytes(BackupFile.BYTES_MAX);
+        try {
+            return BackupFile.read(bytes, secret);
+        } catch (BackupException e) {
+            throw new CommandFailure(ExitCode.NO, "%s %s".formatted(file, e.getMessage()));
+        }
+    }
+
+    private BackupFile write(Session session, Optional<Passphrase> secret) {
+        if (!replace) {
+            WholeFiles.requireFree(path());
+        }
+        BackupResponse answer = session.read(new PagedList<>(
+                (stub, token) -> stub.backup(
+                        BackupRequest.newBuilder().setPageToken(token).build()),
+                BackupResponse::getNextPageToken,
+                (before, next) -> next.toBuilder()
+                        .setPart(before.getPart().concat(next.getPart()))
+                        .build()));
+        byte[] state = decompressed(answer);
+        List<String> leftOut = List.of();
+        if (secret.isEmpty()) {
+            var secrets = MonitorSecrets.of(snapshot(state));
+            leftOut = secrets.names();
+            state = leftOut.isEmpty() ? state : secrets.without().toByteArray();
+        }
+        BackupFile backup = BackupFile.of(
+                new BackupHeader(
+                        answer.getClusterId(),
+                        answer.getAnsweredBy(),
+                        Instant.now().truncatedTo(ChronoUnit.SECONDS),
+                        answer.getIndex(),
+                        answer.getRevision(),
+                        answer.getFeatureLevel(),
+                        leftOut),
+                state);
+        WholeFiles.write(
+                List.of(new NewFile(path(), ByteString.copyFrom(backup.write(secret)), Readers.NONE)),
+                replace ? Existing.REPLACED : Existing.KEPT);
+        if (!answer.getCaveat().isEmpty()) {
+            session.say(answer.getCaveat());
+        }
+        if (!leftOut.isEmpty()) {
+            session.say(
+                    "what may be a secret is left out, and has to be set again after a restore: with --passphrase-file it is in the backup, encrypted");
+        }
+        return backup;
+    }
+
+    private Path path() {
+        try {
+            return Path.of(file);
+        } catch (InvalidPathException e) {
+            throw new CommandFailure(ExitCode.USAGE, "'%s' is no name of a file: %s".formatted(file, e.getReason()));
+        }
+    }
+
+    private static byte[] decompressed(BackupResponse answer) {
+        try (var in = new GZIPInputStream(answer.getPart().newInput())) {
+            byte[] state = in.readNBytes(BackupFile.BYTES_MAX);
+            if (BackupFile.digest(state).equals(answer.getDigest())) {
+                return state;
+            }
+        } catch (IOException _) {
+            // Said below.
+        }
+        throw new CommandFailure(
+                ExitCode.UNKNOWN,
+                "node %s has sent a backup that is damaged; nothing was written: try again, or ask another node with --endpoints"
+                        .formatted(answer.getAnsweredBy()));
+    }
+
+    private static ClusterSnapshot snapshot(byte[] state) {
+        try {
+            return ClusterSnapshot.parseFrom(state);
+        } catch (InvalidProtocolBufferException e) {
+            throw new CommandFailure(
+                    ExitCode.NO, "the state in it cannot be read by this version: %s".formatted(e.getMessage()));
+        }
+    }
+}

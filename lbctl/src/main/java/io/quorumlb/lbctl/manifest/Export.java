@@ -1,0 +1,34 @@
+package io.quorumlb.lbctl.manifest;
+
+import io.quorumlb.lbctl.file.SiteWriter;
+import io.quorumlb.lbctl.option.ListOptions;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.ExportRequest;
+import io.quorumlb.proto.v1.ExportResponse;
+import io.quorumlb.proto.v1.Site;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Writes the configuration as a file that can be applied. */
+@Command(description = "Write the configuration as YAML, or with -o json as JSON; 'lbctl apply -f' takes both.")
+public final class Export implements SessionCommand {
+    @Mixin
+    private final ListOptions part = new ListOptions();
+
+    @Override
+    public ExitCode run(Session session) {
+        Site _ = session.show(
+                stub -> {
+                    ExportResponse response = stub.export(ExportRequest.newBuilder()
+                            .setLabelSelector(part.selector())
+                            .build());
+                    return response.getSite().toBuilder()
+                            .setRevision(response.getRevision())
+                            .build();
+                },
+                (site, page) -> SiteWriter.write(site).lines().forEach(page::line));
+        return ExitCode.YES;
+    }
+}

@@ -1,0 +1,106 @@
+package io.quorumlb.lbctl.manifest;
+
+import io.quorumlb.lbctl.client.StatusSentence;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.PagedList;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.proto.v1.ListListenersRequest;
+import io.quorumlb.proto.v1.ListListenersResponse;
+import io.quorumlb.proto.v1.ListServicesRequest;
+import io.quorumlb.proto.v1.ListServicesResponse;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.ServiceState;
+import io.quorumlb.proto.v1.ServiceStatus;
+import io.quorumlb.proto.v1.Site;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Services whose clients would lose them because a file does not have them: most of them if it is the file of one team, or cut off. */
+final class LostServices {
+    private static final int NAMED = 5;
+
+    private LostServices() {}
+
+    /**
+     * Refuses to take more than half of the services from clients that have them now.
+     *
+     * @param selector of the objects that the file may delete; empty: all
+     * @throws CommandFailure naming them, and how to go on
+     */
+    static void refuse(Session session, Site site, String selector) {
+        List<Listener> served;
+        SortedSet<String> owned = new TreeSet<>();
+        try {
+            served = session.read(services()).getServicesList().stream()
+                    .filter(LostServices::hasClients)
+                    .map(ServiceStatus::getListener)
+                    .toList();
+            if (!selector.isEmpty()) {
+                session.read(listeners(selector)).getListenersList().forEach(listener -> owned.add(listener.getName()));
+            }
+        } catch (CommandFailure failure) {
+            if (failure.sentence().contains(StatusSentence.UNKNOWN_CALL)) {
+                // A node of the first release.
+                return;
+            }
+            throw failure;
+        }
+        List<Listener> own = served.stream()
+                .filter(listener -> selector.isEmpty() || owned.contains(listener.getName()))
+                .toList();
+        List<String> lost = own.stream()
+                .filter(listener -> site.getListenersList().stream().noneMatch(kept -> replaces(kept, listener)))
+                .map(Listener::getName)
+                .toList();
+        if (lost.size() * 2 > own.size()) {
+            throw new CommandFailure(
+                    ExitCode.NO,
+                    "refused: --prune would take %d of %d services from their clients: %s%s. %s; if they are to go: --allow-outage"
+                            .formatted(
+                                    lost.size(),
+                                    own.size(),
+                                    lost.stream().limit(NAMED).collect(Collectors.joining(", ")),
+                                    lost.size() > NAMED ? ", ..." : "",
+                                    selector.isEmpty()
+                                            ? "A file with a part of the site is applied with the labels of that part, as in -l team=a"
+                                            : "Is the file whole?"));
+        }
+    }
+
+    private static PagedList<ListServicesResponse> services() {
+        return PagedList.single(stub -> stub.listServices(ListServicesRequest.getDefaultInstance()));
+    }
+
+    private static PagedList<ListListenersResponse> listeners(String selector) {
+        var request = ListListenersRequest.newBuilder().setLabelSelector(selector);
+        return PagedList.of(
+                (stub, token) -> stub.listListeners(request.setPageToken(token).build()),
+                ListListenersResponse::getNextPageToken);
+    }
+
+    private static boolean hasClients(ServiceStatus service) {
+        return service.getState() == ServiceState.SERVICE_STATE_SERVING
+                || service.getState() == ServiceState.SERVICE_STATE_DEGRADED;
+    }
+
+    /** One under another name at the same place has the same clients. */
+    private static boolean replaces(Listener kept, Listener listener) {
+        return kept.getName().equals(listener.getName())
+                || (kept.getPort() == listener.getPort()
+                        && kept.getProtocol() == listener.getProtocol()
+                        && address(kept.getVip()).equals(address(listener.getVip())));
+    }
+
+    private static String address(String text) {
+        try {
+            return IpAddress.parse(text).toString();
+        } catch (IllegalArgumentException _) {
+            // The cluster says what is wrong with it.
+            return text;
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.quorumlb.lbctl.manifest;
+
+import io.quorumlb.net.SecretHeaders;
+import io.quorumlb.proto.v1.ClusterSnapshot;
+import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.SnapshotRevision;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What probes say to members that may be for them alone: values of headers, but of those that never are.
+ *
+ * @param names of them, with their pools
+ * @param without the state without them
+ */
+record MonitorSecrets(List<String> names, ClusterSnapshot without) {
+    MonitorSecrets {
+        names = List.copyOf(names);
+    }
+
+    /** Finds them in the pools as they are, and as they were before the changes that are kept. */
+    static MonitorSecrets of(ClusterSnapshot state) {
+        SortedSet<String> found = new TreeSet<>();
+        ClusterSnapshot.Builder without = state.toBuilder();
+        without.getPoolsBuilderList().forEach(pool -> strip(pool, found));
+        without.getRevisionsBuilderList()
+                .forEach((SnapshotRevision.Builder revision) ->
+                        revision.getPoolsBuilderList().forEach(pool -> strip(pool, found)));
+        return new MonitorSecrets(List.copyOf(found), without.build());
+    }
+
+    private static void strip(Pool.Builder pool, SortedSet<String> found) {
+        for (String header : new TreeSet<>(pool.getMonitor().getHeadersMap().keySet())) {
+            if (SecretHeaders.isSecret(header)) {
+                found.add("pool %s: header %s of its monitor".formatted(pool.getName(), header));
+                pool.getMonitorBuilder().removeHeaders(header);
+            }
+        }
+    }
+}

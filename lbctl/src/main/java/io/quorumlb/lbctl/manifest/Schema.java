@@ -1,0 +1,17 @@
+package io.quorumlb.lbctl.manifest;
+
+import io.quorumlb.lbctl.file.SiteSchema;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.lbctl.session.SessionCommand;
+import picocli.CommandLine.Command;
+
+/** Writes the JSON Schema of site files. */
+@Command(description = "Write the JSON Schema of the files that 'lbctl apply' takes, for editors.")
+public final class Schema implements SessionCommand {
+    @Override
+    public ExitCode run(Session session) {
+        session.copy(SiteSchema.write());
+        return ExitCode.YES;
+    }
+}

@@ -1,0 +1,288 @@
+package io.quorumlb.node.dev;
+
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.quorumlb.consensus.log.GenerationLog;
+import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.access.Access;
+import io.quorumlb.node.access.AccessSettings;
+import io.quorumlb.node.api.ApiServer;
+import io.quorumlb.node.api.ControlEndpoint;
+import io.quorumlb.node.core.state.Attempt;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.record.GossipMessage;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.doctor.Doctor;
+import io.quorumlb.node.gossip.PeerEndpoint;
+import io.quorumlb.node.gossip.PeerLinks;
+import io.quorumlb.node.gossip.PeerTally;
+import io.quorumlb.node.http.Answer;
+import io.quorumlb.node.http.HttpEndpoint;
+import io.quorumlb.node.http.Pages;
+import io.quorumlb.node.http.Request;
+import io.quorumlb.node.json.HostNames;
+import io.quorumlb.node.json.JsonGateway;
+import io.quorumlb.node.shell.EffectPerformer;
+import io.quorumlb.node.shell.Inbox;
+import io.quorumlb.node.shell.NodeLoop;
+import io.quorumlb.node.shell.PacketTracing;
+import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.webui.BrowserPage;
+import io.quorumlb.node.wire.CountersCodec;
+import io.quorumlb.node.wire.MembershipCodec;
+import io.quorumlb.node.wire.ProbesCodec;
+import io.quorumlb.node.wire.TraceCodec;
+import io.quorumlb.proto.v1.DevServiceGrpc;
+import io.quorumlb.proto.v1.Examination;
+import io.quorumlb.proto.v1.NodeTrace;
+import io.quorumlb.proto.v1.TracedPacket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One run of a node's program, with the same parts as on a machine of its own but for what they are connected to. */
+final class RunningNode implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
+    private static final Ipv4Address LOOPBACK = Ipv4Address.parse("127.0.0.1");
+
+    private final DevNode node;
+    private final NodeSettings settings;
+    private final Inbox inbox = new Inbox();
+    private final StateWatch watch;
+    private final ChangeJournal journal = new ChangeJournal();
+    private final PeerTally tally = new PeerTally(_ -> {});
+
+    /** What to end, the last first. */
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+
+    private RunningNode(DevNode node, NodeSettings settings) {
+        this.node = node;
+        this.settings = settings;
+        this.watch = new StateWatch(NodeState.initial(settings, now()));
+    }
+
+    /**
+     * Starts the program of a node.
+     *
+     * @param settings with a higher incarnation than at any earlier start of this node
+     * @throws IOException naming the port that cannot be opened; nothing stays open then
+     */
+    static RunningNode start(DevNode node, NodeSettings settings) throws IOException {
+        var running = new RunningNode(node, settings);
+        try {
+            running.open();
+            return running;
+        } catch (IOException e) {
+            running.close();
+            throw e;
+        }
+    }
+
+    private <C extends AutoCloseable> C opened(C part) {
+        open.push(part);
+        return part;
+    }
+
+    private void open() throws IOException {
+        Access access = opened(Access.open(new AccessSettings.Loopback(), settings.self(), _ -> {}));
+        GenerationLog log = opened(node.logs().open(settings.self(), this::fromLog));
+        PeerLinks links = opened(
+                new PeerLinks(settings, peers(), _ -> InsecureChannelCredentials.create(), tally, System::nanoTime));
+        EffectPerformer performer = opened(new EffectPerformer(ports(log, links), inbox::deliver));
+        DevMeters meters = opened(new DevMeters(watch, inbox, tally, performer));
+        var tracing = new PacketTracing(watch, (intent, tuple) -> DevTrace.of(node.held(), intent, tuple));
+        ServerServiceDefinition control = ServerInterceptors.intercept(
+                access.guarded(new ControlEndpoint(
+                        watch,
+                        log,
+                        links,
+                        journal,
+                        packet -> traced(tracing, packet),
+                        access::refused,
+                        this::examined,
+                        System::nanoTime)),
+                node.standstill());
+        ServerServiceDefinition dev = access.guarded(node.service());
+        opened(ApiServer.start(
+                new ApiServer.Addresses(
+                        InetAddress.ofLiteral(LOOPBACK.toString()),
+                        node.ports().api(node.number()),
+                        node.ports().peer(node.number())),
+                new ApiServer.Clients(
+                        List.of(control, dev, access.guarded(ProtoReflectionServiceV1.newInstance())),
+                        InsecureServerCredentials.create(),
+                        ApiServer.Reach.LOOPBACK),
+                new ApiServer.Peers(
+                        new PeerEndpoint(
+                                () -> settings,
+                                this::heard,
+                                log,
+                                links.forOthers(),
+                                wanted -> CountersCodec.toWire(watch.current(), wanted, now()),
+                                packet -> traced(tracing, packet),
+                                member -> ProbesCodec.toWire(watch.current(), member, now()),
+                                access::refused,
+                                this::examined,
+                                () -> MembershipCodec.toWire(watch.current()),
+                                tally),
+                        InsecureServerCredentials.create()),
+                watch,
+                NodeState::ready));
+        var loopback = new TreeSet<>(List.of(LOOPBACK));
+        opened(HttpEndpoint.start(loopback, node.ports().json(node.number()), json(control, dev)));
+        opened(HttpEndpoint.start(
+                loopback,
+                node.ports().http(node.number()),
+                new Pages(
+                        meters::scrape,
+                        () -> Optional.of(watch.current().notReadyReason()).filter(reason -> !reason.isEmpty()))));
+        // Opening all that took its time; for the loop that must not look like a pause.
+        watch.publish(NodeState.initial(settings, now()));
+        var loop = new NodeLoop(inbox, watch, frozen(performer), meters::stepTook, System::nanoTime);
+        Thread thread =
+                Thread.ofPlatform().daemon().name("loop-" + settings.self()).start(() -> run(loop));
+        opened(thread::interrupt);
+    }
+
+    private void run(NodeLoop loop) {
+        try {
+            loop.run();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            LOG.error("node {} stops at a defect", settings.self(), e);
+        }
+    }
+
+    private Consumer<NodeEffect> frozen(EffectPerformer performer) {
+        return effect -> {
+            node.standstill().pass();
+            performer.accept(effect);
+        };
+    }
+
+    private Function<Request, Answer> json(ServerServiceDefinition control, ServerServiceDefinition dev) {
+        var names = new HostNames(new TreeSet<>(), HostNames.Others.REFUSED);
+        var page = new BrowserPage(new JsonGateway(control, names));
+        var faults = new JsonGateway(dev, names);
+        return request -> {
+            if (request.path().startsWith("/" + DevServiceGrpc.SERVICE_NAME + "/")) {
+                return faults.apply(request);
+            }
+            node.standstill().pass();
+            return page.apply(request);
+        };
+    }
+
+    private SortedMap<NodeId, InetSocketAddress> peers() {
+        SortedMap<NodeId, InetSocketAddress> addresses = new TreeMap<>();
+        int number = 0;
+        for (NodeId id : settings.nodes()) {
+            number++;
+            addresses.put(
+                    id,
+                    new InetSocketAddress(
+                            InetAddress.ofLiteral(LOOPBACK.toString()),
+                            node.ports().peer(number)));
+        }
+        return addresses;
+    }
+
+    private void fromLog(LogEvent event) {
+        switch (event) {
+            case LogEvent.Advanced(long index, var state) -> {
+                // Before the segments: what the node does about them needs the way there.
+                node.network()
+                        .follow(state.model())
+                        .ifPresent(segments -> inbox.deliver(new NodeEvent.Attached(segments)));
+                inbox.deliver(new NodeEvent.LogAdvanced(index, state));
+                journal.advanced(index, state);
+            }
+            case LogEvent.LeadershipChanged(var leadership) ->
+                inbox.deliver(new NodeEvent.LeadershipChanged(leadership));
+            case LogEvent.DiskPaced(var pace) -> inbox.deliver(new NodeEvent.DiskPaced(pace));
+            case LogEvent.Failed(var _, String reason) -> throw new IllegalStateException("the log failed: " + reason);
+        }
+    }
+
+    private void heard(NodeId from, GossipMessage message) {
+        if (!node.faults().apart(from, settings.self())) {
+            inbox.deliver(new NodeEvent.GossipReceived(from, message));
+        }
+    }
+
+    private EffectPerformer.Ports ports(GenerationLog log, PeerLinks links) {
+        var prober = new DevProber(
+                settings.self(), node.faults(), () -> watch.current().cluster().model());
+        return new EffectPerformer.Ports(
+                prober::probe,
+                look -> new Attempt.Made<>(node.reaches(look.node())),
+                gossip -> links.send(gossip.to(), gossip.message()),
+                log,
+                node.held(),
+                () -> Optional.of(node.network().view()),
+                questions -> {
+                    inbox.deliver(new NodeEvent.NeighboursHeard(node.network().answers(questions)));
+                    return List.of();
+                },
+                _ -> {},
+                _ -> {},
+                new DevAnnouncer(),
+                _ -> {});
+    }
+
+    private NodeTrace traced(PacketTracing tracing, TracedPacket packet) {
+        return TraceCodec.toWire(
+                tracing.trace(TraceCodec.fromWire(packet)),
+                watch.current().cluster().model());
+    }
+
+    private Examination examined() {
+        return Doctor.withoutSurroundings(watch.current(), now());
+    }
+
+    private static MonotonicTime now() {
+        return new MonotonicTime(System.nanoTime());
+    }
+
+    /** Tells the node's loop that something has happened. */
+    void tell(NodeEvent event) {
+        inbox.deliver(event);
+    }
+
+    /** Returns the node's states. */
+    StateWatch watch() {
+        return watch;
+    }
+
+    @Override
+    public void close() {
+        while (!open.isEmpty()) {
+            try {
+                open.pop().close();
+            } catch (Exception e) {
+                LOG.warn("node {} does not end cleanly: {}", settings.self(), e.toString());
+            }
+        }
+    }
+}

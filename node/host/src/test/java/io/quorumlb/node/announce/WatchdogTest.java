@@ -1,0 +1,166 @@
+package io.quorumlb.node.announce;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.testing.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The program that takes this node's routes back when no controller confirms them, beside a real BIRD. */
+@Tag("slow")
+class WatchdogTest {
+    private static final Path PROGRAM = Repository.path("node/src/main/libexec/lbnode-watchdog");
+    private static final TreeSet<IpAddress> VIPS = new TreeSet<>(List.of(IpAddress.parse("10.99.0.10")));
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** For what comes at once, perhaps on a busy machine. */
+    private static final Duration SOON = Duration.ofSeconds(30);
+
+    @TempDir
+    private Path directory;
+
+    private Process watchdog(RealBird bird) throws IOException {
+        return new ProcessBuilder(PROGRAM.toString(), bird.lease.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve("watchdog.out").toFile()))
+                .start();
+    }
+
+    /** It counts from its first look on. */
+    private static void awaitFirstLook(RealBird bird) {
+        long start = System.nanoTime();
+        while (Files.notExists(notes(bird))) {
+            assertTrue(System.nanoTime() - start < SOON.toNanos(), "the watchdog has not looked yet");
+            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+        }
+    }
+
+    private static Path notes(RealBird bird) {
+        return Path.of(bird.lease + ".watch");
+    }
+
+    /** Returns how long it took until BIRD's protocol for the VIPs had the state. */
+    private static Duration await(RealBird bird, String wanted, Duration longest) throws BirdException {
+        long start = System.nanoTime();
+        String found = state(bird);
+        while (!found.equals(wanted)) {
+            Duration waited = Duration.ofNanos(System.nanoTime() - start);
+            assertTrue(waited.compareTo(longest) < 0, "vips is '%s' after %s".formatted(found, waited));
+            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+            found = state(bird);
+        }
+        return Duration.ofNanos(System.nanoTime() - start);
+    }
+
+    private static String state(RealBird bird) throws BirdException {
+        return bird.ask("show protocols vips").texts(1002).getFirst().strip().split("\\s+", -1)[3];
+    }
+
+    private static void signal(Process process, String name) throws IOException, InterruptedException {
+        signal(process.pid(), name);
+    }
+
+    private static void signal(long process, String name) throws IOException, InterruptedException {
+        assertEquals(
+                0,
+                new ProcessBuilder("kill", "-" + name, Long.toString(process))
+                        .start()
+                        .waitFor());
+    }
+
+    @Test
+    void routesStepBackWithoutAControllerAndAreNotForgottenByARestart() throws Exception {
+        try (var bird = RealBird.start(directory)) {
+            Duration waited;
+            Process first = watchdog(bird);
+            try {
+                assertTrue(bird.announcer().announce(VIPS).announced());
+                waited = await(bird, "down", PATIENCE.plus(SOON));
+                assertTrue(waited.compareTo(PATIENCE.minusSeconds(2)) > 0, "too early: " + waited);
+                assertTrue(bird.announcer().restore().announced(), "a controller that starts brings them back");
+                await(bird, "up", SOON);
+            } finally {
+                end(first);
+            }
+            // Half of the patience is spent; the next one waits for the rest only.
+            Files.writeString(notes(bird), "5 " + Files.readAllLines(bird.lease).getFirst() + "\n");
+            Process second = watchdog(bird);
+            try {
+                Duration rest = await(bird, "down", PATIENCE.plus(SOON));
+                assertTrue(rest.compareTo(waited) < 0, rest + " for the rest, " + waited + " for all of it");
+            } finally {
+                end(second);
+            }
+        }
+    }
+
+    @Test
+    void whoStoodStillStepsBackAtOnceUntilAControllerConfirms() throws Exception {
+        try (var bird = RealBird.start(directory)) {
+            Process watchdog = watchdog(bird);
+            try {
+                assertTrue(bird.announcer().announce(VIPS).announced());
+                awaitFirstLook(bird);
+                signal(watchdog, "STOP");
+                pass(Duration.ofSeconds(5));
+                assertEquals("up", state(bird));
+                signal(watchdog, "CONT");
+                // Whoever only goes on to count needs longer than this.
+                await(bird, "down", PATIENCE.minusSeconds(2));
+                assertTrue(bird.ask("show protocols all vips").texts(1006).stream()
+                        .anyMatch(row -> row.contains("this node stood still for")));
+                assertTrue(bird.announcer().announce(VIPS).announced());
+                assertEquals("up", state(bird));
+            } finally {
+                end(watchdog);
+            }
+        }
+    }
+
+    /** A machine that has just woken has much to do: BIRD may answer later than the watchdog waits. */
+    @Test
+    void whoStoodStillStepsBackAlsoIfBirdIsSlowToWake() throws Exception {
+        try (var bird = RealBird.start(directory)) {
+            Process watchdog = watchdog(bird);
+            try {
+                assertTrue(bird.announcer().announce(VIPS).announced());
+                awaitFirstLook(bird);
+                signal(watchdog, "STOP");
+                signal(bird.pid(), "STOP");
+                pass(Duration.ofSeconds(5));
+                signal(watchdog, "CONT");
+                pass(Duration.ofSeconds(6));
+                signal(bird.pid(), "CONT");
+                await(bird, "down", SOON);
+                assertTrue(bird.ask("show protocols all vips").texts(1006).stream()
+                        .anyMatch(row -> row.contains("this node stood still for")));
+            } finally {
+                end(watchdog);
+            }
+        }
+    }
+
+    /** A thread may wake before its time. */
+    private static void pass(Duration time) {
+        long end = System.nanoTime() + time.toNanos();
+        for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
+            LockSupport.parkNanos(left);
+        }
+    }
+
+    private static void end(Process process) throws InterruptedException {
+        process.destroy();
+        assertTrue(process.waitFor(5, TimeUnit.SECONDS));
+    }
+}

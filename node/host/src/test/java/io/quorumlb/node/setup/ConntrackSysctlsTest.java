@@ -1,0 +1,84 @@
+package io.quorumlb.node.setup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.install.PortType;
+import io.quorumlb.testing.Namespace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node on the kernel datapath reconciles the conntrack sysctls of its network namespace. */
+@Tag("slow")
+class ConntrackSysctlsTest {
+    private static final String LOOSE = "net.netfilter.nf_conntrack_tcp_loose";
+    private static final String TIMEOUT = "net.netfilter.nf_conntrack_tcp_timeout_unacknowledged";
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    /** Runs inside the namespace until its standard input ends. */
+    public static final class Node {
+        private Node() {}
+
+        /** Starts the reconciler of a node without links. */
+        public static void main(String... arguments) throws IOException {
+            var settings = new NetworkSettings(
+                    "br-lb",
+                    Path.of("unused"),
+                    DatapathType.SYSTEM,
+                    PortType.AF_PACKET,
+                    List.of(),
+                    IpAddress.parse("192.0.2.10"));
+            try (var _ = NetworkCare.start(settings)) {
+                assertEquals(-1, System.in.read());
+            }
+        }
+    }
+
+    @Test
+    void lowValuesAreRaisedAndHigherOnesKept() throws IOException {
+        assumeTrue(Files.exists(Path.of("/proc/sys", LOOSE.replace('.', '/'))), "needs the nf_conntrack module");
+        try (var host = new Namespace("sysctl")) {
+            host.run("sysctl", "-qw", LOOSE + "=0", TIMEOUT + "=300");
+            Process node = new ProcessBuilder(host.inside(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            Node.class.getName()))
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            try {
+                await(host, "1", "86400");
+                host.run("sysctl", "-qw", TIMEOUT + "=432000", LOOSE + "=0");
+                await(host, "1", "432000");
+                // By the second correction, a complete pass has seen the higher timeout.
+                host.run("sysctl", "-qw", LOOSE + "=0");
+                await(host, "1", "432000");
+            } finally {
+                node.destroy();
+            }
+        }
+    }
+
+    private static void await(Namespace host, String... expected) {
+        long start = System.nanoTime();
+        while (!values(host).equals(List.of(expected)) && System.nanoTime() - start < LIMIT.toNanos()) {
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        }
+        assertEquals(List.of(expected), values(host));
+    }
+
+    private static List<String> values(Namespace host) {
+        return host.run("sysctl", "-n", LOOSE, TIMEOUT).lines().toList();
+    }
+}

@@ -1,0 +1,145 @@
+package io.quorumlb.node.main;
+
+import io.grpc.ServerServiceDefinition;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.access.Access;
+import io.quorumlb.node.access.JoinOffers;
+import io.quorumlb.node.access.PeerAccess;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.http.Answer;
+import io.quorumlb.node.http.GuardedMetrics;
+import io.quorumlb.node.http.HttpEndpoint;
+import io.quorumlb.node.http.HttpLimits;
+import io.quorumlb.node.http.OfferedPackets;
+import io.quorumlb.node.http.Pages;
+import io.quorumlb.node.http.Request;
+import io.quorumlb.node.json.HostNames;
+import io.quorumlb.node.json.JsonGateway;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.webui.BrowserPage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What a node answers over HTTP: its API as JSON on one port, metrics and health on another. */
+final class HttpPorts implements AutoCloseable {
+    static final Ipv4Address LOOPBACK = Ipv4Address.parse("127.0.0.1");
+
+    private final NodeConfiguration configuration;
+    private final Access access;
+    private final Supplier<String> metrics;
+    private final List<HttpEndpoint> open = new ArrayList<>();
+    private Optional<LocalApi> local = Optional.empty();
+
+    private HttpPorts(NodeConfiguration configuration, Access access, Supplier<String> metrics) {
+        this.configuration = configuration;
+        this.access = access;
+        this.metrics = metrics;
+    }
+
+    /**
+     * Opens the ports.
+     *
+     * @param control the API, behind its guard
+     * @param offers what is kept for machines that are to become nodes
+     * @param metrics all meters in Prometheus' text format
+     * @throws IOException naming the port that cannot be opened; none stays open then
+     */
+    static HttpPorts start(
+            NodeConfiguration configuration,
+            Access access,
+            PeerAccess peers,
+            ServerServiceDefinition control,
+            JoinOffers offers,
+            Supplier<String> metrics,
+            StateWatch watch)
+            throws IOException {
+        offers.servedAt(
+                configuration.ports().json(),
+                () -> watch.current().cluster().nodes().members(),
+                access::record);
+        var ports = new HttpPorts(configuration, access, metrics);
+        try {
+            ports.openApi(control, offers);
+            ports.openPages(() -> notReady(watch.current()), ports.metricsElsewhere(peers));
+        } catch (IOException e) {
+            ports.close();
+            throw e;
+        }
+        return ports;
+    }
+
+    private void openApi(ServerServiceDefinition control, JoinOffers offers) throws IOException {
+        SortedSet<Ipv4Address> addresses = new TreeSet<>(List.of(LOOPBACK));
+        if (!access.loopbackOnly()) {
+            addresses.add(configuration.address());
+        }
+        // On other addresses than loopback clients may well use a name that their own DNS has.
+        var names = new HostNames(
+                configuration.hostNames(), access.loopbackOnly() ? HostNames.Others.REFUSED : HostNames.Others.SERVED);
+        Function<Request, Answer> gateway = new OfferedPackets(
+                (name, request) -> offers.take(name, String.valueOf(request.from())),
+                new BrowserPage(new JsonGateway(control, names)));
+        local = Optional.of(LocalApi.start(configuration, access.tls().isPresent() ? "https" : "http", gateway));
+        open.add(HttpEndpoint.start(
+                addresses,
+                configuration.ports().json(),
+                access.tls().isPresent() ? new GuardedMetrics(metrics, this::refusal, gateway) : gateway,
+                access.tls(),
+                HttpLimits.USUAL));
+    }
+
+    private Optional<String> refusal(Request request) {
+        return access.refusal(request.path(), request.header("Authorization"), request.session(), request.from());
+    }
+
+    /** From its own machine everybody gets the metrics. */
+    private void openPages(Supplier<Optional<String>> notReady, Optional<String> elsewhere) throws IOException {
+        int port = configuration.ports().http();
+        if (!configuration.address().equals(LOOPBACK)) {
+            open.add(HttpEndpoint.start(new TreeSet<>(List.of(LOOPBACK)), port, new Pages(metrics, notReady)));
+        }
+        open.add(HttpEndpoint.start(
+                new TreeSet<>(List.of(configuration.address())), port, new Pages(metrics, elsewhere, notReady)));
+    }
+
+    /** Where nodes require TLS of each other, metrics leave the machine by TLS only, if there is a port for that. */
+    private Optional<String> metricsElsewhere(PeerAccess peers) {
+        return peers.tls().plainTextTaken()
+                        || access.tls().isEmpty()
+                        || configuration.address().equals(LOOPBACK)
+                ? Optional.empty()
+                : Optional.of(
+                        "other machines get the metrics by TLS only: https://%s:%d/metrics, with a client certificate or a token"
+                                .formatted(
+                                        configuration.address(),
+                                        configuration.ports().json()));
+    }
+
+    private static Optional<String> notReady(NodeState state) {
+        return state.ready() ? Optional.empty() : Optional.of(state.notReadyReason());
+    }
+
+    /** Returns where each port listens. */
+    @Override
+    public String toString() {
+        return "json=%s http=%s"
+                .formatted(
+                        open.getFirst().listening(),
+                        open.stream()
+                                .skip(1)
+                                .flatMap(pages -> pages.listening().stream())
+                                .toList());
+    }
+
+    @Override
+    public void close() {
+        local.ifPresent(LocalApi::close);
+        open.forEach(HttpEndpoint::close);
+    }
+}

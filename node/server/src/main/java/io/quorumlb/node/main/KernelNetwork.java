@@ -1,0 +1,204 @@
+package io.quorumlb.node.main;
+
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.MulticastGroups;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.Ipv6Address;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.network.InterfaceAddress;
+import io.quorumlb.node.core.state.network.NetworkView;
+import io.quorumlb.ovs.neighbour.Neighbours;
+import io.quorumlb.ovs.packet.NeighbourEntry;
+import io.quorumlb.ovs.packet.NeighbourFrame;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The kernel's side of the node's own interfaces: addresses and neighbours. Safe from any thread. */
+final class KernelNetwork implements Supplier<Optional<NetworkView>> {
+    private static final Logger LOG = LoggerFactory.getLogger(KernelNetwork.class);
+    private static final int MAC_BYTES = 6;
+    /** A line for each address, with the name of the interface last; absent where the kernel speaks no IPv6. */
+    private static final Path IPV6_ADDRESSES = Path.of("/proc/net/if_inet6");
+
+    private final SortedSet<String> interfaces;
+    private final AtomicReference<String> lastProblem = new AtomicReference<>("");
+    private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
+    private final AtomicReference<String> lastDeafness = new AtomicReference<>("");
+    private final AtomicReference<String> lastLoneliness = new AtomicReference<>("");
+
+    /**
+     * Makes a reader.
+     *
+     * @param interfaces names of the node's interfaces; they need not exist yet
+     */
+    KernelNetwork(Collection<String> interfaces) {
+        this.interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
+    }
+
+    /** Returns what the kernel has now; empty if it cannot be read, which is logged once until it changes. */
+    @Override
+    public Optional<NetworkView> get() {
+        try {
+            NetworkView view = read();
+            noteReading("");
+            return Optional.of(view);
+        } catch (IOException | LinuxException e) {
+            noteReading(String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private void noteReading(String problem) {
+        note(
+                lastProblem,
+                "interfaces and neighbours can be read again",
+                "interfaces and neighbours cannot be read",
+                problem);
+    }
+
+    private NetworkView read() throws IOException, LinuxException {
+        var found = new TreeMap<String, InterfaceAddress>();
+        var neighbours = new TreeMap<String, SortedMap<IpAddress, MacAddress>>();
+        for (String name : interfaces) {
+            Optional<NetworkInterface> link = link(name);
+            if (link.isEmpty()) {
+                continue;
+            }
+            address(link.get()).ifPresent(address -> found.put(name, address));
+            neighbours.put(name, Neighbours.read(name));
+        }
+        return new NetworkView(found, neighbours);
+    }
+
+    /**
+     * Returns an interface with all its addresses; empty if there is none of the name.
+     *
+     * <p>The JDK takes the addresses of IPv6 from a file of the kernel, and if it cannot open that says nothing but leaves them
+     * out: a process without a free file would take its interfaces for lacking them.
+     */
+    private static Optional<NetworkInterface> link(String name) throws IOException {
+        Optional<NetworkInterface> link = Optional.ofNullable(NetworkInterface.getByName(name));
+        if (link.isPresent()) {
+            requireIpv6(link.get());
+        }
+        return link;
+    }
+
+    private static void requireIpv6(NetworkInterface link) throws IOException {
+        if (link.inetAddresses().noneMatch(Inet6Address.class::isInstance) && Files.exists(IPV6_ADDRESSES)) {
+            for (String line : Files.readAllLines(IPV6_ADDRESSES, StandardCharsets.US_ASCII)) {
+                if (line.endsWith(" " + link.getName())) {
+                    throw new IOException("the IPv6 addresses of %s were not read".formatted(link.getName()));
+                }
+            }
+        }
+    }
+
+    /** Has the kernel send to where the switch sends; a refusal is logged once until it changes. */
+    void correct(NeighbourEntry entry) {
+        try {
+            Neighbours.write(entry);
+            note(lastRefusal, "neighbours can be corrected again", "neighbours cannot be corrected", "");
+        } catch (LinuxException e) {
+            note(
+                    lastRefusal,
+                    "neighbours can be corrected again",
+                    "neighbours cannot be corrected",
+                    String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Optional<InterfaceAddress> address(NetworkInterface link) throws SocketException {
+        byte[] mac = link.getHardwareAddress();
+        if (mac == null || mac.length != MAC_BYTES) {
+            return Optional.empty();
+        }
+        var macAddress = new MacAddress(
+                ByteBuffer.allocate(Long.BYTES).putShort((short) 0).put(mac).getLong(0));
+        SortedSet<IpAddress> addresses = link.inetAddresses()
+                .filter(address -> !address.isMulticastAddress())
+                .map(KernelNetwork::address)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return addresses.stream().anyMatch(IpAddress::routable)
+                ? Optional.of(new InterfaceAddress(addresses, macAddress, groups(link)))
+                : Optional.empty();
+    }
+
+    /** Returns the solicited-node groups among the interface's addresses; groups for other ends are somebody else's. */
+    private static SortedSet<Ipv6Address> groups(NetworkInterface link) {
+        return link.inetAddresses()
+                .filter(InetAddress::isMulticastAddress)
+                .map(KernelNetwork::address)
+                .filter(Ipv6Address.class::isInstance)
+                .map(Ipv6Address.class::cast)
+                .filter(group -> group.equals(NeighbourFrame.solicitedNode(group)))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Has the kernel be in exactly these solicited-node groups; a refusal is logged once until it changes. */
+    void join(NodeEffect.JoinGroups wanted) {
+        String name = wanted.interfaceName();
+        String problem = "";
+        try {
+            SortedSet<Ipv6Address> present =
+                    link(name).map(KernelNetwork::groups).orElseGet(TreeSet::new);
+            for (Ipv6Address group : wanted.groups()) {
+                if (!present.remove(group)) {
+                    MulticastGroups.join(name, group);
+                }
+            }
+            for (Ipv6Address group : present) {
+                MulticastGroups.leave(name, group);
+            }
+        } catch (IOException | LinuxException e) {
+            problem = name + ": " + e.getMessage();
+        }
+        note(lastLoneliness, "multicast groups can be joined", "multicast groups cannot be joined", problem);
+    }
+
+    private static IpAddress address(InetAddress address) {
+        ByteBuffer bytes = ByteBuffer.wrap(address.getAddress());
+        return address instanceof Inet4Address
+                ? new Ipv4Address(bytes.getInt())
+                : new Ipv6Address(bytes.getLong(), bytes.getLong());
+    }
+
+    /** Takes what keeps the node from asking its neighbours, empty if nothing does. */
+    void noteWatch(String problem) {
+        note(lastDeafness, "neighbours can be asked", "neighbours cannot be asked", problem);
+    }
+
+    private static void note(AtomicReference<String> last, String good, String bad, String problem) {
+        String before = last.getAndSet(problem);
+        if (problem.equals(before)) {
+            return;
+        }
+        if (problem.isEmpty()) {
+            LOG.info(good);
+        } else {
+            LOG.warn("{} problem=\"{}\"", bad, problem);
+        }
+    }
+}

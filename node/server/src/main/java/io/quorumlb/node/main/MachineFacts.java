@@ -1,0 +1,122 @@
+package io.quorumlb.node.main;
+
+import io.quorumlb.linux.Route;
+import io.quorumlb.linux.Routes;
+import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import java.io.IOException;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a machine says of itself, as far as it helps to configure a node.
+ *
+ * @param hostName first part of its name, in lower case; may be empty
+ * @param interfaces addresses by interface, without loopback and link-local addresses
+ * @param routes of the kernel; empty if they cannot be read
+ */
+record MachineFacts(String hostName, SortedMap<String, List<InterfacePrefix>> interfaces, List<Route> routes) {
+    private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+
+    MachineFacts {
+        interfaces = Collections.unmodifiableSortedMap(new TreeMap<>(interfaces));
+        routes = List.copyOf(routes);
+    }
+
+    /** Asks this machine; what it does not say is left out. */
+    static MachineFacts read() {
+        SortedMap<String, List<InterfacePrefix>> interfaces = new TreeMap<>();
+        try {
+            NetworkInterface.networkInterfaces()
+                    .filter(one -> !isLoopback(one))
+                    .forEach(one -> interfaces.put(one.getName(), addresses(one)));
+        } catch (SocketException _) {
+            // Whoever is asked then knows them.
+        }
+        return new MachineFacts(readHostName(), interfaces, readRoutes());
+    }
+
+    private static boolean isLoopback(NetworkInterface one) {
+        try {
+            return one.isLoopback();
+        } catch (SocketException _) {
+            // It has gone meanwhile.
+            return true;
+        }
+    }
+
+    private static List<InterfacePrefix> addresses(NetworkInterface one) {
+        return one.getInterfaceAddresses().stream()
+                .filter(address -> !address.getAddress().isLinkLocalAddress())
+                .map(MachineFacts::prefix)
+                .toList();
+    }
+
+    private static InterfacePrefix prefix(InterfaceAddress address) {
+        return new InterfacePrefix(
+                IpAddress.ofBytes(address.getAddress().getAddress()), address.getNetworkPrefixLength());
+    }
+
+    private static String readHostName() {
+        try {
+            return Files.readString(HOST_NAME).strip().toLowerCase(Locale.ROOT).split("\\.", 2)[0];
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
+    private static List<Route> readRoutes() {
+        try {
+            return Routes.read();
+        } catch (IOException _) {
+            return List.of();
+        }
+    }
+
+    /** Returns the interfaces without an address, which the switch may have. */
+    List<String> free() {
+        return interfaces.entrySet().stream()
+                .filter(one -> one.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns the IPv4 address by which others reach the machine: that of the interface with the default route, or else the only one. */
+    Optional<IpAddress> address() {
+        List<String> byDefault = routes.stream()
+                .filter(route -> route.destination().length() == 0)
+                .map(Route::interfaceName)
+                .toList();
+        return interfaces.entrySet().stream()
+                .filter(one -> byDefault.isEmpty() || byDefault.contains(one.getKey()))
+                .flatMap(one -> one.getValue().stream())
+                .map(InterfacePrefix::address)
+                .filter(address -> address.family() == IpFamily.IPV4)
+                .findFirst();
+    }
+
+    /** Returns a router that the machine uses in the network of one of these addresses. */
+    Optional<IpAddress> router(Iterable<InterfacePrefix> own) {
+        for (InterfacePrefix address : own) {
+            Optional<IpAddress> router = routes.stream()
+                    .flatMap(route -> route.gateway().stream())
+                    .filter(address::reaches)
+                    .findFirst();
+            if (router.isPresent()) {
+                return router;
+            }
+        }
+        return Optional.empty();
+    }
+}

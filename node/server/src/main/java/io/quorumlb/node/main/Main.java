@@ -1,0 +1,246 @@
+package io.quorumlb.node.main;
+
+import ch.qos.logback.classic.Level;
+import io.quorumlb.node.probe.ProbeTlsPolicy;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
+
+/** The program {@code lbnode}. */
+final class Main {
+    private static final int DONE = 0;
+    private static final int CANNOT_RUN = 1;
+    private static final int WRONG_USAGE = 64;
+    /** To start the node again does not help: what it has stored cannot be read. */
+    private static final int LOG_UNREADABLE = 65;
+    /** Started again it waits until its disk can be written. */
+    private static final int DISK_UNWRITABLE = 74;
+
+    private static final String LOG = "--log";
+
+    private Main() {}
+
+    /** What runs a node. */
+    interface Runner {
+        /**
+         * Runs the node until it is stopped.
+         *
+         * @throws IOException if it cannot start; the message is one sentence for people
+         */
+        void run(NodeConfiguration configuration) throws IOException, InterruptedException;
+    }
+
+    public static void main(String[] arguments) {
+        ProbeTlsPolicy.install();
+        int exit = run(
+                List.of(arguments),
+                System.out,
+                System.err,
+                configuration ->
+                        // Wall time grows from start to start; peers tell a node whose clock was set back, and it goes
+                        // above.
+                        Node.run(configuration, Instant.now().toEpochMilli()));
+        System.out.flush();
+        System.exit(exit);
+    }
+
+    /** Does what the arguments ask for and returns the exit code. */
+    static int run(List<String> arguments, PrintStream out, PrintStream err, Runner runner) {
+        try {
+            return switch (CommandLine.parse(arguments)) {
+                case CommandLine.Help _ -> {
+                    out.println(CommandLine.USAGE);
+                    yield DONE;
+                }
+                case CommandLine.Version _ -> {
+                    out.println("lbnode " + version().orElse("development"));
+                    yield DONE;
+                }
+                case CommandLine.Wrong(String problem) -> {
+                    err.println("lbnode: " + problem);
+                    err.println(CommandLine.USAGE);
+                    yield WRONG_USAGE;
+                }
+                case CommandLine.Dev(var rest) -> dev(rest, out, err);
+                case CommandLine.Init(var rest) -> init(rest, out, err);
+                case CommandLine.Folder(var order, var rest) -> folder(order, rest, out, err);
+                case CommandLine.Join(var rest) -> join(rest, out, err);
+                case CommandLine.Check(var file) -> check(file, out, err);
+                case CommandLine.Setup(var file, var order) ->
+                    new SetupCommand(ConfigurationFile.load(file), file, out).run(order) ? DONE : CANNOT_RUN;
+                case CommandLine.Run(var file) -> start(ConfigurationFile.load(file), err, runner);
+            };
+        } catch (ConfigurationException e) {
+            err.println("lbnode: " + e.getMessage());
+            return WRONG_USAGE;
+        } catch (IOException e) {
+            err.println("lbnode: " + e.getMessage());
+            return CANNOT_RUN;
+        }
+    }
+
+    /** Returns the version that the build wrote into the jar; empty where the classes are in none. */
+    static Optional<String> version() {
+        return Optional.ofNullable(Main.class.getPackage().getImplementationVersion());
+    }
+
+    private static int check(Path file, PrintStream out, PrintStream err) throws ConfigurationException {
+        NodeConfiguration configuration = ConfigurationFile.load(file);
+        List<String> problems = NamedFiles.problems(configuration, Instant.now());
+        if (!problems.isEmpty()) {
+            err.printf(
+                    "lbnode: %s is good, but on this machine node %s cannot start with it:%n  %s%n",
+                    file, configuration.self(), String.join("\n  ", problems));
+            return CANNOT_RUN;
+        }
+        out.printf("%s is good: node %s of cluster %s%n", file, configuration.self(), configuration.clusterId());
+        return DONE;
+    }
+
+    private static int init(List<String> arguments, PrintStream out, PrintStream err) throws IOException {
+        if (arguments.contains("--help") || arguments.contains("-h")) {
+            out.println(InitCommand.USAGE);
+            return DONE;
+        }
+        try {
+            init(out).run(arguments);
+            return DONE;
+        } catch (IllegalArgumentException e) {
+            err.println("lbnode: " + e.getMessage());
+            err.println("'lbnode init --help' shows how it is used");
+            return WRONG_USAGE;
+        }
+    }
+
+    private static Optional<BufferedReader> terminal() {
+        return Optional.ofNullable(System.console())
+                .filter(Console::isTerminal)
+                .map(console -> new BufferedReader(console.reader()));
+    }
+
+    private static int folder(FolderOrder order, List<String> arguments, PrintStream out, PrintStream err)
+            throws IOException, ConfigurationException {
+        if (arguments.contains("--help") || arguments.contains("-h")) {
+            out.println(order.usage());
+            return DONE;
+        }
+        logThroughOneDoor();
+        quietly();
+        var confirmation = new Confirmation(out, terminal());
+        try {
+            switch (order) {
+                case RESTORE -> new RestoreCommand(out).run(arguments);
+                case RECOVER -> new RecoverCommand(out, confirmation).run(arguments);
+                case RESET -> new ResetCommand(out, confirmation).run(arguments);
+            }
+            return DONE;
+        } catch (IllegalArgumentException e) {
+            err.println("lbnode: " + e.getMessage());
+            err.println("'lbnode %s --help' shows how it is used"
+                    .formatted(order.name().toLowerCase(Locale.ROOT)));
+            return WRONG_USAGE;
+        }
+    }
+
+    private static void quietly() {
+        if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof ch.qos.logback.classic.Logger root) {
+            root.setLevel(Level.ERROR);
+        }
+    }
+
+    private static InitCommand init(PrintStream out) throws IOException {
+        return new InitCommand(MachineFacts.read(), out, terminal());
+    }
+
+    private static int join(List<String> arguments, PrintStream out, PrintStream err) throws IOException {
+        if (arguments.contains("--help") || arguments.contains("-h")) {
+            out.println(JoinCommand.USAGE);
+            return DONE;
+        }
+        try {
+            new JoinCommand(init(out), out, Path.of("/")).run(arguments);
+            return DONE;
+        } catch (IllegalArgumentException e) {
+            err.println("lbnode: " + e.getMessage());
+            err.println("'lbnode join --help' shows how it is used");
+            return WRONG_USAGE;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return CANNOT_RUN;
+        }
+    }
+
+    private static int dev(List<String> arguments, PrintStream out, PrintStream err) {
+        DevMode dev = ServiceLoader.load(DevMode.class).findFirst().orElseThrow();
+        if (arguments.contains("--help") || arguments.contains("-h")) {
+            out.println(dev.usage());
+            return DONE;
+        }
+        logThroughOneDoor();
+        if (!arguments.contains(LOG)) {
+            // Three nodes say much, and nothing that 'lbctl events' does not.
+            quietly();
+        }
+        try {
+            dev.run(arguments.stream().filter(argument -> !argument.equals(LOG)).toList(), out);
+            return DONE;
+        } catch (IllegalArgumentException e) {
+            err.println("lbnode: " + e.getMessage());
+            err.println(dev.usage());
+            return WRONG_USAGE;
+        } catch (IOException e) {
+            err.println("lbnode: " + e.getMessage());
+            return CANNOT_RUN;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return DONE;
+        }
+    }
+
+    private static void logThroughOneDoor() {
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+        SLF4JBridgeHandler.install();
+    }
+
+    private static int start(NodeConfiguration configuration, PrintStream err, Runner runner) {
+        logThroughOneDoor();
+        Logger log = LoggerFactory.getLogger(Main.class);
+        log.info(
+                "quorumlb node {} starting cluster={} nodes={} address={} data={}",
+                configuration.self(),
+                configuration.clusterId(),
+                configuration.nodes().keySet(),
+                configuration.address(),
+                configuration.data());
+        try {
+            runner.run(configuration);
+            return DONE;
+        } catch (LogEnd e) {
+            err.printf("lbnode: node %s cannot run: %s%n", configuration.self(), e.getMessage());
+            return switch (e.fault()) {
+                case DISK -> DISK_UNWRITABLE;
+                case STORED -> LOG_UNREADABLE;
+                case OTHER -> CANNOT_RUN;
+            };
+        } catch (IOException e) {
+            err.printf("lbnode: node %s cannot run: %s%n", configuration.self(), e.getMessage());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            err.printf("lbnode: node %s was interrupted%n", configuration.self());
+        } catch (RuntimeException e) {
+            log.error("node stops at a defect", e);
+            err.printf("lbnode: node %s stops at a defect, its log says more: %s%n", configuration.self(), e);
+        }
+        return CANNOT_RUN;
+    }
+}

@@ -1,0 +1,128 @@
+package io.quorumlb.node.main;
+
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.Offload;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.install.DatapathForm;
+import io.quorumlb.ovs.install.PortType;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps receive offloads off on the ports that the switch reads through packet sockets: bulk TCP stalls with them. Drivers and
+ * network daemons turn them on whenever they configure an interface, so the ports are polled.
+ */
+final class PortOffloads implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PortOffloads.class);
+    private static final Duration PERIOD = Duration.ofSeconds(2);
+
+    private final List<String> ports;
+    private final Callable<DatapathForm> form;
+    /** The last warning for each port whose offloads could not be turned off. */
+    private final SortedMap<String, String> troubles = new TreeMap<>();
+
+    private final Thread thread;
+
+    /**
+     * Prepares to look.
+     *
+     * @param ports the switch's ports towards networks
+     * @param form asks the switch how its bridge is made; throws if it does not answer
+     */
+    PortOffloads(Collection<String> ports, Callable<DatapathForm> form) {
+        this.ports = List.copyOf(ports);
+        this.form = form;
+        this.thread = Thread.ofVirtual().name("port-offloads").unstarted(this::run);
+    }
+
+    /** Looks every two seconds from now on. */
+    PortOffloads start() {
+        thread.start();
+        return this;
+    }
+
+    private void run() {
+        while (!Thread.currentThread().isInterrupted()) {
+            look();
+            LockSupport.parkNanos(PERIOD.toNanos());
+        }
+    }
+
+    /** Turns the offloads off where they do harm. Queries the switch only if a port has one that may be changeable. */
+    void look() {
+        List<String> merging = ports.stream().filter(this::needsAttempt).toList();
+        if (merging.isEmpty()) {
+            return;
+        }
+        DatapathForm found;
+        try {
+            found = form.call();
+        } catch (Exception unreachable) {
+            // The loop says that the switch does not answer; it may come later.
+            LOG.debug("{}", unreachable.getMessage());
+            return;
+        }
+        merging.stream().filter(port -> takesByPacketSocket(found, port)).forEach(this::turnOff);
+    }
+
+    /** Offloads that are fixed on get one attempt, which reports them. */
+    private boolean needsAttempt(String port) {
+        try {
+            SortedMap<Offload, Offload.State> active = Offload.activeOnReceive(port);
+            if (active.isEmpty()) {
+                troubles.remove(port);
+                return false;
+            }
+            return active.containsValue(Offload.State.ON) || !troubles.containsKey(port);
+        } catch (LinuxException _) {
+            // A port that is not there yet, or no network interface at all.
+            return false;
+        }
+    }
+
+    private static boolean takesByPacketSocket(DatapathForm found, String port) {
+        return found.datapath().equals(DatapathType.NETDEV.word())
+                && PortType.AF_PACKET.word().equals(found.ports().get(port));
+    }
+
+    private void turnOff(String port) {
+        try {
+            SortedSet<Offload> cleared =
+                    new TreeSet<>(Offload.activeOnReceive(port).keySet());
+            for (Offload offload : cleared) {
+                offload.set(port, false);
+            }
+            Set<Offload> fixed = Offload.activeOnReceive(port).keySet();
+            cleared.removeAll(fixed);
+            if (!cleared.isEmpty()) {
+                LOG.info("event=receive-offload-off port {}: {} turned off", port, Offload.names(cleared));
+            }
+            if (!fixed.isEmpty()) {
+                warnOnce(port, "the driver keeps %s on".formatted(Offload.names(fixed)));
+            }
+        } catch (LinuxException refused) {
+            warnOnce(port, refused.getMessage());
+        }
+    }
+
+    private void warnOnce(String port, String reason) {
+        if (!reason.equals(troubles.put(port, reason))) {
+            LOG.warn("event=receive-offload-on port {}: receive offloads cannot be turned off: {}", port, reason);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,115 @@
+package io.quorumlb.node.main;
+
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.linux.BootTime;
+import io.quorumlb.node.access.PeerAccess;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.gossip.Membership;
+import io.quorumlb.node.state.StateWatch;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Finds out that the node was removed from its cluster, or taken in anew, while it was away: it has no entry that says so, nobody lets
+ * it lead, and it would go on by what it knew for ever.
+ */
+final class RemovalWatch implements AutoCloseable {
+    private static final int PERIOD_SECONDS = 5;
+
+    private final NodeConfiguration configuration;
+    private final StateWatch watch;
+    private final PeerAccess peers;
+    private final Consumer<String> removed;
+    private final Thread thread;
+
+    /**
+     * Starts to watch.
+     *
+     * @param removed is told once, with the reason
+     */
+    RemovalWatch(NodeConfiguration configuration, StateWatch watch, PeerAccess peers, Consumer<String> removed) {
+        this.configuration = configuration;
+        this.watch = watch;
+        this.peers = peers;
+        this.removed = removed;
+        this.thread = Thread.ofVirtual().name("removal-watch").start(this::run);
+    }
+
+    private void run() {
+        try {
+            boolean suspected = false;
+            while (true) {
+                TimeUnit.SECONDS.sleep(1);
+                NodeState state = watch.current();
+                Optional<String> reason = state.log().searches() ? ask(state) : Optional.empty();
+                // A single response may come from a follower that has not yet applied this node's admission.
+                if (reason.isPresent() && suspected) {
+                    removed.accept(reason.get());
+                    return;
+                }
+                suspected = reason.isPresent();
+                if (!suspected && state.log().frozen(new MonotonicTime(BootTime.nanos()))) {
+                    TimeUnit.SECONDS.sleep(PERIOD_SECONDS - 1);
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Optional<String> ask(NodeState state) throws InterruptedException {
+        Optional<SortedMap<NodeId, ClusterNode>> nodes = Membership.ask(
+                        state.settings(),
+                        configuration.peerPorts(state.settings().roster()),
+                        peers::toward)
+                // One that was recovered or restored has not removed this node: an operator decides which log is left
+                // behind.
+                .filter(known -> known.identity().equals(state.settings().identity()))
+                // Where a whole site has started again, the others may still have what was long ago.
+                .filter(Membership.Known::caughtUp)
+                .map(Membership.Known::nodes);
+        return nodes.flatMap(known ->
+                objection(known, state.settings().self(), state.settings().disk()));
+    }
+
+    /**
+     * Returns why a node must not go on with the log that it has; empty if it may.
+     *
+     * @param nodes who belongs to the cluster
+     * @param disk tells the folder of the node's log from any other
+     */
+    static Optional<String> objection(SortedMap<NodeId, ClusterNode> nodes, NodeId self, String disk) {
+        ClusterNode known = nodes.get(self);
+        if (known == null) {
+            return Optional.of(
+                    "the cluster, which has the nodes %s, has removed node %s".formatted(nodes.keySet(), self));
+        }
+        return known.accepts(disk)
+                ? Optional.empty()
+                : Optional.of("node %s was replaced: it sets its Raft log aside and joins again with a new one"
+                        .formatted(self));
+    }
+
+    /**
+     * Returns why the node must discard its Raft log according to its own state; empty if it need not. A node that has not caught
+     * up cannot tell: while joining it replays entries from before its admission.
+     */
+    static Optional<String> objection(NodeState state) {
+        SortedMap<NodeId, ClusterNode> nodes = state.cluster().nodes().members();
+        if (!state.log().caughtUp() || nodes.isEmpty()) {
+            return Optional.empty();
+        }
+        return nodes.containsKey(state.settings().self())
+                ? objection(nodes, state.settings().self(), state.settings().disk())
+                : Optional.of("it was removed from the cluster");
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,110 @@
+package io.quorumlb.node.webui;
+
+import io.quorumlb.node.http.Answer;
+import io.quorumlb.node.http.Request;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The files of the page that an operator opens in a browser: {@code GET /} and {@code GET /page/FILE}. They hold nothing secret, so
+ * everybody gets them; what the page shows it asks from the API, with the rights of who has opened it.
+ */
+public final class BrowserPage implements Function<Request, Answer> {
+    private static final int OK = 200;
+    private static final String START = "index.html";
+    private static final Pattern FILE = Pattern.compile("/page/([a-z]+(?:-[a-z]+)*\\.([a-z]+))");
+
+    /** It asks again for what has not come, so it comes within the document. */
+    private static final String START_SCRIPT = text("start.js").orElseThrow();
+
+    private static final String START_SCRIPT_REFERENCE = "<script src=\"/page/start.js\"></script>";
+
+    /** Nothing from anywhere else, no other script and no style within the document, and no text that becomes markup. */
+    private static final String POLICY = "default-src 'none'; script-src 'self' 'sha256-" + sha256(START_SCRIPT) + "';"
+            + " style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none';"
+            + " frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+
+    private static final SortedMap<String, String> TYPES = types();
+
+    private final Function<Request, Answer> others;
+
+    /**
+     * Makes the page.
+     *
+     * @param others answers all other requests
+     */
+    public BrowserPage(Function<Request, Answer> others) {
+        this.others = others;
+    }
+
+    private static SortedMap<String, String> types() {
+        SortedMap<String, String> types = new TreeMap<>();
+        types.put("html", "text/html; charset=utf-8");
+        types.put("css", "text/css; charset=utf-8");
+        types.put("js", "text/javascript; charset=utf-8");
+        types.put("svg", "image/svg+xml");
+        return Collections.unmodifiableSortedMap(types);
+    }
+
+    @Override
+    public Answer apply(Request request) {
+        return file(request).orElseGet(() -> others.apply(request));
+    }
+
+    private static Optional<Answer> file(Request request) {
+        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+            return Optional.empty();
+        }
+        Matcher file = FILE.matcher(request.path().equals("/") ? "/page/" + START : request.path());
+        return file.matches()
+                ? Optional.ofNullable(TYPES.get(file.group(2))).flatMap(type -> read(file.group(1), type))
+                : Optional.empty();
+    }
+
+    private static Optional<Answer> read(String name, String type) {
+        return text(name)
+                .map(text -> text.replace(START_SCRIPT_REFERENCE, "<script>" + START_SCRIPT + "</script>"))
+                .map(text -> guarded(Answer.of(OK, type, text.getBytes(StandardCharsets.UTF_8))));
+    }
+
+    /** With the line ends that a browser makes of a document's, before it compares a script with the policy. */
+    private static Optional<String> text(String name) {
+        try (InputStream file = BrowserPage.class.getResourceAsStream(name)) {
+            return file == null
+                    ? Optional.empty()
+                    : Optional.of(new String(file.readAllBytes(), StandardCharsets.UTF_8).replace("\r\n", "\n"));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the node's own jar cannot be read", e);
+        }
+    }
+
+    private static String sha256(String script) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(script.getBytes(StandardCharsets.UTF_8));
+            return Base64.getEncoder().encodeToString(digest);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    /** The server itself adds {@code nosniff} and {@code no-store}. */
+    private static Answer guarded(Answer answer) {
+        return answer.with("Content-Security-Policy", POLICY)
+                .with("X-Frame-Options", "DENY")
+                .with("Referrer-Policy", "no-referrer")
+                .with("Cross-Origin-Opener-Policy", "same-origin")
+                .with("Cross-Origin-Resource-Policy", "same-origin");
+    }
+}

@@ -1,0 +1,179 @@
+package io.quorumlb.node.api;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.grpc.stub.MetadataUtils;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.access.Access;
+import io.quorumlb.node.access.AccessSettings;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.record.GossipMessage;
+import io.quorumlb.node.gossip.PeerEndpoint;
+import io.quorumlb.node.gossip.PeerTally;
+import io.quorumlb.node.http.GuardedMetrics;
+import io.quorumlb.node.http.HttpEndpoint;
+import io.quorumlb.node.http.HttpLimits;
+import io.quorumlb.node.http.LocalEndpoint;
+import io.quorumlb.node.json.HostNames;
+import io.quorumlb.node.json.JsonGateway;
+import io.quorumlb.node.webui.BrowserPage;
+import io.quorumlb.proto.v1.AuditRecord;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.Examination;
+import io.quorumlb.proto.v1.GetMembershipResponse;
+import io.quorumlb.proto.v1.NodeCounters;
+import io.quorumlb.proto.v1.NodeProbes;
+import io.quorumlb.proto.v1.NodeTrace;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/** A node on loopback that serves clients over TLS on both ports, and only those who say who they are. */
+public final class GuardedNode implements AutoCloseable {
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    final LoneNode inner;
+    private final Access access;
+    private final ServerServiceDefinition guarded;
+    private final ApiServer grpc;
+    private final HttpEndpoint json;
+    private final List<ManagedChannel> channels = new ArrayList<>();
+
+    /** Leads alone. */
+    public GuardedNode(AccessSettings settings) throws IOException {
+        this(settings, LoneNode.leading(), (_, _) -> {});
+    }
+
+    /** Takes what peers say. */
+    GuardedNode(AccessSettings settings, LoneNode inner, BiConsumer<NodeId, GossipMessage> gossip) throws IOException {
+        this.inner = inner;
+        access = Access.open(settings, LoneNode.N1, _ -> {});
+        var control = new ControlEndpoint(
+                inner.watch,
+                inner.log,
+                inner.links,
+                inner.journal,
+                _ -> NodeTrace.getDefaultInstance(),
+                access::refused,
+                Examination::getDefaultInstance,
+                System::nanoTime);
+        guarded = access.guarded(control);
+        grpc = ApiServer.start(
+                new ApiServer.Addresses(InetAddress.ofLiteral("127.0.0.4"), 0, 0),
+                new ApiServer.Clients(
+                        List.of(guarded, access.guarded(ProtoReflectionServiceV1.newInstance())),
+                        access.grpc(),
+                        ApiServer.Reach.LOOPBACK),
+                new ApiServer.Peers(
+                        new PeerEndpoint(
+                                () -> inner.watch.current().settings(),
+                                gossip,
+                                inner.log,
+                                inner.links.forOthers(),
+                                _ -> NodeCounters.getDefaultInstance(),
+                                _ -> NodeTrace.getDefaultInstance(),
+                                _ -> NodeProbes.getDefaultInstance(),
+                                access::refused,
+                                Examination::getDefaultInstance,
+                                GetMembershipResponse::getDefaultInstance,
+                                new PeerTally(_ -> {})),
+                        InsecureServerCredentials.create()),
+                inner.watch,
+                NodeState::ready);
+        json = HttpEndpoint.start(
+                new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1"))),
+                0,
+                new GuardedMetrics(
+                        () -> "quorumlb_up 1\n",
+                        request -> access.refusal(
+                                request.path(), request.header("Authorization"), request.session(), request.from()),
+                        new BrowserPage(
+                                new JsonGateway(guarded, new HostNames(new TreeSet<>(), HostNames.Others.REFUSED)))),
+                access.tls(),
+                HttpLimits.USUAL);
+    }
+
+    /** Returns the configuration that the node has now. */
+    public Model configured() {
+        return inner.watch.current().cluster().model();
+    }
+
+    /** Lets the log take what the first release did not know. */
+    public void raiseFeatureLevel() {
+        var _ = inner.commit(new Command.SetFeatureLevel(1));
+    }
+
+    /** What it has refused. */
+    List<AuditRecord> refused() {
+        return access.refused();
+    }
+
+    /** Serves administrators of this machine as well. */
+    public LocalEndpoint local(Path socket) throws IOException {
+        return LocalEndpoint.start(
+                socket,
+                "quorumlb",
+                new JsonGateway(guarded, new HostNames(new TreeSet<>(), HostNames.Others.REFUSED)),
+                HttpLimits.USUAL);
+    }
+
+    int apiPort() {
+        return grpc.apiPort();
+    }
+
+    int peerPort() {
+        return grpc.peerPort();
+    }
+
+    /** Returns the port of HTTP and JSON. */
+    public int jsonPort() {
+        return json.listening().getFirst().getPort();
+    }
+
+    /** Returns a connection to the port of gRPC, closed with the node. */
+    public ManagedChannel channel(ChannelCredentials credentials) {
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), grpc.apiPort()), credentials)
+                .overrideAuthority("127.0.0.1")
+                .build();
+        channels.add(channel);
+        return channel;
+    }
+
+    /** Returns the API for who shows this certificate. */
+    public ControlServiceGrpc.ControlServiceBlockingStub api(TlsChannelCredentials.Builder credentials) {
+        return ControlServiceGrpc.newBlockingStub(channel(credentials.build())).withDeadlineAfter(60, TimeUnit.SECONDS);
+    }
+
+    /** Returns the API for who has this token. */
+    public ControlServiceGrpc.ControlServiceBlockingStub api(TlsChannelCredentials.Builder credentials, String token) {
+        Metadata headers = new Metadata();
+        headers.put(AUTHORIZATION, "Bearer " + token);
+        return api(credentials).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        json.close();
+        grpc.close();
+        access.close();
+        inner.close();
+    }
+}

@@ -1,0 +1,114 @@
+# promtool test rules packaging/observe/alerts-test.yaml: how long the alerts wait. Whether they fire at all is tested with pages of real nodes.
+rule_files: [alerts.yaml]
+evaluation_interval: 15s
+tests:
+  - name: a controller that is back before three minutes have passed wakes nobody
+    interval: 15s
+    input_series:
+      - {series: 'up{job="quorumlb",instance="a"}', values: "1+0x40"}
+      - {series: 'up{job="quorumlb",instance="b"}', values: "1+0x4 0+0x9 1+0x25"}
+      - {series: 'up{job="quorumlb",instance="c"}', values: "1+0x40"}
+      - {series: 'quorumlb_role{job="quorumlb",instance="a",role="searching"}', values: "0+0x40"}
+      - {series: 'quorumlb_role{job="quorumlb",instance="b",role="searching"}', values: "0+0x4 stale _x9 1 0+0x24"}
+      - {series: 'quorumlb_role{job="quorumlb",instance="c",role="searching"}', values: "0+0x40"}
+      - {series: 'quorumlb_role{job="quorumlb",instance="a",role="leader"}', values: "1+0x40"}
+      - {series: 'quorumlb_node_identity{job="quorumlb",instance="b",node="n2"}', values: "1+0x4 stale _x9 1+0x25"}
+      - {series: 'quorumlb_node_serving{job="quorumlb",instance="a",node="n2"}', values: "1+0x4 0+0x10 1+0x24"}
+      - {series: 'quorumlb_node_serving{job="quorumlb",instance="c",node="n2"}', values: "1+0x4 0+0x10 1+0x24"}
+      # What has just started has heard nobody yet.
+      - {series: 'quorumlb_service_up{job="quorumlb",instance="a",listener="web",vip="10.99.0.10"}', values: "1+0x40"}
+      - {series: 'quorumlb_service_up{job="quorumlb",instance="b",listener="web",vip="10.99.0.10"}', values: "1+0x4 stale _x9 0 0 1+0x23"}
+      - {series: 'quorumlb_service_degraded{job="quorumlb",instance="a",listener="web",vip="10.99.0.10"}', values: "0+0x4 1+0x10 0+0x24"}
+      - {series: 'quorumlb_service_members_serving{job="quorumlb",instance="a",listener="web",vip="10.99.0.10"}', values: "4+0x40"}
+      - {series: 'quorumlb_service_members_wanted{job="quorumlb",instance="a",listener="web",vip="10.99.0.10"}', values: "4+0x40"}
+    promql_expr_test:
+      - {expr: "count(ALERTS{alertstate=\"firing\"}) or vector(0)", eval_time: 3m45s, exp_samples: [{labels: "{}", value: 0}]}
+      - {expr: "count_over_time(ALERTS{alertstate=\"firing\"}[10m])", eval_time: 10m}
+      # The test would see nothing if nothing had waited.
+      - {expr: "ALERTS{alertname=\"QuorumlbNodeOutOfService\"}", eval_time: 3m, exp_samples: [{labels: 'ALERTS{alertname="QuorumlbNodeOutOfService",alertstate="pending",job="quorumlb",node="n2",severity="warning"}', value: 1}]}
+
+  - name: one that stays away does
+    external_labels: {quorumlb_runbook: "https://wiki.example.com/lb/runbook"}
+    interval: 15s
+    input_series:
+      - {series: 'up{job="quorumlb",instance="a"}', values: "1+0x80"}
+      - {series: 'up{job="quorumlb",instance="b"}', values: "1+0x4 0+0x75"}
+      - {series: 'quorumlb_role{job="quorumlb",instance="a",role="searching"}', values: "0+0x80"}
+      - {series: 'quorumlb_role{job="quorumlb",instance="a",role="leader"}', values: "1+0x80"}
+      - {series: 'quorumlb_node_identity{job="quorumlb",instance="b",node="n2"}', values: "1+0x4 stale"}
+      - {series: 'quorumlb_node_serving{job="quorumlb",instance="a",node="n2"}', values: "1+0x4 0+0x75"}
+      - {series: 'quorumlb_node_reason{job="quorumlb",instance="a",node="n2",reason="the other nodes do not hear it"}', values: "_x4 1+0x75"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: QuorumlbNodeOutOfService}
+      - eval_time: 4m30s
+        alertname: QuorumlbNodeOutOfService
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, node: n2}
+            exp_annotations:
+              summary: "Node n2 takes no traffic: the other nodes do not hear it. The other nodes have its part."
+              runbook_url: https://wiki.example.com/lb/runbook#quorumlb-node-out-of-service
+      # One sentence is enough.
+      - {eval_time: 19m, alertname: QuorumlbNotWatched}
+
+  - name: who tells that nobody serves may die; as long as anybody answers it is told
+    external_url: http://prometheus.example.com:9090
+    interval: 15s
+    input_series:
+      - {series: 'up{job="quorumlb",instance="a"}', values: "1+0x40"}
+      - {series: 'quorumlb_role{job="quorumlb",instance="a",role="searching"}', values: "0+0x40"}
+      - {series: 'quorumlb_role{job="quorumlb",instance="b",role="searching"}', values: "0+0x20 stale"}
+      - {series: 'quorumlb_service_up{job="quorumlb",instance="a",listener="web",vip="10.99.0.10"}', values: "1+0x7 0+0x32"}
+      - {series: 'quorumlb_service_up{job="quorumlb",instance="b",listener="web",vip="10.99.0.10"}', values: "1+0x7 0+0x12 stale"}
+    alert_rule_test:
+      - {eval_time: 2m45s, alertname: QuorumlbServiceDown}
+      - &told
+        eval_time: 3m
+        alertname: QuorumlbServiceDown
+        exp_alerts:
+          - exp_labels: {severity: critical, job: quorumlb, listener: web, vip: 10.99.0.10}
+            exp_annotations:
+              summary: "Nobody serves web (10.99.0.10): 'lbctl status' says why."
+              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-service-down
+      - {<<: *told, eval_time: 8m}
+
+  - name: a contained defect raises one alert for the cluster
+    external_url: http://prometheus.example.com:9090
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_defects{job="quorumlb",instance="a"}', values: "0+0x3 1+0x8"}
+      - {series: 'quorumlb_defects{job="quorumlb",instance="b"}', values: "0+0x3 1+0x8"}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: QuorumlbDefectContained}
+      - eval_time: 2m
+        alertname: QuorumlbDefectContained
+        exp_alerts:
+          - exp_labels: {severity: critical, job: quorumlb}
+            exp_annotations:
+              summary: An internal error keeps a pool, a listener or a task from being updated. Run lbctl doctor.
+              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-defect-contained
+
+  - name: a probe that keeps throwing raises both of its alerts
+    external_url: http://prometheus.example.com:9090
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_role{job="quorumlb",instance="a",role="searching"}', values: "0+0x40"}
+      - {series: 'quorumlb_node_identity{job="quorumlb",instance="a",node="n1"}', values: "1+0x40"}
+      - {series: 'quorumlb_events_total{job="quorumlb",instance="a",code="effect-failed"}', values: "0+0x3 15+15x36"}
+      - {series: 'quorumlb_pool_members_unobserved{job="quorumlb",instance="a",pool="1",pool_name="web"}', values: "0+0x3 2+0x36"}
+    alert_rule_test:
+      - {eval_time: 1m45s, alertname: QuorumlbEffectFails}
+      - {eval_time: 2m45s, alertname: QuorumlbMembersUnobserved}
+      - eval_time: 3m
+        alertname: QuorumlbEffectFails
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, instance: a}
+            exp_annotations:
+              summary: "A probe or another I/O operation of node n1 failed with an internal error: see event=effect-failed in its log."
+              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-effect-fails
+      - eval_time: 3m
+        alertname: QuorumlbMembersUnobserved
+        exp_alerts:
+          - exp_labels: {severity: critical, job: quorumlb, pool_name: web}
+            exp_annotations:
+              summary: "Pool web has members without fresh health check results (2): one that dies keeps its traffic."
+              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-members-unobserved

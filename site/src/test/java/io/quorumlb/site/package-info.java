@@ -1,5 +1,0 @@
-/** The real site: three nodes, real switches, real packets. Each test leaves it as it found it. */
-@NullMarked
-package io.quorumlb.site;
-
-import org.jspecify.annotations.NullMarked;

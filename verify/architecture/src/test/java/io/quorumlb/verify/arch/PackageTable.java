@@ -1,0 +1,338 @@
+package io.quorumlb.verify.arch;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Which package may use which; docs/architecture.md shows the same to people. A new package comes with its row. */
+final class PackageTable {
+    static final String ROOT = "io.quorumlb.";
+
+    private static final String GRPC = "io.grpc";
+    private static final String JACKSON = "tools.jackson";
+    private static final String NETTY = "io.netty";
+    private static final String PROTOBUF = "com.google.protobuf";
+    private static final String SLF4J = "org.slf4j";
+
+    /** What all decisions of a node may use. */
+    private static final String[] OUTSIDE_CORE = {
+        "consensus.monitor",
+        "consensus.model",
+        "consensus.pool",
+        "consensus.revision",
+        "consensus.machine",
+        "consensus.plan",
+        "consensus.log",
+        "ovs.flow",
+        "ovs.hash",
+        "ovs.packet",
+        "ovs.pipeline",
+        "maglev",
+        "net"
+    };
+
+    private static final SortedMap<String, Row> ROWS = new TreeMap<>();
+
+    static {
+        pure("net");
+        pure("maglev", "net");
+        pure("consensus.monitor", "maglev", "net");
+        pure("consensus.model", "consensus.monitor", "maglev", "net");
+        pure("consensus.pool", "consensus.model", "maglev", "net")
+                .with("com.github.benmanes.caffeine.cache", "com.github.benmanes.caffeine.cache.stats");
+        pure("consensus.revision", "consensus.model", "consensus.pool", "maglev", "net");
+        pure(
+                "consensus.machine",
+                "consensus.monitor",
+                "consensus.model",
+                "consensus.pool",
+                "consensus.revision",
+                "maglev",
+                "net");
+        pure(
+                "consensus.plan",
+                "consensus.monitor",
+                "consensus.model",
+                "consensus.pool",
+                "consensus.machine",
+                "maglev",
+                "net");
+        pure("consensus.manifest", "consensus.model", "consensus.revision", "consensus.machine", "maglev", "net");
+        pure("ovs.flow", "net");
+        pure("ovs.packet", "ovs.flow", "maglev", "net");
+        pure("ovs.hash", "maglev", "net");
+        pure("ovs.pipeline", "ovs.flow", "ovs.hash", "maglev", "net").with("java.util.regex");
+        core("time");
+        core("state.probe", "time");
+        core("state.network", "state.record", "time");
+        core("state.record", "state.probe", "time");
+        core("state.dataplane", "state.network", "state.record", "time");
+        core("state", "state", "time");
+        core("network", "state", "time");
+        core("forwarding", "network", "state", "time");
+        core("report", "forwarding", "network", "state", "time");
+        core("install", "forwarding", "report", "state", "time");
+        core("leader", "forwarding", "install", "report", "state", "time");
+        core("health", "forwarding", "install", "network", "report", "state", "time");
+        core("gossip", "health", "report", "state", "time");
+        core("query", "leader", "network", "report", "state", "time");
+        pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
+
+        shell("text");
+        shell("backup");
+        shell("disk");
+        shell("consensus.log", "consensus.machine", "consensus.model", "consensus.pool");
+        shell(
+                        "consensus.wire",
+                        "consensus.monitor",
+                        "consensus.model",
+                        "consensus.pool",
+                        "consensus.revision",
+                        "consensus.machine",
+                        "maglev",
+                        "net",
+                        "proto.v1")
+                .with(PROTOBUF);
+        shell(
+                        "consensus.raft",
+                        "backup",
+                        "disk",
+                        "consensus.log",
+                        "consensus.machine",
+                        "consensus.model",
+                        "consensus.wire",
+                        "net",
+                        "proto.v1")
+                .with(PROTOBUF, SLF4J, "org.apache.ratis");
+        shell("ovs.openflow", "ovs.flow", "net").with(NETTY, SLF4J);
+        shell("ovs.ovsdb", "ovs.flow", "net").with(NETTY, JACKSON);
+        shell("ovs.unixctl").with(NETTY, JACKSON, SLF4J);
+        shell("linux", "maglev", "net");
+        shell("ovs.neighbour", "linux", "ovs.flow", "ovs.packet", "maglev", "net");
+        shell(
+                        "ovs.install",
+                        "ovs.flow",
+                        "ovs.hash",
+                        "ovs.openflow",
+                        "ovs.packet",
+                        "ovs.pipeline",
+                        "ovs.unixctl",
+                        "maglev",
+                        "net")
+                .with(SLF4J);
+        shell("simulated.log", "consensus.log", "consensus.machine", "consensus.model", "consensus.wire");
+        shell("simulated.ovs", "ovs.flow", "ovs.hash", "ovs.install", "ovs.packet", "ovs.pipeline", "maglev", "net");
+        shell("node.state", "node.core", "consensus.machine");
+        shell(
+                        "node.wire",
+                        "node.core",
+                        "consensus.log",
+                        "consensus.machine",
+                        "consensus.model",
+                        "consensus.plan",
+                        "consensus.pool",
+                        "consensus.revision",
+                        "consensus.wire",
+                        "ovs.flow",
+                        "ovs.hash",
+                        "ovs.pipeline",
+                        "maglev",
+                        "net",
+                        "proto.v1")
+                .with(PROTOBUF);
+        shell("node.probe", "node.core", "consensus.monitor", "consensus.model", "consensus.pool", "maglev", "net")
+                .with(PROTOBUF, GRPC, NETTY, "com.github.benmanes.caffeine.cache");
+        shell(
+                        "node.gossip",
+                        "node.access",
+                        "node.core",
+                        "node.wire",
+                        "consensus.log",
+                        "consensus.machine",
+                        "consensus.model",
+                        "consensus.wire",
+                        "net",
+                        "proto.v1")
+                .with(PROTOBUF, GRPC, SLF4J);
+        // Of the JDK beyond java.*: who is at the other end of a unix socket.
+        shell("node.connection", "consensus.model", "linux").with(PROTOBUF, GRPC, NETTY, SLF4J, "jdk.net");
+        shell(
+                        "node.access",
+                        "text",
+                        "node.connection",
+                        "consensus.machine",
+                        "consensus.model",
+                        "consensus.raft",
+                        "consensus.wire",
+                        "net",
+                        "proto.v1")
+                .with(PROTOBUF, "com.google.rpc", GRPC, SLF4J);
+        shell(
+                        "node.doctor",
+                        "node.announce",
+                        "node.core",
+                        "consensus.log",
+                        "consensus.model",
+                        "ovs.hash",
+                        "linux",
+                        "maglev",
+                        "net",
+                        "proto.v1")
+                .with(PROTOBUF);
+        shell(
+                        "node.backup",
+                        "node.core",
+                        "consensus.machine",
+                        "consensus.model",
+                        "consensus.wire",
+                        "maglev",
+                        "proto.v1")
+                .with(PROTOBUF);
+        shell(
+                        "node.api",
+                        "text",
+                        "node.access",
+                        "node.backup",
+                        "node.connection",
+                        "node.core",
+                        "node.doctor",
+                        "node.state",
+                        "node.gossip",
+                        "node.wire",
+                        "consensus.log",
+                        "consensus.machine",
+                        "consensus.monitor",
+                        "consensus.model",
+                        "consensus.plan",
+                        "consensus.pool",
+                        "consensus.revision",
+                        "consensus.manifest",
+                        "consensus.wire",
+                        "ovs.flow",
+                        "maglev",
+                        "net",
+                        "proto.v1")
+                .with(PROTOBUF, "com.google.rpc", GRPC, SLF4J);
+        shell("node.http", "node.connection", "maglev", "net").with("io.netty", SLF4J);
+        shell("node.webui", "node.http");
+        shell("node.json", "node.connection", "node.http").with(PROTOBUF, "com.google.rpc", GRPC, JACKSON, SLF4J);
+        shell("node.announce", "node.core", "maglev", "net");
+        shell("node.setup", "ovs.flow", "ovs.install", "linux", "ovs.ovsdb", "ovs.unixctl", "net")
+                .with(SLF4J);
+        shell(
+                        "node.telemetry",
+                        "node.core",
+                        "consensus.log",
+                        "consensus.model",
+                        "consensus.pool",
+                        "ovs.pipeline",
+                        "maglev",
+                        "net")
+                .with("io.micrometer");
+        shell(
+                        "node.shell",
+                        "node.core",
+                        "node.state",
+                        "node.announce",
+                        "consensus.log",
+                        "consensus.machine",
+                        "consensus.model",
+                        "consensus.wire",
+                        "ovs.flow",
+                        "ovs.hash",
+                        "ovs.packet",
+                        "ovs.install",
+                        "ovs.pipeline",
+                        "ovs.packet",
+                        "maglev",
+                        "net")
+                .with(SLF4J);
+        wiring("node.dev");
+        wiring("node.main");
+        lbctl("run");
+        lbctl("file", "run");
+        lbctl("output", "file", "run");
+        lbctl("context", "file", "run");
+        lbctl("option", "file", "output", "run");
+        lbctl("client", "context", "file", "output", "run");
+        lbctl("session", "client", "context", "option", "output", "run");
+        for (String commands : List.of(
+                "cluster", "config", "dev", "history", "listener", "member", "pool", "segment", "simulate", "site")) {
+            lbctl(commands, "client", "context", "file", "option", "output", "run", "session");
+        }
+        lbctl("node", "ca", "client", "context", "file", "option", "output", "run", "session");
+        shell("lbctl.ca", "lbctl.file", "lbctl.option", "lbctl.output", "lbctl.run", "lbctl.session", "net")
+                .with(PROTOBUF, "picocli", "org.bouncycastle");
+        shell("lbctl", "lbctl", "text").with("picocli");
+    }
+
+    private PackageTable() {}
+
+    /**
+     * What one package may use beside itself and the JDK.
+     *
+     * @param pure true if it may use the listed parts of the JDK only
+     * @param everything true for the one place that sees all of ours
+     * @param packages packages of ours, with those below them
+     * @param libraries prefixes of foreign packages
+     */
+    record Row(boolean pure, boolean everything, SortedSet<String> packages, List<String> libraries) {
+        boolean uses(String packageName) {
+            return packages.stream().anyMatch(used -> packageName.equals(used) || packageName.startsWith(used + "."));
+        }
+
+        void with(String... prefixes) {
+            libraries.addAll(Arrays.asList(prefixes));
+        }
+    }
+
+    static SortedMap<String, Row> rows() {
+        return Collections.unmodifiableSortedMap(ROWS);
+    }
+
+    static boolean isPure(String packageName) {
+        Row row = ROWS.get(packageName);
+        return row != null && row.pure();
+    }
+
+    private static Row pure(String name, String... uses) {
+        var row = new Row(true, false, new TreeSet<>(List.of(uses)), new ArrayList<>());
+        ROWS.put(name, row);
+        return row;
+    }
+
+    /** A package of the command line client; the names are of others there. */
+    private static void lbctl(String name, String... uses) {
+        String[] packages = Arrays.stream(uses).map(used -> "lbctl." + used).toArray(String[]::new);
+        shell("lbctl." + name, with(packages, new String[] {"text", "backup", "disk", "maglev", "net", "proto.v1"}))
+                .with(PROTOBUF, "com.google.rpc", GRPC, "picocli", "org.snakeyaml.engine");
+    }
+
+    private static String[] with(String[] some, String[] others) {
+        return Stream.concat(Arrays.stream(some), Arrays.stream(others)).toArray(String[]::new);
+    }
+
+    /** A package below the core; the first names are of others there. */
+    private static void core(String name, String... uses) {
+        String[] packages = Arrays.stream(uses).map(used -> "node.core." + used).toArray(String[]::new);
+        var _ = pure("node.core." + name, with(packages, OUTSIDE_CORE));
+    }
+
+    private static Row shell(String name, String... uses) {
+        var row = new Row(false, false, new TreeSet<>(List.of(uses)), new ArrayList<>());
+        ROWS.put(name, row);
+        return row;
+    }
+
+    private static void wiring(String name) {
+        var row = new Row(false, true, new TreeSet<>(), new ArrayList<>());
+        row.with(GRPC, JACKSON, PROTOBUF, SLF4J, "io.micrometer", "ch.qos.logback");
+        ROWS.put(name, row);
+    }
+}

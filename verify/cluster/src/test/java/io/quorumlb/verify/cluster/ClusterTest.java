@@ -1,0 +1,18 @@
+package io.quorumlb.verify.cluster;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** A class of tests that take a {@link Site} and have it for themselves: they stop nodes, or change what others look at. */
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+@Tag("cluster")
+@ResourceLock(value = SiteExtension.SITE, mode = ResourceAccessMode.READ_WRITE)
+@ExtendWith(SiteExtension.class)
+@interface ClusterTest {}

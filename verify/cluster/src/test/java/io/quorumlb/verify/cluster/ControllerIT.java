@@ -1,0 +1,138 @@
+package io.quorumlb.verify.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.proto.v1.NodeReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+
+/** A controller that dies while its switch forwards. */
+@ClusterTest
+@Order(4)
+final class ControllerIT {
+    private static final Duration RETURN = Duration.ofSeconds(90);
+    /** How long the watchdog waits for a controller to confirm its announcement. */
+    private static final Duration ABANDONED = Duration.ofSeconds(19);
+
+    private static final Duration LEASE = Duration.ofSeconds(10);
+    private static final Duration TRAFFIC_BEHIND_KILL = Duration.ofSeconds(11);
+
+    /** What a switch may seem to forward nothing for: TCP also sends again what a busy machine merely delays. */
+    private static final Duration GAP_MAX = Duration.ofMillis(100);
+
+    private static final int FAIL_CLOSE_KIND = 0x08;
+    private static final int MISS_KIND = 0x0d;
+    private static final int FORWARDING_FIRST = 8;
+    private static final int FORWARDING_LAST = 25;
+
+    @Test
+    void aKilledControllerLosesNoPacketAndItsSuccessorChangesNothing(Site site) {
+        String node = Site.others(site.leader()).getFirst();
+        Container container = site.container(node);
+        site.settleHandovers(Site.ALL);
+        // One that comes home meanwhile would be a change of its own.
+        site.awaitGatewaysAtHome();
+        SwitchDump before = site.restingDump(node);
+        String old = container.controller();
+        CompletableFuture<Traffic> established =
+                site.trafficMeanwhile("--count", "60", "--rate", "60", "--path", "/slow?seconds=12", "--timeout", "30");
+        var arriving = new OpenEndedTraffic(site, 500);
+        try {
+            awaitTraffic(site, node, before);
+        } finally {
+            arriving.endAfter(TRAFFIC_BEHIND_KILL);
+        }
+
+        var sinceKill = Waiting.start();
+        container.run("kill", "-9", old);
+        assertFalse(established.isDone(), "the long-lived connections have ended before the kill");
+        sinceKill.until("a new controller", RETURN, () -> {
+            String now = container.controller();
+            return now.equals(old) || now.isEmpty() ? Optional.of("pid " + now) : Optional.empty();
+        });
+        Duration proven = sinceKill.until(
+                "the new controller has proven its switch", RETURN, () -> site.installed(node, Site.ALL));
+        SwitchDump after = site.dump(node);
+        double elapsed = sinceKill.elapsed().toNanos() / 1e9;
+
+        List<SwitchDump.Line> young = after.flows().stream()
+                .filter(flow -> flow.table() >= FORWARDING_FIRST && flow.table() <= FORWARDING_LAST)
+                .filter(flow -> flow.seconds() < elapsed)
+                .toList();
+        assertEquals(List.of(), young, "flows younger than the kill");
+        // Whose controller is away for longer loses its gateways to the others, which is a change.
+        boolean swift = proven.compareTo(ABANDONED) < 0;
+        if (swift) {
+            assertEquals(before.rows(), after.rows());
+        }
+        Traffic fresh = arriving.outcome();
+        Traffic longLived = established.join();
+        NodeReport report = site.api(node).report();
+        Figures.say(
+                "killed controller of %s: successor proved the switch after %s with %d flow-mods; 500/s: %s; long-lived: %s",
+                node, Figures.millis(proven), report.getDatapath().getFlowModsSent(), fresh, longLived);
+        assertTrue(!swift || report.getDatapath().getFlowModsSent() == 0, report.toString());
+        assertEquals(0, fresh.lost(), fresh.toString());
+        assertEquals(0, dropped(after) - dropped(before), "packets dropped by tables 8 to 25 of " + node);
+        assertTrue(fresh.sentAgainFor(GAP_MAX.dividedBy(4)).compareTo(GAP_MAX) < 0, fresh.toString());
+        assertEquals(60, longLived.answered(), longLived.toString());
+        assertTrue(report.getAnnounced(), report.toString());
+    }
+
+    @Test
+    void aFrozenControllerIsTakenOutOfTrafficAndComesBack(Site site) {
+        String node = Site.others(site.leader()).getLast();
+        Container container = site.container(node);
+        String controller = container.controller();
+        container.run("kill", "-STOP", controller);
+        var sinceFreeze = Waiting.start();
+        try {
+            sinceFreeze.always("the routes of " + node, LEASE.dividedBy(2), () -> hops(site, Site.NODES.size()));
+            Duration gone = sinceFreeze.until(
+                    "the routes leave", LEASE.plusSeconds(4), () -> hops(site, Site.NODES.size() - 1));
+            Figures.say("frozen controller of %s: its routes left after %s", node, Figures.millis(gone));
+        } finally {
+            container.run("kill", "-CONT", controller);
+        }
+        var sinceThaw = Waiting.start();
+        sinceThaw.until("the routes come back", RETURN, () -> hops(site, Site.NODES.size()));
+        assertEquals(controller, container.controller(), "the same process goes on");
+    }
+
+    private static Optional<String> hops(Site site, int wanted) {
+        var hops = site.router().hops();
+        boolean so = hops.values().stream().allMatch(nodes -> nodes.size() == wanted);
+        return so ? Optional.empty() : Optional.of("hops " + hops);
+    }
+
+    /** Returns how many packets the forwarding tables had no way for. */
+    private static long dropped(SwitchDump dump) {
+        return dump.flows().stream()
+                .filter(flow -> flow.table() >= FORWARDING_FIRST && flow.table() <= FORWARDING_LAST)
+                .filter(flow -> flow.kind() == FAIL_CLOSE_KIND || flow.kind() == MISS_KIND)
+                .mapToLong(SwitchDump.Line::packets)
+                .sum();
+    }
+
+    /** Waits until packets pass the node's slot table. */
+    private static void awaitTraffic(Site site, String node, SwitchDump before) {
+        long counted = slotPackets(before);
+        Waiting.start().until("traffic through " + node, Duration.ofSeconds(30), () -> {
+            long passed = slotPackets(site.dump(node)) - counted;
+            return passed >= 200 ? Optional.empty() : Optional.of("only " + passed + " packets");
+        });
+    }
+
+    private static long slotPackets(SwitchDump dump) {
+        return dump.flows().stream()
+                .filter(flow -> flow.table() == 11)
+                .mapToLong(SwitchDump.Line::packets)
+                .sum();
+    }
+}

@@ -1,0 +1,126 @@
+package io.quorumlb.verify.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.ovs.testbed.SiteScript;
+import io.quorumlb.proto.v1.ClusterNode;
+import io.quorumlb.proto.v1.GetClusterStatusResponse;
+import io.quorumlb.proto.v1.VotingRole;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A fourth machine, with what the packages install and no configuration, becomes a node and leaves again, as the runbook has it. */
+@ClusterTest
+@Tag("long")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Order(8)
+final class JoiningMachineIT {
+    private static final Map<String, String> FOURTH = Map.of("QUORUMLB_OVERRIDES", "fourth");
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Pattern COMMAND = Pattern.compile("on the new machine within 15 minutes: (lbnode join \\S+)");
+    private static final String NETWORK = " --uplink x-uplink=10.10.0.14/24,fd00:10::14/64"
+            + " --segment p2=x-p2=10.20.0.14/24,fd00:20::14/64 --segment p3=x-p3=10.30.0.14/24,fd00:30::14/64"
+            + " --next-hop 10.10.0.1,fd00:10::1";
+
+    @BeforeEach
+    void boot(Site site) {
+        site.container("client").run("rm", "-f", "/run/four");
+        SiteScript.run(FOURTH, "cluster-compose/compose", "up", "-d", "--no-deps", "n4");
+        // The operator's part: the folder of the authority where lbctl is used.
+        site.container("n1").shell("mkdir -p /root/quorumlb-ca");
+        for (String file : List.of("ca.crt", "ca.key")) {
+            site.container("n1").take(SiteAccess.file(file), "/root/quorumlb-ca");
+        }
+    }
+
+    @AfterEach
+    void discard(Site site) {
+        site.container("n1").exec("lbctl", "node", "remove", "n4");
+        SiteScript.run(FOURTH, "cluster-compose/compose", "rm", "--stop", "--force", "--volumes", "n4");
+        site.container("n1").run("rm", "-r", "/root/quorumlb-ca");
+    }
+
+    @Test
+    void aMachineJoinsWithOneCommandServesAndLeaves(Site site) {
+        Container operator = site.container("n1").within(LIMIT);
+        CompletableFuture<Traffic> traffic = CompletableFuture.supplyAsync(() -> Traffic.send(
+                site.container("client").within(LIMIT.multipliedBy(3)),
+                SitePool.WEB,
+                "--seconds",
+                Long.toString(LIMIT.multipliedBy(2).toSeconds()),
+                "--until",
+                "/run/four",
+                "--rate",
+                "50"));
+        try {
+            // Somebody comes too late: the same command again makes another token.
+            assertTrue(add(operator).out().startsWith("n4 belongs to the cluster; it votes once"));
+            Container.Output again = add(operator);
+            assertTrue(again.out().contains("has not joined yet"), again.toString());
+            Matcher said = COMMAND.matcher(again.err());
+            assertTrue(said.find(), again.toString());
+            var since = Waiting.start();
+            String joined = site.container("n4").shell(said.group(1) + NETWORK);
+            assertTrue(joined.contains("node n4 joins cluster quorumlb-site"), joined);
+            since.until("n4 votes", LIMIT, () -> missing(site));
+            since.until("routes over four nodes", LIMIT, () -> hops(site, 4));
+            Figures.say("a new machine votes and serves %s after 'lbnode join'", Figures.millis(since.elapsed()));
+
+            site.router().pin("n4");
+            Traffic alone = site.traffic("--count", "400", "--rate", "200");
+            site.router().unpin();
+            assertEquals(0, alone.lost(), alone.toString());
+
+            assertEquals("n4 no longer belongs to the cluster\n", operator.run("lbctl", "node", "remove", "n4"));
+            Waiting.start().until("routes over three nodes", LIMIT, () -> hops(site, 3));
+            Waiting.start()
+                    .until(
+                            "n4 waits to be added again",
+                            LIMIT,
+                            () -> site.container("n4").log().contains("run 'lbctl node add n4 --address 172.30.0.14'")
+                                    ? Optional.empty()
+                                    : Optional.of("its log does not say so"));
+        } finally {
+            site.container("client").run("touch", "/run/four");
+        }
+        Traffic seen = traffic.join();
+        assertEquals(0, seen.lost(), seen.toString());
+    }
+
+    private static Container.Output add(Container operator) {
+        Container.Output said = operator.exec("bash", "-c", "cd /root && lbctl node add n4 --address 172.30.0.14");
+        assertEquals(0, said.status(), said.toString());
+        return said;
+    }
+
+    /** Complains unless the new node votes and every node has proven every table. */
+    private static Optional<String> missing(Site site) {
+        GetClusterStatusResponse status = site.api("n1").status();
+        List<ClusterNode> nodes = site.api("n1").nodes();
+        boolean votes = nodes.stream()
+                .anyMatch(node -> node.getId().equals("n4") && node.getRole() == VotingRole.VOTING_ROLE_VOTER);
+        return votes && status.getConverged() && status.getNodesCount() == 4
+                ? Optional.empty()
+                : Optional.of(status.getVerdict() + nodes);
+    }
+
+    private static Optional<String> hops(Site site, int nodes) {
+        var hops = site.router().hops();
+        return hops.values().stream().allMatch(some -> some.size() == nodes)
+                ? Optional.empty()
+                : Optional.of(hops.toString());
+    }
+}

@@ -1,0 +1,100 @@
+package io.quorumlb.verify.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Every machine restarts, one after another, as the runbook has it, and nobody notices. */
+@ClusterTest
+@Tag("long")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Order(7)
+final class MaintenanceIT {
+    private static final int STOP_SECONDS = 20;
+    /** Questions a second; each is a packet there and one back. */
+    private static final int RATE = 1000;
+
+    private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(1);
+
+    /** On two processors the common threads are one, and the packets have that. */
+    private static final Executor THREADS = task -> Thread.ofVirtual().start(task);
+
+    /** For all machines together. */
+    private static final Duration LIMIT = Duration.ofMinutes(10);
+
+    @Test
+    void aRollingRestartOfAllMachinesLosesNoPacketAndBreaksNoConnection(Site site) {
+        site.awaitGatewaysAtHome();
+        site.settleHandovers(Site.ALL);
+        Container client = site.container("client").within(LIMIT.multipliedBy(2));
+        client.run("rm", "-f", "/run/rolled");
+        CompletableFuture<Traffic> packets = CompletableFuture.supplyAsync(
+                () -> Traffic.send(
+                        client,
+                        "10.99.0.11:53",
+                        "--udp",
+                        "--rate",
+                        Integer.toString(RATE),
+                        "--seconds",
+                        Long.toString(LIMIT.toSeconds()),
+                        "--until",
+                        "/run/rolled"),
+                THREADS);
+        SortedMap<Integer, String> broken = new TreeMap<>();
+        try (HeldConnections held = HeldConnections.open(SitePool.WEB, 24_000, 24_199)) {
+            assertEquals(200, held.opened().members().size(), held.opened().toString());
+            var over = new AtomicBoolean();
+            var rounds = CompletableFuture.runAsync(
+                    () -> {
+                        while (!over.get()) {
+                            broken.putAll(held.ask().broken());
+                            Waiting.start().always("long connections", BETWEEN_ROUNDS, Optional::empty);
+                        }
+                    },
+                    THREADS);
+            try {
+                Site.NODES.forEach(node -> restart(site, node));
+            } finally {
+                over.set(true);
+                rounds.join();
+                client.run("touch", "/run/rolled");
+            }
+        }
+        Traffic seen = packets.join();
+        Figures.say("all machines restarted: %d connections broke, %s", broken.size(), seen);
+        assertEquals(new TreeMap<>(), broken, "broken connections");
+        assertEquals(0, seen.lost() + seen.retransmits(), seen.toString());
+        site.awaitConverged(Site.ALL, Site.RECOVERY);
+    }
+
+    private static void restart(Site site, String node) {
+        Container asked = site.container(Site.others(node).getFirst()).within(LIMIT);
+        var since = Waiting.start();
+        tell(asked.exec("lbctl", "node", "maintenance", "on", node, "--reason", "new disk"), "can be restarted");
+        Duration left = since.elapsed();
+        site.container(node).stop(STOP_SECONDS);
+        site.container(node).start();
+        tell(asked.exec("lbctl", "node", "maintenance", "off", node), "carries traffic again");
+        Figures.say(
+                "%s left traffic within %s, was back %s later",
+                node, Figures.millis(left), Figures.millis(since.elapsed().minus(left)));
+    }
+
+    private static void tell(Container.Output said, String end) {
+        Figures.say("%s%s", said.err(), said.out().strip());
+        assertEquals(0, said.status(), said.toString());
+        assertTrue(said.out().contains(end), said.toString());
+    }
+}

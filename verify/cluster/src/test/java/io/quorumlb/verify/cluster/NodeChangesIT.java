@@ -1,0 +1,101 @@
+package io.quorumlb.verify.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.proto.v1.ClusterNode;
+import io.quorumlb.proto.v1.VotingRole;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Nodes leave the cluster and come back, while clients are served. */
+@ClusterTest
+@Order(5)
+final class NodeChangesIT {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final String ADDRESS = "172.30.0.13";
+
+    private static String lbctl(Site site, String... words) {
+        String[] line = new String[words.length + 1];
+        line[0] = "lbctl";
+        System.arraycopy(words, 0, line, 1, words.length);
+        return site.container("n1").run(line);
+    }
+
+    private static List<ClusterNode> nodes(Site site) {
+        return site.api("n1").nodes();
+    }
+
+    private static void awaitVote(Site site, String node) {
+        Waiting.start()
+                .until(
+                        node + " votes",
+                        LIMIT,
+                        () -> nodes(site).stream()
+                                        .anyMatch(one -> one.getId().equals(node)
+                                                && one.getRole() == VotingRole.VOTING_ROLE_VOTER)
+                                ? Optional.empty()
+                                : Optional.of(nodes(site).toString()));
+    }
+
+    @Test
+    void aNodeIsRemovedAndAddedAgain(Site site) {
+        Waiting.start()
+                .until(
+                        "the cluster knows its nodes",
+                        LIMIT,
+                        () -> nodes(site).stream()
+                                        .noneMatch(node -> node.getDisk().isEmpty())
+                                ? Optional.empty()
+                                : Optional.of(nodes(site).toString()));
+        CompletableFuture<Traffic> traffic = site.trafficMeanwhile("--seconds", "20", "--rate", "50");
+        assertTrue(lbctl(site, "node", "remove", "n3").contains("n3 no longer belongs to the cluster"));
+        assertEquals(
+                List.of("n1", "n2"),
+                nodes(site).stream().map(ClusterNode::getId).toList());
+        awaitLog(site, "lbctl node add n3 --address " + ADDRESS);
+        lbctl(site, "node", "add", "n3", "--address", ADDRESS);
+        awaitVote(site, "n3");
+        site.awaitConverged(Site.ALL, LIMIT);
+        Traffic seen = traffic.join();
+        assertEquals(0, seen.lost(), seen.toString());
+    }
+
+    /** Once its log is moved aside it is a node that has lost its disk. */
+    @Tag("long")
+    @Test
+    void aNodeWhoseLogIsDamagedComesBackByTheCommandsThatItNames(Site site) {
+        Container n3 = site.container("n3");
+        n3.shell("""
+                for log in /var/lib/quorumlb/raft/*/current/log_*; do
+                  printf damaged | dd of=$log bs=1 seek=40 conv=notrunc status=none
+                done
+                kill -9 $(cat /run/quorumlb/controller.pid)""");
+        awaitLog(site, "Type 'lbnode reset' here");
+        awaitLog(site, "controller ended with status 65");
+        n3.run("/opt/site/controller", "stop");
+        n3.run("/opt/quorumlb/lbnode/bin/lbnode", "reset", "--node", "n3");
+        n3.run("/opt/site/controller", "start");
+        awaitLog(site, "it had a log there, which is gone; run 'lbctl node replace n3'");
+        assertTrue(
+                n3.shell("curl -s http://127.0.0.1:7480/readyz").contains("not ready: waits to be taken into cluster"));
+        lbctl(site, "node", "replace", "n3");
+        awaitVote(site, "n3");
+        site.awaitConverged(Site.ALL, LIMIT);
+    }
+
+    private static void awaitLog(Site site, String words) {
+        Waiting.start()
+                .until(
+                        "n3 says what to type",
+                        LIMIT,
+                        () -> site.container("n3").log().contains(words)
+                                ? Optional.empty()
+                                : Optional.of("nothing yet"));
+    }
+}

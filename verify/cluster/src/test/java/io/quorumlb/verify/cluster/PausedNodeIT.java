@@ -1,0 +1,116 @@
+package io.quorumlb.verify.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Nodes that are frozen for long, under writes; for other times than these: {@code -Dquorumlb.pauses=300}. */
+@ClusterTest
+@Tag("long")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Order(4)
+final class PausedNodeIT {
+    private static final String LATE = "through-the-frozen-node";
+    private static final Duration WRITE = Duration.ofSeconds(2);
+    private static final int CALM_WRITES = 60;
+    private static final Duration REJOIN = Duration.ofSeconds(30);
+
+    private static Stream<Duration> pauses() {
+        return Arrays.stream(System.getProperty("quorumlb.pauses", "2,30,90").split(","))
+                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
+    }
+
+    @AfterEach
+    void clear(Site site) {
+        SteadyWrites.clear(site.api("n1"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("pauses")
+    void aFrozenLeaderIsFencedAndComesBack(Duration pause, Site site) {
+        freeze(site, site.leader(), pause);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("pauses")
+    void aFrozenFollowerIsNotMissedAndComesBack(Duration pause, Site site) {
+        freeze(site, Site.others(site.leader()).getFirst(), pause);
+    }
+
+    private static void freeze(Site site, String frozen, Duration pause) {
+        boolean led = site.leader().equals(frozen);
+        long term = site.api(frozen).report().getTerm();
+        var writes = new SteadyWrites(site.api(Site.others(frozen).getLast()));
+        CompletableFuture<Optional<Long>> late;
+        Duration back;
+        Duration calm;
+        try (writes) {
+            Waiting.start()
+                    .until(
+                            "writes before the pause",
+                            REJOIN,
+                            () -> writes.answered().size() > CALM_WRITES ? Optional.empty() : Optional.of("too few"));
+            calm = writes.percentile(99);
+            site.container(frozen).pause();
+            try {
+                // It finds this when it wakes, and may still think that it leads.
+                late = CompletableFuture.supplyAsync(() -> writeThrough(site.api(frozen), pause.plus(REJOIN)));
+                LockSupport.parkNanos(pause.toNanos());
+            } finally {
+                site.container(frozen).unpause();
+            }
+            // It applies all that was written meanwhile.
+            back = site.awaitConverged(Site.ALL, REJOIN.plus(pause.dividedBy(4)));
+        }
+        Figures.say(
+                "%s %s frozen for %d s, writes through %s: %s; the frozen node's own write %s; all converged %s after it woke",
+                led ? "leader" : "follower",
+                frozen,
+                pause.toSeconds(),
+                Site.others(frozen).getLast(),
+                writes,
+                late.join().map("is revision %d"::formatted).orElse("was refused"),
+                Figures.millis(back));
+        if (led) {
+            assertTrue(site.api(frozen).report().getTerm() > term, "another one has led");
+        }
+        assertEquals(List.of(), writes.failures());
+        // An election takes longer on a busy machine, as every write does.
+        Duration limit = WRITE.plus(calm.multipliedBy(10));
+        assertTrue(
+                writes.percentile(99).compareTo(limit) <= 0,
+                () -> "%s, with a limit of %d ms".formatted(writes, limit.toMillis()));
+        SortedMap<Long, String> answered = new TreeMap<>(writes.answered());
+        late.join().ifPresent(revision -> answered.put(revision, LATE));
+        Site.NODES.forEach(node -> assertEquals(
+                answered.lastEntry().getValue(),
+                SteadyWrites.read(site.api(node)),
+                () -> "the last write, as " + node + " has it"));
+    }
+
+    private static Optional<Long> writeThrough(NodeApi node, Duration limit) {
+        try {
+            return Optional.of(SteadyWrites.write(node, LATE, limit));
+        } catch (StatusRuntimeException e) {
+            Figures.say("write through the frozen %s: %s", node.node(), e.getStatus());
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorumlb.verify.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.proto.v1.VotingRole;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Two of three machines are lost; the last one goes on alone, and the others come back to it later, as the runbook has it. */
+@ClusterTest
+@Tag("long")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Order(10)
+final class RecoveredClusterIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final int STOP_SECONDS = 20;
+
+    @Test
+    void theLastNodeGoesOnAndThoseOfBeforeComeBackAnew(Site site) {
+        Container last = site.container("n1");
+        List<String> lost = Site.others("n1");
+        lost.forEach(node -> site.container(node).stop(STOP_SECONDS));
+        awaitWords(last, "node n1 has the most", "lbctl", "cluster", "recover");
+        last.run("rm", "-f", "/tmp/before-recovery.backup");
+        last.run("lbctl", "backup", "/tmp/before-recovery.backup");
+        var alone = Waiting.start();
+        last.run("/opt/site/controller", "stop");
+        String said = last.run("lbnode", "recover", "--cluster", "quorumlb-site", "--lost", String.join(",", lost));
+        assertTrue(said.contains("Node n1 is a cluster of its own"), said);
+        last.run("/opt/site/controller", "start");
+        awaitWords(last, "CONVERGED 1/1", "lbctl", "cluster", "status");
+        alone.until("every client is served", LIMIT, () -> {
+            Traffic seen = site.traffic("--count", "200", "--rate", "100");
+            return seen.lost() == 0 ? Optional.empty() : Optional.of(seen.toString());
+        });
+        Figures.say(
+                "n1 serves every client alone %s after its controller was stopped", Figures.millis(alone.elapsed()));
+
+        for (String node : lost) {
+            Container back = site.container(node);
+            back.start();
+            // Its log is that of another cluster now.
+            awaitWords(last, "node '%s' has another log".formatted(node), "lbctl", "doctor");
+            last.run("lbctl", "node", "add", node, "--address", site.api(node).address());
+            back.run("/opt/site/controller", "stop");
+            String reset = back.run("lbnode", "reset", "--node", node);
+            assertTrue(reset.contains("begins anew at its next start"), reset);
+            back.run("/opt/site/controller", "start");
+            var since = Waiting.start();
+            since.until(node + " votes", LIMIT, () -> votes(site, node));
+            Figures.say("%s of before votes %s after its reset", node, Figures.millis(since.elapsed()));
+        }
+        site.awaitConverged(Site.ALL, LIMIT);
+    }
+
+    private static void awaitWords(Container at, String words, String... command) {
+        Waiting.start().until("%s: %s".formatted(String.join(" ", command), words), LIMIT, () -> {
+            Container.Output said = at.exec(command);
+            return said.out().contains(words) ? Optional.empty() : Optional.of(said.toString());
+        });
+    }
+
+    private static Optional<String> votes(Site site, String node) {
+        var nodes = site.api("n1").nodes();
+        return nodes.stream().anyMatch(one -> one.getId().equals(node) && one.getRole() == VotingRole.VOTING_ROLE_VOTER)
+                ? Optional.empty()
+                : Optional.of(nodes.toString());
+    }
+}

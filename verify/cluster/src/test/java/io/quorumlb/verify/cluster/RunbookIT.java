@@ -1,0 +1,125 @@
+package io.quorumlb.verify.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.ovs.testbed.SiteScript;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Types the commands of docs/runbook.md on a node, from the top to the end, for a pool of its own. */
+@ClusterTest
+@Tag("long")
+@Order(9)
+final class RunbookIT {
+    private static final Path PAGE = SiteScript.ROOT.resolve("docs/runbook.md");
+    private static final Path SITE = SiteScript.ROOT.resolve("docs/examples/compose.yaml");
+    /** A line to copy, or what stands between backquotes. */
+    private static final Pattern COMMAND = Pattern.compile("(?m)^(lbctl .*)$|`((?:lbctl|ovs-ofctl) [^`\n]+)`");
+
+    /** Files and contexts of these commands are there, and go with it. */
+    private static final String HERE = "mkdir -p /run/runbook && cd /run/runbook && ";
+
+    /** Not typed here: who does it, or why not. */
+    private static final List<Pattern> ELSEWHERE = List.of(
+            // NodeChangesIT and MaintenanceIT
+            Pattern.compile("lbctl node (add|replace|remove|maintenance) .*"),
+            // HashesIT: all connections break
+            Pattern.compile("lbctl cluster slot-function .*"),
+            // goes on for ever
+            Pattern.compile("lbctl watch"),
+            // lead this node's lbctl elsewhere
+            Pattern.compile("lbctl (--context|config) .*"));
+
+    /**
+     * What stands for something of the reader's, and what it is here.
+     *
+     * @param words as the page has them
+     * @param here as they are typed
+     */
+    private record Word(Pattern words, String here) {
+        static Word of(String words, String here) {
+            return new Word(Pattern.compile(words), here);
+        }
+    }
+
+    private static final List<Word> WORDS = List.of(
+            Word.of("\\s+#.*", ""),
+            Word.of("\\[:?[A-Z]+]", ""),
+            Word.of("--csr node", "--csr n1/node"),
+            Word.of("POOL/MEMBER", "tried/be1"),
+            Word.of("\\bweb\\b|\\bweb(?=-tls|2)|\\bPOOL\\b|\\bLISTENER\\b|\\bOLD\\b", "tried"),
+            Word.of("NEW VIP", "tried-new 10.99.0.22"),
+            Word.of("NAME VIP", "tried-udp 10.99.0.21"),
+            Word.of("MEMBER\\.\\.\\.", "10.20.0.2:80 10.20.0.3:80"),
+            Word.of("PROTOCOL CLIENT VIP", "tcp 10.40.0.10:12345 10.99.0.10:80"),
+            Word.of("NODE:7403", "https://172.30.0.12:7403"),
+            Word.of("\\bMAC\\b", "none"),
+            Word.of("NEW-ADDRESS", "10.20.0.3:8101"),
+            Word.of("\\bNODE\\b|\\bn4\\b", "n2"),
+            Word.of("\\b5[78]\\b|\\bREVISION\\b|(?<=revision )N\\b", "$REVISION"),
+            Word.of("\\bGENERATION\\b|\\bN\\b", "1"),
+            Word.of("\\bPOLICY\\b", "drop"),
+            Word.of("\\.\\.\\.", "tried"));
+
+    private static SequencedSet<String> commands() throws IOException {
+        SequencedSet<String> commands = new LinkedHashSet<>();
+        COMMAND.matcher(Files.readString(PAGE)).results().forEach(found -> {
+            String command = found.group(1) == null ? found.group(2) : found.group(1);
+            for (Word word : WORDS) {
+                command = word.words().matcher(command).replaceAll(word.here().replace("$", "\\$"));
+            }
+            commands.add(command.strip());
+        });
+        return commands;
+    }
+
+    @Test
+    @Timeout(600)
+    void everyCommandDoesWhatItIsAskedOrSaysWhyNot(Site site) throws IOException {
+        Container node = site.container("n1");
+        List<String> wrong = new ArrayList<>();
+        try {
+            node.shell(HERE
+                    + "lbctl pool create tried --slots 256 --path /health --label team=a && lbctl pool create tried2 --path /health"
+                    + " && lbctl member create be1 --pool tried --segment p2 10.20.0.2:8100"
+                    + " && lbctl member create be3 --pool tried --segment p2 10.20.0.3:8100"
+                    + " && lbctl listener create tried 10.99.0.20:80 --pool tried");
+            String revision =
+                    node.shell("lbctl history | awk 'NR == 2 { print $1 }'").strip();
+            assertTrue(revision.matches("[0-9]+"), revision);
+            for (String command : commands()) {
+                if (ELSEWHERE.stream().anyMatch(other -> other.matcher(command).matches())) {
+                    continue;
+                }
+                Container.Output said = node.exec("bash", "-c", HERE + "REVISION=" + revision + "; " + command);
+                // A sentence may name a command without all that it takes.
+                if (said.status() > 1 && !said.err().matches("(?s).*([Mm]issing required|is missing).*")) {
+                    wrong.add("%s: %d %s".formatted(command, said.status(), said.err()));
+                } else if (said.status() == 1) {
+                    Figures.say(
+                            "%s: %s%s",
+                            command,
+                            said.err().strip(),
+                            said.err().isEmpty()
+                                    ? said.out().lines().findFirst().orElse("")
+                                    : "");
+                }
+            }
+        } finally {
+            node.shell(HERE + "lbctl apply --prune --allow-outage -f - <<'SITE'\n" + Files.readString(SITE)
+                    + "\nSITE\nrm -rf /run/runbook");
+        }
+        assertEquals(List.of(), wrong);
+    }
+}

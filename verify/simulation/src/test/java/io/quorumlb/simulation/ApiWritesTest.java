@@ -1,0 +1,88 @@
+package io.quorumlb.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Message;
+import io.quorumlb.proto.v1.CreateListenerRequest;
+import io.quorumlb.proto.v1.CreatePoolRequest;
+import io.quorumlb.proto.v1.DeleteListenerRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Worlds in which clients call every write RPC through the product's endpoint. */
+@Tag("slow")
+@Tag("simulation")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+class ApiWritesTest {
+    private static final int WORLDS = 5;
+    private static final int WORLDS_LONG = 100;
+
+    /** Returns the first worlds with faults of any kind from a seed on. */
+    private static Stream<Settings> worlds(long from, int count) {
+        return Stream.iterate(from, seed -> seed + 1)
+                .map(seed -> Settings.drawn(seed, 3))
+                .filter(settings -> settings.kind() == Settings.Kind.ANYTHING)
+                .limit(count);
+    }
+
+    private static void requireInvariants(Stream<Settings> worlds, Clients clients) {
+        List<String> failures = worlds.map(
+                        settings -> Simulation.run(settings, Planted.NOTHING, Transcript.none(), clients))
+                .filter(result -> result.violation().isPresent())
+                .map(Failure::line)
+                .toList();
+        assertEquals(List.of(), failures, "see a world with: verify/simulation/simulate SEED --clients api");
+    }
+
+    @Test
+    void everyWriteRpcSucceedsAndEveryInvariantHolds() {
+        SortedSet<String> missing = new TreeSet<>();
+        WriteRpcs.ALL.forEach(method -> missing.add(method.getName()));
+        requireInvariants(worlds(3, WORLDS), ApiClients.random(missing::remove));
+        assertEquals(Set.of(), missing, "write RPCs that no simulated client completed");
+    }
+
+    @Test
+    @Tag("long")
+    void everyInvariantHoldsInManyMoreWorlds() {
+        requireInvariants(worlds(100, WORLDS_LONG), ApiClients.random(_ -> {}));
+    }
+
+    @Test
+    void listenerOfAnEmptyPoolCanBeCreatedAgain() {
+        SortedSet<String> succeeded = new TreeSet<>();
+        requireInvariants(worlds(1, 1), (world, operators) -> {
+            var clients = new ApiClients(world, operators, succeeded::add);
+            var pool = new RequestObjects(world, new Dice(1))
+                    .pool("empty").toBuilder().clearFollow().clearPort();
+            Message create = CreateListenerRequest.newBuilder()
+                    .setListener(io.quorumlb.proto.v1.Listener.newBuilder()
+                            .setName("again")
+                            .setPool("empty")
+                            .setVip("10.99.0.20")
+                            .setProtocol(io.quorumlb.proto.v1.Protocol.PROTOCOL_TCP)
+                            .setPort(443))
+                    .build();
+            for (Message request : List.of(
+                    CreatePoolRequest.newBuilder().setPool(pool).build(),
+                    create,
+                    DeleteListenerRequest.newBuilder().setName("again").build(),
+                    create)) {
+                clients.call(request);
+                world.run(Duration.ofSeconds(1));
+            }
+            assertTrue(world.checks.canon.latest().model().listener("again").isPresent());
+            return () -> {};
+        });
+        assertEquals(Set.of("CreatePool", "CreateListener", "DeleteListener"), succeeded);
+    }
+}
