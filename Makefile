@@ -1,87 +1,93 @@
-# The front door. Each target's help is the comment after ##.
+# The comment after ## is the target's help text.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-# The formatter's check needs Maven itself on JDK 25; without one the other checks run all the same.
-JDK25 := $(firstword $(wildcard /usr/lib/jvm/*25*/bin/javac))
-MAVEN := $(if $(JDK25),JAVA_HOME=$(patsubst %/bin/javac,%,$(JDK25))) ./mvnw -B
-# What the tests must not do without here: one that needs it fails instead of being skipped.
-NEEDS := QUORUMLB_REQUIRE_OVS=1 QUORUMLB_REQUIRE_BIRD=1 QUORUMLB_REQUIRE_PYTHON=1 QUORUMLB_REQUIRE_NODE=1 QUORUMLB_REQUIRE_PROMETHEUS=1 QUORUMLB_REQUIRE_CHROMIUM=1
-# Commands side by side: each fails the run, none ends the others.
-BESIDE = xargs -0 -n 1 -P 2 bash -c
-# What comes before the tests. The compiler's last modules wait for each other: the linters have the other processor meanwhile.
-PREPARE = scripts/prepare && printf '%s\0' scripts/compile scripts/lint | $(BESIDE)
-# Error Prone takes what the tests leave of the processors. What it finds is said again at the end: the tests say much.
-TESTED = printf '%s\0' 'nice -n 19 scripts/error-prone' '$(NEEDS) $(MAVEN) -T3 verify -Pcluster' | $(BESIDE) || { cat verify/lint/target/findings; false; }
-.PHONY: help build dev package test-package install-client test-client up down status check test test-all test-long bench bench-maglev bench-install bench-dataplane bench-connections bench-api chaos soak
+MAVEN := ./mvnw -B
+# A test that needs one of these programs fails if it is missing, instead of being skipped.
+REQUIRE := QUORUMLB_REQUIRE_OVS=1 QUORUMLB_REQUIRE_BIRD=1 QUORUMLB_REQUIRE_PYTHON=1 QUORUMLB_REQUIRE_NODE=1 QUORUMLB_REQUIRE_PROMETHEUS=1 QUORUMLB_REQUIRE_CHROMIUM=1
+# Runs all modules even after a failed test, then lists failures and retries, and fails if a test failed.
+run_tests = rm -rf {*,*/*}/target/*-reports; $(REQUIRE) $(MAVEN) verify -Dmaven.test.failure.ignore $(1); status=$$?; verify/tools/test-summary && exit $$status
+comma := ,
+space := $() $()
+selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
+BENCH := verify/benchmarks
+.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long compile bench bench-maglev bench-install bench-dataplane bench-connections bench-api chaos soak
 
-help: ## this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+help: ## list the targets
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-build: ## compile the controller and lbctl (no tests)
+build: ## build lbnode and lbctl, without tests
 	@cluster-compose/build
 
-dev: build ## run a cluster in one process, to write clients against: no root, no containers; PORT=n: other ports (docs/dev.md)
-	@$(if $(JDK25),JAVA_HOME=$(patsubst %/bin/javac,%,$(JDK25))) node/target/lbnode/bin/lbnode dev $(if $(PORT),--port $(PORT))
+dev: build ## run a cluster in one process, without root or containers; PORT=n selects other ports
+	@JAVA_HOME=$$(.mvn/find-jdk) node/target/lbnode/bin/lbnode dev $(if $(PORT),--port $(PORT))
 
-package: ## .deb and .tar.gz of the node and of lbctl, with their own Java, in packaging/target
+package: ## build the .deb and .tar.gz packages, with a bundled JRE, in packaging/target
 	@packaging/build
 
-install-client: ## the API's classes for Java programs into the local Maven repository (io.quorumlb:proto, with sources and javadoc)
-	$(MAVEN) -q -Pclient -Dmaven.test.skip=true -pl proto -am install
-	@echo "installed: io.quorumlb:proto; a project that uses it: proto/example"
+install-client: ## install the Java client (io.quorumlb:client and io.quorumlb:proto) in the local Maven repository
+	$(MAVEN) -q -Pclient -Dquick -Dmaven.test.skip=true -pl proto/client -am install
+	@echo "installed io.quorumlb:client and io.quorumlb:proto; see proto/example"
 
-up: ## start the site: engine, images, three nodes, members; wait until converged; 200 connections to each VIP; OBSERVE=1: Prometheus beside it
+up: ## start the container lab and send 200 connections to each VIP; OBSERVE=1 adds Prometheus
 	@cluster-compose/up
 
-down: ## remove containers, networks and volumes; stop the engine if we started it (down --images by hand: everything)
+down: ## remove the lab's containers, networks and volumes; stop the Docker engine if make up started it
 	@cluster-compose/down
 
-status: ## what each node runs, from the cluster itself
+status: ## show the status of the lab's cluster
 	@docker exec quorumlb-n1 lbctl cluster status
 
-check: ## what has changed since the last good check and what depends on it, in about a minute: no switches, no containers
-	@scripts/check
+check: ## run the static checks and quick tests; MODULE=consensus or TESTS="A B" narrows them
+	@$(call run_tests,-q -T2 -Dtests.excluded=long$(comma)slow $(if $(MODULE),-pl $(MODULE) -am) $(selection))
 
-test: ## all that decides: unit and property tests, architecture rules, simulated clusters, real switches, and the site with real packets
-	@$(PREPARE)
-	@rm -rf */target/*-reports
-	@$(TESTED); status=$$?; scripts/list-retries; exit $$status
+format: ## format the Java sources
+	@$(MAVEN) -q spotless:apply
 
-test-all: test ## the same, then every long case and fault, the packages and the client (about two hours on two cores)
+docs: ## regenerate docs/reference from the code
+	@$(call run_tests,-q -T2 -Dgenerated.update=true -Dtest='*ReferenceTest')
+
+# The lab runs the packaged programs, so they are built before any test starts. The linters use the second CPU meanwhile.
+compile:
+	@verify/tools/prepare
+	@printf '%s\0' '$(MAVEN) -q -T2 -DskipTests package' verify/tools/lint | xargs -0 -n 1 -P 2 bash -c
+
+test: compile ## run the linters and all tests but the long ones, including the lab with real packets (as root)
+	@$(call run_tests,-T3 -Pcluster)
+
+test-all: test ## run test, test-long, test-package and test-client (about two hours on two cores)
 	@$(MAKE) --no-print-directory --keep-going -j1 test-long test-package test-client
 
-test-long: ## only the long cases and faults; TESTS="TraceIT FaultsIT": only those of these classes
-	@scripts/prepare && scripts/compile
-	@$(NEEDS) scripts/long-tests $(TESTS)
+test-long: compile ## run the tests tagged "long"; TESTS="TraceIT FaultsIT" selects classes
+	@$(call run_tests,-T2 -Pcluster$(comma)long $(selection))
 
-test-package: package ## install the packages in bare Debian 12 and 13, serve clients there, upgrade, purge; upgrade three machines of each release to them (as root, half an hour)
+test-package: package ## install, upgrade and purge the packages on Debian 12 and 13, under traffic (as root, half an hour)
 	@packaging/test
 	@packaging/test-upgrade
 	@packaging/test-upgrade first
 
-test-client: install-client ## build proto/example, a project of its own, with the installed classes
+test-client: install-client ## build proto/example against the installed client
 	$(MAVEN) -q -f proto/example/pom.xml package
 
-bench: ## measure the running site: detection, failover, commit to proven
-	@chaos/measure
+bench: ## measure failure detection, leader failover and commit latency in the running lab
+	@$(BENCH)/bench-failover
 
-bench-maglev: ## measure how long one slot table takes to build, every size, version and state (about 25 minutes)
-	@scripts/bench-maglev
+bench-maglev: ## measure slot table builds (about 25 minutes)
+	@$(BENCH)/bench-maglev
 
-bench-install: ## measure installs and restarts of a private Open vSwitch beside ovs-ofctl, with real packets (as root, three minutes)
-	@scripts/bench-install
+bench-install: ## measure flow installs and switch restarts beside ovs-ofctl (as root, three minutes)
+	@$(BENCH)/bench-install
 
-bench-dataplane: ## measure the data plane beside nginx, haproxy, nft and OVN: connections, packets, bulk (about 15 minutes at rest)
-	@scripts/bench-dataplane
+bench-dataplane: ## measure the data plane beside nginx, HAProxy, nftables and OVN (as root, about 15 minutes)
+	@$(BENCH)/bench-dataplane
 
-bench-connections: ## measure what changes of a pool do to 2,000 open connections, beside nginx, haproxy and OVN (about five minutes at rest)
-	@scripts/bench-dataplane --measure changes
+bench-connections: ## count the connections that pool changes break, beside nginx, HAProxy and OVN (as root, about five minutes)
+	@$(BENCH)/bench-dataplane --measure changes
 
-bench-api: ## measure the API of the running site: a large site at once, writes with followers, long lists, one flip among 10,000 members
-	@scripts/bench-api
+bench-api: ## measure the API of the running lab with 10,000 members
+	@$(BENCH)/bench-api
 
-chaos: ## the faults that can be put on a running site, and how
+chaos: ## list the faults that can be injected into the running lab
 	@for fault in $$(grep -lsE --exclude=lib.sh "^ *(tell|record) " chaos/*); do sed -n "2,/^[^#]/s/^# //p" $$fault; echo; done
 
-soak: ## ten minutes of traffic at 100 connections/s to each VIP with a fault every 20 s (SOAK_SECONDS to change); SEEDS=n: n simulated clusters instead
-	@$(if $(SEEDS),scripts/simulate --seeds $(SEEDS) $(if $(FROM),--from $(FROM)),chaos/soak $${SOAK_SECONDS:-600})
+soak: ## ten minutes of traffic with a fault every 20 s (SOAK_SECONDS=n); SEEDS=n simulates n clusters instead
+	@$(if $(SEEDS),verify/simulation/simulate --seeds $(SEEDS) $(if $(FROM),--from $(FROM)),chaos/soak $${SOAK_SECONDS:-600})

@@ -32,6 +32,10 @@
 set -euf
 [ "${MVNW_VERBOSE-}" != debug ] || set -x
 
+# Added for quorumlb: run Maven on JDK 25, which the formatter needs.
+JAVA_HOME="$("$(dirname "$0")/.mvn/find-jdk")"
+export JAVA_HOME
+
 # OS specific support.
 native_path() { printf %s\\n "$1"; }
 case "$(uname)" in

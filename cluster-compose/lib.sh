@@ -92,11 +92,12 @@ alone() {
 
 engine_answers() { timeout 5 docker version --format '{{.Server.Version}}' > /dev/null 2>&1; }
 
-# The mirror that this machine's own apt uses for Debian's main archive.
-mirror() {
-  local found
+# debian_source RELEASE: prints the mmdebstrap argument that selects the mirror: QUORUMLB_DEBIAN_MIRROR, or the mirror of this host's apt.
+# On a host without a Debian source, mmdebstrap uses its own default.
+debian_source() {
+  local mirror=${QUORUMLB_DEBIAN_MIRROR:-} keyring=/usr/share/keyrings/debian-archive-keyring.gpg
   # shellcheck disable=SC2016 # apt's own variables
-  found=$(apt-get indextargets --format '$(ORIGIN) $(COMPONENT) $(SITE) $(REPO_URI)' 'Identifier: Packages' 2> /dev/null \
-    | awk '$1 == "Debian" && $2 == "main" && $NF !~ /security/ { sub("/$", "", $NF); print $NF; exit }')
-  echo "${found:-http://deb.debian.org/debian}"
+  [[ -n $mirror ]] || mirror=$(apt-get indextargets --format '$(ORIGIN) $(COMPONENT) $(REPO_URI)' 'Identifier: Packages' 2> /dev/null \
+    | awk '$1 == "Debian" && $2 == "main" && $3 !~ /security/ && !found { found = $3 } END { sub("/$", "", found); print found }')
+  if [[ -n $mirror ]]; then echo "deb [signed-by=$keyring] $mirror $1 main"; else echo "--keyring=$keyring"; fi
 }

@@ -25,7 +25,7 @@ make_root() {
     mmdebstrap --verbose --mode=root --variant=minbase --skip=check/signed-by,cleanup/apt --include="systemd-sysv,dbus${3:+,$3}" \
     --aptopt='Acquire::Languages "none"' --dpkgopt=force-unsafe-io \
     --customize-hook="chroot \"\$1\" apt-get install -y --no-install-recommends --download-only $FETCHED" \
-    "$release" "$root.new" "deb [signed-by=$KEYS] $(mirror) $release main"
+    "$release" "$root.new" "$(debian_source "$release")"
   mv "$root.new" "$root"
 }
 root_at() { echo "$(basename "$0"): Debian's packages: $(packages_done "$1")"; }
