@@ -1,10 +1,10 @@
-# What this machine is in its cluster. The other nodes have the same file but for 'node' and the addresses in 'links'.
-# Check it with: lbnode --check /etc/quorumlb/node.yaml    Then: lbnode setup && systemctl restart quorumlb-node
+# Node configuration. It is the same on all nodes, except for 'node' and the addresses in 'links'.
+# Validate it with: lbnode --check /etc/quorumlb/node.yaml    Then: lbnode setup && systemctl restart quorumlb-node
 
-# The id of this machine, one of those below.
+# The ID of this node, one of cluster.nodes.
 node:
 
-# By these addresses the nodes reach each other, on an interface that the switch does not get.
+# The control addresses of the nodes. They must be on an interface that is not attached to the bridge.
 cluster:
   id: lb
   nodes:
@@ -19,32 +19,32 @@ ovs: {bridge: br-lb, rundir: /run/openvswitch}
 dataplane:
   #datapathType: netdev
   #portType: af_packet
-  # Clear of the zones of OVN, which counts from 1.
+  # Avoids OVN's zones, which start at 1.
   conntrackZones: 40000-59999
 
 # The router towards clients.
 uplink: {nextHop: 192.0.2.1}
 
-# The networks that 'lbnode setup' makes: the interface with the cable, which the switch takes, and this node's own address there.
-# The uplink leads to clients, each other one to members; its name is that of the segment in 'lbctl segment create'.
+# The networks that 'lbnode setup' creates: the physical interface to attach to the bridge, and this node's local address.
+# The uplink leads to clients. Every other link leads to members and is named after its segment ('lbctl segment create').
 links:
   uplink: {physical: eno2, addresses: 192.0.2.11/24}
   servers: {physical: eno3, addresses: 10.20.0.11/24}
 
-# BIRD includes the files with the VIPs: see /usr/share/quorumlb-node/bird.conf.
+# BIRD includes the VIP route files: see /usr/share/quorumlb-node/bird.conf.
 announce:
   birdSocket: /run/bird/bird.ctl
   vips: /run/quorumlb/vips.conf
   #vips6: /run/quorumlb/vips6.conf
   lease: /run/quorumlb/announce-lease
 
-# The files are what 'lbctl ca issue n1 --for node' makes. Without this section clients are served on this machine only.
+# Create these files with 'lbctl ca issue n1 --for node'. Without this section the API listens on loopback only.
 access:
   certificate: /etc/quorumlb/access/node.crt
   key: /etc/quorumlb/access/node.key
   clientCa: /etc/quorumlb/access/ca.crt
 
-# Without this section nodes speak plain text with each other.
+# Without this section, traffic between nodes is plain text.
 peers:
   certificate: /etc/quorumlb/access/node.crt
   key: /etc/quorumlb/access/node.key

@@ -1,13 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <configuration>
-  <!-- Levels set here hold for java.util.logging too, so that what is not wanted costs nothing there. -->
+  <!-- Propagates the levels to java.util.logging, so that disabled messages cost nothing there. -->
   <contextListener class="ch.qos.logback.classic.jul.LevelChangePropagator">
     <resetJUL>true</resetJUL>
   </contextListener>
 
   <turboFilter class="io.quorumlb.node.main.LogQuota"/>
 
-  <!-- One line per event, also when an exception comes with it; what others have worded may be long.
+  <!-- One line per event, including its exception. Messages are truncated, because remote input may be long.
        Control and bidi characters become question marks. -->
   <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
@@ -16,12 +16,12 @@
     </encoder>
   </appender>
 
-  <!-- A peer that is away is Ratis' daily bread; this node's own log tells of it once. -->
+  <!-- Ratis logs an unreachable peer repeatedly; the node reports it once. -->
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="org.apache.ratis.grpc.server" level="ERROR"/>
   <logger name="org.apache.ratis.util.LifeCycle" level="OFF"/>
   <logger name="org.apache.ratis.util.FileUtils" level="ERROR"/>
-  <!-- It warns with a stack trace of each call that it has refused by itself. -->
+  <!-- gRPC logs a warning with a stack trace for each call that it rejects. -->
   <logger name="io.grpc" level="ERROR"/>
   <logger name="io.netty" level="WARN"/>
   <root level="INFO">

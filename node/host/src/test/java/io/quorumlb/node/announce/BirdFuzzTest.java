@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever lines BIRD's socket gives, they are a reply or refused as not BIRD's. */
+/** Checks that arbitrary lines from the socket either parse as a reply or are rejected. */
 class BirdFuzzTest {
     /** Replies of BIRD 2. */
     private static final List<byte[]> REAL = Stream.of(

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What answers on the socket is not always BIRD, and BIRD does not always answer. */
+/** Tests servers that are not BIRD or do not respond. */
 class BirdSessionTest {
     /** For answers that come, perhaps on a busy machine. */
     private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** A BIRD of this test alone: own configuration, own socket, no kernel routes, no peers. */
+/** A private BIRD for one test: its own configuration and socket, no kernel routes and no peers. */
 final class RealBird implements AutoCloseable {
     private static final long START_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 

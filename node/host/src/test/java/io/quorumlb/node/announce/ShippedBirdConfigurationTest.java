@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** BIRD takes the configurations that operators copy: the node's in the package and the router's in docs/install.md. */
+/**
+ * Checks that BIRD accepts the configurations that operators copy: the node's in the package and the router's in the
+ * docs.
+ */
 class ShippedBirdConfigurationTest {
     private static final Path NODE = Repository.path("packaging/quorumlb-node/share/quorumlb-node/bird.conf");
     private static final Path PAGE = Repository.path("docs", "install.md");

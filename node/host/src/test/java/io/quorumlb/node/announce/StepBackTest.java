@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes with the site's own BIRD configuration and a router, on loopback: whose routes does the router learn? */
+/** Checks which routes a router prefers, with two nodes that use the lab's BIRD configuration on loopback. */
 @Tag("slow")
 class StepBackTest {
     private static final Path SITE = Repository.path("cluster-compose/node/bird.conf.in");

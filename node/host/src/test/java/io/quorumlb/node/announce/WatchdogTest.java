@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program that takes this node's routes back when no controller confirms them, beside a real BIRD. */
+/** Tests the watchdog, which withdraws a node's routes when the lease expires, against a real BIRD. */
 @Tag("slow")
 class WatchdogTest {
     private static final Path PROGRAM = Repository.path("node/src/main/libexec/lbnode-watchdog");
@@ -119,7 +119,7 @@ class WatchdogTest {
                 // Whoever only goes on to count needs longer than this.
                 await(bird, "down", PATIENCE.minusSeconds(2));
                 assertTrue(bird.ask("show protocols all vips").texts(1006).stream()
-                        .anyMatch(row -> row.contains("this node stood still for")));
+                        .anyMatch(row -> row.contains("this host was paused for")));
                 assertTrue(bird.announcer().announce(VIPS).announced());
                 assertEquals("up", state(bird));
             } finally {
@@ -144,7 +144,7 @@ class WatchdogTest {
                 signal(bird.pid(), "CONT");
                 await(bird, "down", SOON);
                 assertTrue(bird.ask("show protocols all vips").texts(1006).stream()
-                        .anyMatch(row -> row.contains("this node stood still for")));
+                        .anyMatch(row -> row.contains("this host was paused for")));
             } finally {
                 end(watchdog);
             }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Which interfaces stay with the machine. */
+/** Tests which interfaces setup refuses to attach. */
 class ClaimsTest {
     private static final IpAddress CONTROL = IpAddress.parse("172.30.0.11");
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What others spoil of a node's network while it runs is put right, on a real switch. */
+/** Tests that a running node repairs outside changes to its network, on a real switch. */
 @Tag("slow")
 class NetworkCareTest {
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a real message bus of the test's own, which has no systemd. */
+/** Tests against a private, real D-Bus daemon without systemd. */
 class SystemdBusTest {
     private static final Path DAEMON = Path.of("/usr/bin/dbus-daemon");
 
