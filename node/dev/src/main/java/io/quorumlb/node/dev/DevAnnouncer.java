@@ -5,7 +5,7 @@ import io.quorumlb.node.announce.AnnounceResult;
 import io.quorumlb.node.announce.Announcer;
 import java.util.SortedSet;
 
-/** A routing daemon that does as it is told; no router hears of it. */
+/** A simulated routing daemon that accepts every call and announces nothing. */
 final class DevAnnouncer implements Announcer {
     private boolean announced;
 

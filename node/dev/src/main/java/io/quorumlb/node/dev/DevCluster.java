@@ -22,9 +22,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Three nodes in this process, and what befalls them. Safe for any number of threads. */
+/** Three nodes in one process, with fault injection. Thread-safe. */
 final class DevCluster implements AutoCloseable {
-    /** So long a node that is to go still answers whoever has asked it to. */
+    /** The time that a node keeps running to respond to the request that kills it. */
     private static final Duration FAREWELL = Duration.ofMillis(200);
 
     private static final Duration CATCH_UP_MAX = Duration.ofSeconds(3);
@@ -33,7 +33,7 @@ final class DevCluster implements AutoCloseable {
     private final Faults faults = new Faults();
     private final LogThread logs;
 
-    /** Ends when the last node that was asked to go has gone. */
+    /** Completes when the last delayed kill has finished. */
     private CompletableFuture<Void> leaving = CompletableFuture.completedFuture(null);
 
     private DevCluster(DevPorts ports) {
@@ -43,7 +43,7 @@ final class DevCluster implements AutoCloseable {
         }
         logs = new LogThread(
                 ids,
-                // Messages in one process need no time worth mentioning, but none arrives before it is sent.
+                // In-process messages have a negligible but non-zero delay.
                 (from, to) -> faults.apart(from, to) ? Optional.empty() : Optional.of(Duration.ofNanos(50_000)));
         var site = new DevNode.Site(ids, ports, logs, faults);
         for (NodeId id : ids) {
@@ -54,7 +54,7 @@ final class DevCluster implements AutoCloseable {
     /**
      * Starts all nodes.
      *
-     * @throws IOException naming a port that cannot be opened; nothing runs then
+     * @throws IOException if a port cannot be opened; no node runs then
      */
     static DevCluster start(DevPorts ports) throws IOException, InterruptedException {
         var cluster = new DevCluster(ports);
@@ -64,7 +64,7 @@ final class DevCluster implements AutoCloseable {
                     return true;
                 })
                 .toList();
-        // Each looks for the others at once, and again after a while.
+        // Start in parallel: each node dials its peers at once, and retries only after a delay.
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Future<Boolean> started : threads.invokeAll(starts)) {
                 started.get();
@@ -76,7 +76,7 @@ final class DevCluster implements AutoCloseable {
         }
     }
 
-    /** Returns true once every node is as wanted; false if that takes longer than the limit. */
+    /** Waits until every node meets the condition. Returns false on timeout. */
     boolean await(Predicate<NodeState> wanted, Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         for (DevNode node : nodes.values()) {
@@ -92,12 +92,12 @@ final class DevCluster implements AutoCloseable {
         return faults.all();
     }
 
-    /** Returns the names of the nodes. */
+    /** Returns the node IDs. */
     List<NodeId> names() {
         return List.copyOf(nodes.keySet());
     }
 
-    /** Returns who leads, as far as any node that works knows. */
+    /** Returns the leader according to any node without a fault. */
     Optional<NodeId> leader() {
         return nodes.values().stream()
                 .filter(node -> faults.all().stream()
@@ -122,14 +122,14 @@ final class DevCluster implements AutoCloseable {
                 .orElseGet(Model::empty);
     }
 
-    /** Returns the nodes that answer clients. */
+    /** Returns the nodes that respond to clients. */
     List<DevNode> answering() {
         return nodes.values().stream()
                 .filter(node -> !faults.has(Fault.Kind.NODE, node.id()) && !faults.has(Fault.Kind.FROZEN, node.id()))
                 .toList();
     }
 
-    /** Returns the nodes whose machines are there. */
+    /** Returns the nodes that have not been killed. */
     List<DevNode> running() {
         return nodes.values().stream()
                 .filter(node -> !faults.has(Fault.Kind.NODE, node.id()))
@@ -137,17 +137,17 @@ final class DevCluster implements AutoCloseable {
     }
 
     /**
-     * Makes something fail.
+     * Injects a fault.
      *
-     * @param fault its name is that of something that there is
-     * @param asked the node that answers whoever wants it
+     * @param fault a fault that names an existing object
+     * @param asked the node that is serving the request
      */
     synchronized void fail(Fault fault, NodeId asked) {
         if (faults.all().contains(fault)) {
             return;
         }
         if (fault.kind() == Fault.Kind.NODE) {
-            // What stood still is gone as well.
+            // Killing a frozen node ends the freeze.
             heal(new Fault(Fault.Kind.FROZEN, fault.name()));
         }
         faults.add(fault);
@@ -166,16 +166,16 @@ final class DevCluster implements AutoCloseable {
                 case FROZEN -> node.freeze();
                 case SWITCH -> node.cutSwitch();
                 case LINK, MEMBER, POOL -> {
-                    // Whoever sends or probes looks at the faults.
+                    // Senders and probers consult the faults themselves.
                 }
             }
         }
     }
 
     /**
-     * Ends a fault; nothing happens if it is none.
+     * Heals a fault; does nothing if it is not active.
      *
-     * @throws IllegalStateException if somebody else has taken a port of a node that was gone
+     * @throws IllegalStateException if another process has taken a port of the killed node
      */
     synchronized void heal(Fault fault) {
         if (faults.all().stream().noneMatch(fault::equals)) {
@@ -195,7 +195,7 @@ final class DevCluster implements AutoCloseable {
         }
     }
 
-    /** Returns once the node knows what the others do, if they tell it soon. */
+    /** Restarts a node and waits briefly until it has caught up. */
     private void restart(DevNode node, Fault fault) {
         long known = nodes.values().stream()
                 .flatMap(other -> other.watch().stream())
@@ -216,7 +216,7 @@ final class DevCluster implements AutoCloseable {
 
     private DevNode node(Fault fault) {
         return Optional.ofNullable(nodes.get(new NodeId(fault.name())))
-                .orElseThrow(() -> new IllegalArgumentException("there is no node " + fault.name()));
+                .orElseThrow(() -> new IllegalArgumentException("unknown node " + fault.name()));
     }
 
     @Override

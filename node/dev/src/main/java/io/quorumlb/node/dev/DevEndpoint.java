@@ -22,14 +22,14 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The service by which a developer has parts of the cluster fail. */
+/** The gRPC service that injects and heals faults in a dev cluster. */
 final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
     private static final String LEADER = "leader";
 
     private final NodeId self;
     private final DevCluster cluster;
 
-    /** Makes the endpoint of one node. */
+    /** Creates the endpoint of one node. */
     DevEndpoint(NodeId self, DevCluster cluster) {
         this.self = self;
         this.cluster = cluster;
@@ -60,7 +60,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
                     .filter(fault -> name.isEmpty() || fault.name().equals(name))
                     .toList();
             if (healed.isEmpty() && !name.isEmpty()) {
-                throw refused(Status.Code.NOT_FOUND, "'%s' has not failed; %s".formatted(name, present(all)));
+                throw refused(Status.Code.NOT_FOUND, "'%s' has no active fault; %s".formatted(name, present(all)));
             }
             healed.forEach(cluster::heal);
             return HealResponse.newBuilder()
@@ -71,8 +71,8 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
 
     private static String present(List<Fault> faults) {
         return faults.isEmpty()
-                ? "nothing has"
-                : "these have: "
+                ? "there are no active faults"
+                : "active faults: "
                         + String.join(
                                 ", ",
                                 faults.stream()
@@ -94,7 +94,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
     private <A> void answer(StreamObserver<A> response, Supplier<A> work) {
         try {
             if (cluster.faults().contains(new Fault(Fault.Kind.NODE, self.value()))) {
-                throw refused(Status.Code.UNAVAILABLE, self + " is going: ask another node");
+                throw refused(Status.Code.UNAVAILABLE, self + " is shutting down: use another node");
             }
             response.onNext(work.get());
             response.onCompleted();
@@ -109,7 +109,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
         return Status.fromCode(code).withDescription(message).asRuntimeException();
     }
 
-    /** Returns what is asked for, by the names that there are. */
+    /** Resolves the requested fault against the existing nodes, pools and members. */
     private Fault wanted(io.quorumlb.proto.v1.Fault wire) {
         Fault.Kind kind = kind(wire.getKind()).orElseGet(() -> kindOf(wire.getName()));
         SortedSet<NodeId> seenBy = new TreeSet<>();
@@ -121,7 +121,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
         if (wire.getSeenByCount() > 0) {
             throw refused(
                     Status.Code.INVALID_ARGUMENT,
-                    "fault.seen_by is for members and pools: all nodes see the fault of one");
+                    "fault.seen_by applies to members and pools only: every node sees a node fault");
         }
         return new Fault(kind, wire.getName().equals(LEADER) ? leader() : known(wire.getName()), seenBy);
     }
@@ -136,7 +136,8 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
     private String leader() {
         return cluster.leader()
                 .map(NodeId::value)
-                .orElseThrow(() -> refused(Status.Code.FAILED_PRECONDITION, "nobody leads at present: name a node"));
+                .orElseThrow(() ->
+                        refused(Status.Code.FAILED_PRECONDITION, "there is no leader at the moment: name a node"));
     }
 
     private String known(String node) {
@@ -144,7 +145,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
         if (!names.contains(node)) {
             throw refused(
                     Status.Code.NOT_FOUND,
-                    "there is no node '%s'; there are %s".formatted(node, String.join(", ", names)));
+                    "node '%s' not found; the nodes are %s".formatted(node, String.join(", ", names)));
         }
         return node;
     }
@@ -159,7 +160,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
         Pool pool = model.pool(poolName)
                 .orElseThrow(() -> refused(
                         Status.Code.NOT_FOUND,
-                        "there is no pool '%s'; there are: %s"
+                        "pool '%s' not found; pools: %s"
                                 .formatted(
                                         poolName,
                                         names(model.pools().values().stream().map(Pool::name)))));
@@ -167,7 +168,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
                 && model.member(pool.id(), name.substring(slash + 1)).isEmpty()) {
             throw refused(
                     Status.Code.NOT_FOUND,
-                    "there is no member '%s'; there are: %s"
+                    "member '%s' not found; members: %s"
                             .formatted(
                                     name,
                                     names(model.presentMembersOf(pool.id()).stream()
@@ -180,7 +181,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
         return some.isEmpty() ? "none" : String.join(", ", some);
     }
 
-    /** Without a node that answers nobody could heal the others. */
+    /** Keeps one node running, because healing needs a node that responds. */
     private void requireOneLeft(Fault fault) {
         List<DevNode> running = cluster.running();
         if (fault.kind() == Fault.Kind.NODE
@@ -188,7 +189,8 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
                 && running.getFirst().id().value().equals(fault.name())) {
             throw refused(
                     Status.Code.FAILED_PRECONDITION,
-                    "%s is the last node that runs: heal another one first, or let it freeze".formatted(fault.name()));
+                    "%s is the last running node: heal another one first, or freeze it instead"
+                            .formatted(fault.name()));
         }
     }
 
@@ -214,7 +216,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
             case FAULT_KIND_LINK -> Optional.of(Fault.Kind.LINK);
             case FAULT_KIND_SWITCH -> Optional.of(Fault.Kind.SWITCH);
             case UNRECOGNIZED ->
-                throw refused(Status.Code.INVALID_ARGUMENT, "the kind of fault is not known to this version");
+                throw refused(Status.Code.INVALID_ARGUMENT, "this version does not know the fault kind");
         };
     }
 }

@@ -23,7 +23,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The meters of a node, under the names that they have anywhere; what its switch and its log do not have is zero. */
+/** A dev node's metrics, with the production names. Switch and Raft log metrics are zero. */
 final class DevMeters implements AutoCloseable {
     private static final LogFigures NO_LOG = new LogFigures(0, Duration.ZERO, 0, Duration.ZERO, 0, 0, 0);
 
@@ -65,12 +65,12 @@ final class DevMeters implements AutoCloseable {
         return new MonotonicTime(System.nanoTime());
     }
 
-    /** Notes the time of one step of the loop. */
+    /** Records the duration of one loop step. */
     void stepTook(Duration time) {
         meters.stepTook(time);
     }
 
-    /** Returns all meters as Prometheus reads them. */
+    /** Returns all metrics in the Prometheus text format. */
     String scrape() {
         return meters.scrape();
     }

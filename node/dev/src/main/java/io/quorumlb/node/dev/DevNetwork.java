@@ -26,18 +26,18 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The networks around one node, as its clients configure them: it is in every segment as soon as there is one, with an address that
- * nobody else has, and every member's address is somewhere. None of them exists outside of this process.
+ * The simulated networks of one node. The node attaches to each segment as soon as it is configured, with an unused
+ * address, and every member address resolves. None of it exists outside this process.
  */
 final class DevNetwork {
     static final Attachment UPLINK = new Attachment("x-uplink", "uplink");
 
-    /** Networks for documentation (RFC 5737, RFC 3849): no client has segments there. */
+    /** Documentation networks (RFC 5737, RFC 3849), which no client uses for segments. */
     private static final String UPLINK_ADDRESS = "192.0.2.";
 
     private static final String UPLINK_ADDRESS_6 = "2001:db8::";
 
-    /** Of nodes where their segment has none that routers carry. */
+    /** The nodes' addresses in a segment that has no routable network. */
     private static final String OTHER_ADDRESS = "198.51.100.";
 
     private static final int OWN = 10;
@@ -54,10 +54,10 @@ final class DevNetwork {
     private Optional<NetworkView> view = Optional.empty();
 
     /**
-     * Makes the uplink.
+     * Creates the network with its uplink.
      *
-     * @param number of the node, from 1
-     * @param ports takes each port that the node's switch gets
+     * @param number the node's number, from 1
+     * @param ports receives each port to add to the node's switch
      */
     DevNetwork(int number, Consumer<SwitchPort> ports) {
         this.number = number;
@@ -65,7 +65,7 @@ final class DevNetwork {
         attach(UPLINK);
     }
 
-    /** Returns the routers that take the replies of both versions of IP. */
+    /** Returns the next hops of both address families. */
     static SortedMap<IpFamily, IpAddress> nextHops() {
         SortedMap<IpFamily, IpAddress> routers = new TreeMap<>();
         routers.put(IpFamily.IPV4, IpAddress.parse(UPLINK_ADDRESS + 1));
@@ -81,14 +81,14 @@ final class DevNetwork {
         ports.accept(new SwitchPort(first + 1, attachment.interfaceName(), mac));
     }
 
-    /** Follows the configuration; returns all attachments to segments if there are new ones. */
+    /** Applies a new configuration. Returns all segment attachments if there are new ones. */
     synchronized Optional<SortedMap<String, Attachment>> follow(Model next) {
         model = next;
         view = Optional.empty();
         boolean grown = false;
         for (Segment segment : next.segments().values()) {
             if (!attachments.containsKey(segment.name())) {
-                // Not the segment's name alone: that may be the uplink's.
+                // Prefixed, because a segment may have the uplink's name.
                 var attachment = new Attachment("x-seg-" + segment.name(), "seg-" + segment.name());
                 attachments.put(segment.name(), attachment);
                 attach(attachment);
@@ -103,7 +103,7 @@ final class DevNetwork {
         return Collections.unmodifiableSortedMap(new TreeMap<>(attachments));
     }
 
-    /** Returns the node's interfaces and who is near them. */
+    /** Returns the node's interfaces and their neighbours. */
     synchronized NetworkView view() {
         NetworkView made = view.orElseGet(this::look);
         view = Optional.of(made);
@@ -138,7 +138,7 @@ final class DevNetwork {
         for (Member member : model.members().values()) {
             if (member.segmentId() == segment.id()) {
                 IpAddress address = member.key().address();
-                // Who is told where it is has it right.
+                // A static MAC address takes precedence.
                 member.staticMac().ifPresent(mac -> found.put(address, mac));
                 found.computeIfAbsent(
                         address,
@@ -161,11 +161,11 @@ final class DevNetwork {
         return addresses;
     }
 
-    /** Returns the node's address in a network: counted from its end, so that it is seldom in anybody's way. */
+    /** Returns the node's address in a network, counted from the end to avoid conflicts. */
     private IpAddress free(IpPrefix network, SortedSet<IpAddress> taken) {
         int bytes = network.network().bytes().length;
         BigInteger first = new BigInteger(1, network.network().bytes());
-        // The last one is everybody's.
+        // The last address is the broadcast address.
         BigInteger at = first.add(BigInteger.ONE.shiftLeft(Byte.SIZE * bytes - network.length()))
                 .subtract(BigInteger.ONE);
         IpAddress found = network.network();
@@ -188,7 +188,7 @@ final class DevNetwork {
         return IpAddress.ofBytes(address);
     }
 
-    /** Returns the answers to questions for addresses. */
+    /** Returns the replies to ARP/ND requests. */
     List<NeighbourSighting> answers(List<NeighbourQuestion> questions) {
         NetworkView now = view();
         List<NeighbourSighting> answers = new ArrayList<>();

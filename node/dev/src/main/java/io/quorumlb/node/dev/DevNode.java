@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Function;
 
-/** The machine of one node: its switch, its networks, and the program while it runs. */
+/** The simulated host of one node: its switch, its networks and, while it runs, its controller. */
 final class DevNode {
     private final NodeId id;
     private final int number;
@@ -23,20 +23,20 @@ final class DevNode {
     private long incarnation;
 
     /**
-     * What the nodes share.
+     * The state that all nodes share.
      *
-     * @param nodes all of them
-     * @param ports where they listen
-     * @param logs the log of all
-     * @param faults what fails
+     * @param nodes all node IDs
+     * @param ports the nodes' ports
+     * @param logs the simulated Raft log
+     * @param faults the active faults
      */
     record Site(SortedSet<NodeId> nodes, DevPorts ports, LogThread logs, Faults faults) {}
 
     /**
-     * Makes a machine on which nothing runs yet.
+     * Creates a host without starting its controller.
      *
-     * @param number of the node, from 1
-     * @param service makes what the node serves beside the API
+     * @param number the node's number, from 1
+     * @param service creates the additional gRPC service of the node
      */
     DevNode(NodeId id, int number, Site site, Function<NodeId, BindableService> service) {
         this.id = id;
@@ -47,13 +47,13 @@ final class DevNode {
     }
 
     /**
-     * Starts the program.
+     * Starts the controller.
      *
-     * @throws IOException naming a port that cannot be opened
+     * @throws IOException if a port cannot be opened
      */
     synchronized void start() throws IOException {
         if (program.isEmpty()) {
-            // Two starts within a millisecond are two.
+            // Two starts within a millisecond need different incarnations.
             incarnation = Math.max(incarnation + 1, System.currentTimeMillis());
             var settings = new NodeSettings(
                     "dev",
@@ -67,42 +67,42 @@ final class DevNode {
         }
     }
 
-    /** Ends the program; what the log has stored stays. */
+    /** Stops the controller. Its Raft log is kept. */
     synchronized void stop() {
         program.ifPresent(RunningNode::close);
         program = Optional.empty();
     }
 
-    /** Has the machine gone: its program ends, and its switch forgets all flows. */
+    /** Simulates a host failure: the controller stops and the switch loses its flows. */
     void die() {
         stop();
         held.restart();
     }
 
-    /** Has the node stand still. */
+    /** Pauses the node. */
     void freeze() {
         site.logs().freeze(id);
         standstill.begin();
     }
 
-    /** Lets it go on. */
+    /** Resumes the node. */
     void thaw() {
         site.logs().thaw(id);
         standstill.end();
     }
 
-    /** Makes the switch silent. */
+    /** Disconnects the switch from the controller. */
     void cutSwitch() {
         held.cut();
-        running().ifPresent(node -> node.tell(new NodeEvent.SwitchLost("the connection was cut on command")));
+        running().ifPresent(node -> node.tell(new NodeEvent.SwitchLost("disconnected by an injected fault")));
     }
 
-    /** Has the switch answer again. */
+    /** Reconnects the switch. */
     void mendSwitch() {
         held.mend();
     }
 
-    /** Returns true if this node's packets get to another machine and back. */
+    /** Returns true if this node and the other can exchange packets. */
     boolean reaches(NodeId other) {
         return !site.faults().apart(id, other) && !site.faults().has(Fault.Kind.NODE, other);
     }
@@ -111,7 +111,7 @@ final class DevNode {
         return program;
     }
 
-    /** Returns the states of the program; empty if it does not run. */
+    /** Returns the controller's state; empty if it is not running. */
     Optional<StateWatch> watch() {
         return running().map(RunningNode::watch);
     }

@@ -5,13 +5,13 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * What the command line asks of a cluster for development.
+ * The options of {@code lbnode dev}.
  *
- * @param ports where it listens
- * @param start what it begins with
+ * @param ports the ports to listen on
+ * @param start the initial configuration
  */
 record DevOptions(DevPorts ports, Start start) {
-    /** What a cluster begins with. */
+    /** The initial configuration of a cluster. */
     enum Start {
         EXAMPLE,
         EMPTY

@@ -8,9 +8,9 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * Where the nodes of a cluster listen on loopback: each has ten ports, the first node those that a node has anywhere.
+ * The loopback ports of a dev cluster. Each node has a block of ten; by default the first node uses the standard ports.
  *
- * @param first the API of the first node
+ * @param first the gRPC port of the first node
  */
 record DevPorts(int first) {
     static final int DEFAULT = 7_400;
@@ -26,27 +26,27 @@ record DevPorts(int first) {
         return first + PER_NODE * (node - 1);
     }
 
-    /** Returns the port for gRPC of a node, counted from 1. */
+    /** Returns a node's gRPC port. Nodes are counted from 1. */
     int api(int node) {
         return of(node);
     }
 
-    /** Returns the port on which it hears the others. */
+    /** Returns a node's peer port. */
     int peer(int node) {
         return of(node) + 2;
     }
 
-    /** Returns the port for JSON, lbctl and browsers. */
+    /** Returns a node's HTTP API port, used by lbctl and browsers. */
     int json(int node) {
         return of(node) + 3;
     }
 
-    /** Returns the port for metrics and health. */
+    /** Returns a node's metrics and health port. */
     int http(int node) {
         return of(node) + 4;
     }
 
-    /** Returns the first port that somebody else has. */
+    /** Returns the first port that is already in use. */
     OptionalInt taken() {
         return IntStream.rangeClosed(1, NODES)
                 .flatMap(node -> IntStream.of(api(node), peer(node), json(node), http(node)))
@@ -54,7 +54,7 @@ record DevPorts(int first) {
                 .findFirst();
     }
 
-    /** Returns the next ones that are free, if there are any near. */
+    /** Returns the first port of the next free range nearby, if there is one. */
     OptionalInt free() {
         return IntStream.rangeClosed(1, ATTEMPTS)
                 .map(step -> first + step * NODES * PER_NODE)

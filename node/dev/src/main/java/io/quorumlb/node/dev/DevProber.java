@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Says how members are. Those on loopback are probed as anywhere, unless they are to fail; all others are as the developer says.
- * Nothing is ever sent to another address.
+ * Probes members for a dev node. A member with an injected fault fails. Otherwise loopback members are really probed
+ * and all others pass. No packet is sent to any other address.
  */
 final class DevProber {
     private static final Ipv4Address LOOPBACK = Ipv4Address.parse("127.0.0.1");
@@ -26,9 +26,9 @@ final class DevProber {
     private final Prober prober = new Prober();
 
     /**
-     * Makes the prober of a node.
+     * Creates a node's prober.
      *
-     * @param model what is configured now
+     * @param model supplies the current configuration
      */
     DevProber(NodeId self, Faults faults, Supplier<Model> model) {
         this.self = self;
@@ -36,10 +36,10 @@ final class DevProber {
         this.model = model;
     }
 
-    /** Makes one probe; takes as long as the member does. */
+    /** Runs one probe; blocks until it ends. */
     Attempt<ProbeResult> probe(ProbeTarget target) {
         if (fails(target.memberId())) {
-            return new Attempt.Made<>(new ProbeResult(false, "fails on command"));
+            return new Attempt.Made<>(new ProbeResult(false, "injected fault"));
         }
         return isLoopback(target.key().address())
                 ? prober.probe(

@@ -9,7 +9,7 @@ import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The program {@code lbnode dev}: a cluster that lasts until Ctrl-C. */
+/** Implements {@code lbnode dev}, which runs a cluster until Ctrl-C. */
 public final class DevProgram {
     /** How to call it, and what for. */
     public static final String USAGE = """
@@ -57,7 +57,7 @@ public final class DevProgram {
         if (taken.isPresent()) {
             OptionalInt free = ports.free();
             throw new IOException(
-                    "port %d on 127.0.0.1 is taken, perhaps by another cluster: end what has it, or use others%s"
+                    "port %d on 127.0.0.1 is in use, perhaps by another cluster: stop that process, or use other ports%s"
                             .formatted(
                                     taken.getAsInt(),
                                     free.isPresent() ? ": lbnode dev --port " + free.getAsInt() : " with --port"));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 
-/** A node's switch, for any number of threads. Closing it ends nothing: the node's next start finds it again. */
+/** A node's simulated switch. Thread-safe. It survives {@link #close}, like a real switch survives its controller. */
 final class DevSwitch implements Datapath {
     private final SimulatedSwitch model =
             new SimulatedSwitch(new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK), List.of());
@@ -26,22 +26,22 @@ final class DevSwitch implements Datapath {
         model.port(port);
     }
 
-    /** Ends it and starts it again, without a flow: its machine was gone. */
+    /** Restarts the switch without flows, as after a host failure. */
     synchronized void restart() {
         model.restart();
     }
 
-    /** Makes it silent; it goes on forwarding. */
+    /** Disconnects the controller. The switch keeps forwarding. */
     synchronized void cut() {
         model.cut();
     }
 
-    /** Has it answer again. */
+    /** Reconnects the controller. */
     synchronized void mend() {
         model.mend();
     }
 
-    /** Returns what would become of a packet, which {@code end} gets as it was at the end of its way. */
+    /** Traces a packet, and passes its final form to {@code end}. */
     synchronized Verdict trace(Packet packet, Consumer<Packet> end) {
         return model.trace(packet, end);
     }
@@ -88,6 +88,6 @@ final class DevSwitch implements Datapath {
 
     @Override
     public void close() {
-        // The model has no connection of its own to end.
+        // The simulated switch has no connection to close.
     }
 }

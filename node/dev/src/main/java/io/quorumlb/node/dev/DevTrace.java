@@ -14,18 +14,18 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Asks a simulated switch what it does with a client's packet. */
+/** Traces a client's packet through a simulated switch. */
 final class DevTrace {
     private DevTrace() {}
 
     /**
-     * Returns the way of the packet through the flows that the switch holds.
+     * Returns the packet's path through the switch's flows.
      *
-     * @throws DatapathException if the switch is silent
+     * @throws DatapathException if the switch is disconnected
      */
     static PacketPath of(DevSwitch held, SwitchIntent intent, Tuple tuple) throws DatapathException {
         if (!held.connected()) {
-            throw new DatapathException(DatapathException.Outcome.UNREACHABLE, "the switch does not answer");
+            throw new DatapathException(DatapathException.Outcome.UNREACHABLE, "the switch does not respond");
         }
         Packet packet = packet(intent, tuple);
         var end = new AtomicReference<>(packet);
@@ -46,7 +46,7 @@ final class DevTrace {
                 PacketPath.Source.TRACED);
     }
 
-    /** Behind the row of the slot its register is used for other things, as by a handover. */
+    /** Reads the slot from the matched flow, because later tables, such as the handover's, reuse its register. */
     private static int slot(Verdict verdict, Packet end) {
         return verdict.path().stream()
                 .filter(flow -> flow.table() == PipelineTable.SLOTS.id())

@@ -22,22 +22,22 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** The site that a cluster begins with, so that there is something to look at. */
+/** The example configuration that a dev cluster starts with. */
 final class ExampleSite {
     private static final String FILE = "example.json";
     private static final Duration CALL_MAX = Duration.ofSeconds(10);
 
-    /** Errors of a cluster that is slow or between leaders. Applying the same site again changes nothing. */
+    /** Errors of a cluster that is slow or between leaders. Applying the manifest is idempotent. */
     private static final Set<Status.Code> TRANSIENT = EnumSet.of(
             Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE, Status.Code.UNKNOWN, Status.Code.ABORTED);
 
     private ExampleSite() {}
 
     /**
-     * Configures it as any client would, and returns once it is served.
+     * Applies the manifest through the API and waits until its services are served.
      *
-     * @param api port of a node for gRPC
-     * @throws IOException if the cluster rejects it
+     * @param api a node's gRPC port
+     * @throws IOException if the cluster rejects the manifest
      */
     static void apply(int api, StartupWait wait) throws IOException, InterruptedException {
         ManagedChannel channel = Grpc.newChannelBuilderForAddress("127.0.0.1", api, InsecureChannelCredentials.create())
@@ -46,11 +46,11 @@ final class ExampleSite {
             var request = ApplyRequest.newBuilder();
             read(request);
             wait.until(
-                    "the example site to be committed",
+                    "the example configuration to be committed",
                     () -> attempt(() -> node(channel).apply(request.build()).getRevision() > 0));
-            wait.until("the example site to be served", () -> attempt(() -> isServed(channel)));
+            wait.until("the example services to be served", () -> attempt(() -> isServed(channel)));
         } catch (StatusRuntimeException e) {
-            throw new IOException("the example site was not taken: " + e.getMessage(), e);
+            throw new IOException("the example configuration was rejected: " + e.getMessage(), e);
         } finally {
             channel.shutdownNow();
         }

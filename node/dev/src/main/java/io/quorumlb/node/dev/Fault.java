@@ -6,27 +6,27 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Something that fails because the developer wants it to.
+ * An injected fault.
  *
- * @param kind what
- * @param name POOL/MEMBER, a pool, or a node
- * @param seenBy of members and pools: the nodes whose probes fail; empty if all do
+ * @param kind the kind of fault
+ * @param name POOL/MEMBER, a pool or a node
+ * @param seenBy for members and pools, the nodes whose probes fail; empty for all nodes
  */
 record Fault(Kind kind, String name, SortedSet<NodeId> seenBy) {
-    /** What can fail. */
+    /** The kinds of fault. */
     enum Kind {
         MEMBER,
         POOL,
-        /** The machine is gone. */
+        /** The host is down. */
         NODE,
-        /** The node stands still. */
+        /** The node is paused. */
         FROZEN,
-        /** It reaches no other node. */
+        /** The node is partitioned from the others. */
         LINK,
-        /** Its switch is silent. */
+        /** The node's switch does not respond. */
         SWITCH;
 
-        /** Returns true if its names are those of nodes. */
+        /** Returns true if the fault's name is a node ID. */
         boolean ofNode() {
             return this != MEMBER && this != POOL;
         }
@@ -37,7 +37,7 @@ record Fault(Kind kind, String name, SortedSet<NodeId> seenBy) {
         seenBy = Collections.unmodifiableSortedSet(new TreeSet<>(seenBy));
     }
 
-    /** Makes a fault that all nodes see. */
+    /** Creates a fault that all nodes see. */
     Fault(Kind kind, String name) {
         this(kind, name, new TreeSet<>());
     }
@@ -46,7 +46,7 @@ record Fault(Kind kind, String name, SortedSet<NodeId> seenBy) {
         return seenBy.isEmpty() || seenBy.contains(observer);
     }
 
-    /** Returns true if probes of this node fail at the member. */
+    /** Returns true if the fault makes the observer's probes of the member fail. */
     boolean strikes(NodeId observer, String pool, String member) {
         return switch (kind) {
             case MEMBER -> name.equals(pool + "/" + member) && seenBy(observer);

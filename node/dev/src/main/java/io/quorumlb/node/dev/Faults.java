@@ -5,16 +5,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** What fails at present; safe for any number of threads. */
+/** The active faults. Thread-safe. */
 final class Faults {
     private volatile List<Fault> present = List.of();
 
-    /** Returns them by kind and name. */
+    /** Returns the faults, sorted by kind and name. */
     List<Fault> all() {
         return present;
     }
 
-    /** Adds one, in place of another of the same kind and name. */
+    /** Adds a fault, replacing one of the same kind and name. */
     synchronized void add(Fault fault) {
         List<Fault> next = new ArrayList<>(present);
         next.removeIf(other -> same(other, fault));
@@ -23,7 +23,7 @@ final class Faults {
         present = List.copyOf(next);
     }
 
-    /** Takes one away. */
+    /** Removes a fault. */
     synchronized void remove(Fault fault) {
         present = present.stream().filter(other -> !same(other, fault)).toList();
     }
@@ -38,12 +38,12 @@ final class Faults {
                 .anyMatch(fault -> fault.kind() == kind && fault.name().equals(node.value()));
     }
 
-    /** Returns true if the two nodes do not reach each other. */
+    /** Returns true if the two nodes cannot reach each other. */
     boolean apart(NodeId one, NodeId other) {
         return has(Fault.Kind.LINK, one) || has(Fault.Kind.LINK, other);
     }
 
-    /** Returns true if probes of this node fail at the member. */
+    /** Returns true if a fault makes the observer's probes of the member fail. */
     boolean strike(NodeId observer, String pool, String member) {
         return present.stream().anyMatch(fault -> fault.strikes(observer, pool, member));
     }

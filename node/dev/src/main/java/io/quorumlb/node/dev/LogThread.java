@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicated log of all nodes, for any number of threads: one of its own does everything in it, and its virtual time follows
- * the clock. When the process stood still, what was due meanwhile is done in order: no leader is lost by that.
+ * A thread-safe wrapper of the simulated Raft log of all nodes. One thread runs every operation and advances the
+ * virtual time with the real clock. After a pause of the process, overdue events run in order, so the pause causes no
+ * election.
  */
 final class LogThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
@@ -36,9 +37,9 @@ final class LogThread implements AutoCloseable {
     private final Thread thread;
 
     /**
-     * Starts the log; no node takes part yet.
+     * Starts the thread. No node is open yet.
      *
-     * @param links between the nodes; asked on the log's thread
+     * @param links the connectivity between nodes; called on the log's thread
      */
     LogThread(SortedSet<NodeId> nodes, Links links) {
         log = new SimulatedLog(
@@ -66,7 +67,7 @@ final class LogThread implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.error("the log stops at a defect: nothing is written any more", e);
+            LOG.error("the simulated Raft log stopped after an internal error: no more writes are possible", e);
         }
     }
 
@@ -97,21 +98,21 @@ final class LogThread implements AutoCloseable {
     }
 
     /**
-     * Starts a node's part of the log from what it held before.
+     * Opens a node's replica with the entries that it held before.
      *
-     * @param consumer gets every event, in order, on the log's thread
+     * @param consumer receives every event, in order, on the log's thread
      */
     GenerationLog open(NodeId node, Consumer<LogEvent> consumer) {
         return new Replica(ask(model -> CompletableFuture.completedFuture(model.open(node, consumer)))
                 .join());
     }
 
-    /** Makes a node's part of the log stand still. */
+    /** Pauses a node's replica. */
     void freeze(NodeId node) {
         tell(model -> model.freeze(node));
     }
 
-    /** Lets a frozen one go on. */
+    /** Resumes a paused replica. */
     void thaw(NodeId node) {
         tell(model -> model.thaw(node));
     }
@@ -121,7 +122,7 @@ final class LogThread implements AutoCloseable {
         thread.interrupt();
     }
 
-    /** A node's part, from any thread. */
+    /** A thread-safe view of one node's replica. */
     private final class Replica implements GenerationLog {
         private final GenerationLog own;
 

@@ -10,20 +10,20 @@ import io.quorumlb.consensus.model.Segment;
 import java.util.TreeMap;
 
 /**
- * The segment that servers of the developer's own machine are members in. No cluster takes a loopback network as a segment: this
- * one is there from the beginning.
+ * The built-in segment for members on the developer's own host. The API rejects loopback segments, so it is part of the
+ * initial state.
  */
 final class LoopbackSegment {
     static final String NAME = "loopback";
 
-    /** The last that is given, so that the first segment of a client has the id that it has anywhere. */
+    /** The highest ID, so that a client's first segment gets the same ID as in a real cluster. */
     private static final int ID = 65_535;
 
     private static final IpPrefix NETWORK = IpPrefix.parse("127.0.0.0/8");
 
     private LoopbackSegment() {}
 
-    /** Applies a command as every cluster does, to a state that begins with the segment. */
+    /** Applies a command with the real state machine, adding the segment to the initial state. */
     static Applied apply(ClusterState state, Command command) {
         return StateMachine.apply(state.revision() == 0 ? with(state) : state, command);
     }

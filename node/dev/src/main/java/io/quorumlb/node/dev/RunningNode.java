@@ -60,7 +60,9 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of a node's program, with the same parts as on a machine of its own but for what they are connected to. */
+/**
+ * One run of a dev node's controller: the production components, connected to a simulated switch, network and Raft log.
+ */
 final class RunningNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
     private static final Ipv4Address LOOPBACK = Ipv4Address.parse("127.0.0.1");
@@ -72,7 +74,7 @@ final class RunningNode implements AutoCloseable {
     private final ChangeJournal journal = new ChangeJournal();
     private final PeerTally tally = new PeerTally(_ -> {});
 
-    /** What to end, the last first. */
+    /** The open components, closed in reverse order. */
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
     private RunningNode(DevNode node, NodeSettings settings) {
@@ -82,10 +84,10 @@ final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Starts the program of a node.
+     * Starts a node's controller.
      *
      * @param settings with a higher incarnation than at any earlier start of this node
-     * @throws IOException naming the port that cannot be opened; nothing stays open then
+     * @throws IOException if a port cannot be opened; all ports are closed then
      */
     static RunningNode start(DevNode node, NodeSettings settings) throws IOException {
         var running = new RunningNode(node, settings);
@@ -156,7 +158,7 @@ final class RunningNode implements AutoCloseable {
                 new Pages(
                         meters::scrape,
                         () -> Optional.of(watch.current().notReadyReason()).filter(reason -> !reason.isEmpty()))));
-        // Opening all that took its time; for the loop that must not look like a pause.
+        // Opening the components is slow, and the loop must not mistake that for a pause.
         watch.publish(NodeState.initial(settings, now()));
         var loop = new NodeLoop(inbox, watch, frozen(performer), meters::stepTook, System::nanoTime);
         Thread thread =
@@ -170,7 +172,7 @@ final class RunningNode implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.error("node {} stops at a defect", settings.self(), e);
+            LOG.error("node {} stopped after an internal error", settings.self(), e);
         }
     }
 
@@ -211,7 +213,7 @@ final class RunningNode implements AutoCloseable {
     private void fromLog(LogEvent event) {
         switch (event) {
             case LogEvent.Advanced(long index, var state) -> {
-                // Before the segments: what the node does about them needs the way there.
+                // Attach to new segments first, so that the node can reach their members.
                 node.network()
                         .follow(state.model())
                         .ifPresent(segments -> inbox.deliver(new NodeEvent.Attached(segments)));
@@ -265,12 +267,12 @@ final class RunningNode implements AutoCloseable {
         return new MonotonicTime(System.nanoTime());
     }
 
-    /** Tells the node's loop that something has happened. */
+    /** Delivers an event to the node's loop. */
     void tell(NodeEvent event) {
         inbox.deliver(event);
     }
 
-    /** Returns the node's states. */
+    /** Returns the node's state. */
     StateWatch watch() {
         return watch;
     }
@@ -281,7 +283,7 @@ final class RunningNode implements AutoCloseable {
             try {
                 open.pop().close();
             } catch (Exception e) {
-                LOG.warn("node {} does not end cleanly: {}", settings.self(), e.toString());
+                LOG.warn("node {} did not stop cleanly: {}", settings.self(), e.toString());
             }
         }
     }

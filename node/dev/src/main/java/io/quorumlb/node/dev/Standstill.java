@@ -7,18 +7,18 @@ import io.grpc.ServerInterceptor;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Holds up whoever comes while a node stands still: its loop, and the calls of its clients. */
+/** Blocks a frozen node's loop and its client calls. */
 final class Standstill implements ServerInterceptor {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition over = lock.newCondition();
     private boolean still;
 
-    /** Begins. */
+    /** Closes the gate. */
     void begin() {
         set(true);
     }
 
-    /** Ends: everybody goes on. */
+    /** Opens the gate and releases all waiting threads. */
     void end() {
         set(false);
     }
@@ -33,7 +33,7 @@ final class Standstill implements ServerInterceptor {
         }
     }
 
-    /** Returns when the node goes on, or the thread is interrupted. */
+    /** Blocks until the node is thawed or the thread is interrupted. */
     void pass() {
         lock.lock();
         try {

@@ -22,7 +22,7 @@ final class StartupWait {
         this.noticeInterval = noticeInterval;
     }
 
-    /** Returns once the condition holds; until then prints, at each interval, what it waits for. */
+    /** Returns once the condition holds. Until then, prints the subject at each interval. */
     void until(String subject, Condition condition) throws InterruptedException {
         long start = System.nanoTime();
         long lastNotice = start;

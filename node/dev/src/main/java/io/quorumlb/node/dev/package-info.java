@@ -1,4 +1,7 @@
-/** A whole cluster in one process, for whoever writes a client: real nodes on the simulation's log and switches. */
+/**
+ * A whole cluster in one process, for client developers: real controllers on a simulated Raft log and simulated
+ * switches.
+ */
 @NullMarked
 package io.quorumlb.node.dev;
 

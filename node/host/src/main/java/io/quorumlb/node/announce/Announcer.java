@@ -4,27 +4,23 @@ import io.quorumlb.net.IpAddress;
 import java.util.SortedSet;
 
 /**
- * The port to the daemon that announces VIPs to the routers.
+ * The interface to the routing daemon that announces VIPs.
  *
- * <p>All calls block for a bounded time, may be repeated at will and never fail exceptionally; they are made one at a
- * time, in the order in which they were decided.
+ * <p>All calls are idempotent, block for a bounded time and never throw. They are made one at a time, in the order in
+ * which they were decided.
  */
 public interface Announcer {
     /**
-     * Has exactly these VIPs announced and confirms it to the watchdog, which withdraws them when the confirmation
-     * is no longer renewed.
+     * Announces exactly these VIPs and renews the route lease. The watchdog withdraws them when the lease expires.
      *
-     * @param vips addresses, each announced as a host route; none is the same as {@link #withdraw()}
+     * @param vips the addresses, each announced as a host route; an empty set is the same as {@link #withdraw()}
      */
     AnnounceResult announce(SortedSet<IpAddress> vips);
 
-    /** Confirms what is announced now, whatever it is, to the watchdog; announces and withdraws nothing. */
+    /** Renews the lease of the current routes without changing them. */
     AnnounceResult keep();
 
-    /**
-     * As {@link #keep()}, but what the watchdog has withdrawn because no controller confirmed it in time is announced
-     * again first.
-     */
+    /** Like {@link #keep()}, but first re-announces routes that the watchdog withdrew because the lease expired. */
     AnnounceResult restore();
 
     /** Withdraws all routes. They stay withdrawn when the daemon reloads its configuration or restarts. */

@@ -14,9 +14,8 @@ import java.util.TreeSet;
 /**
  * Announces VIPs through BIRD 2, over its control socket.
  *
- * <p>BIRD's configuration has {@code protocol static vips}, and {@code vips6} for IPv6, whose routes come from an
- * include file each that this class writes. Nothing is remembered between calls: each compares what is asked for with
- * what BIRD says.
+ * <p>BIRD's configuration has {@code protocol static vips}, and {@code vips6} for IPv6. Each includes a route file that
+ * this class writes. The class is stateless: every call compares the desired routes with BIRD's.
  */
 public final class BirdAnnouncer implements Announcer {
     private static final Duration LIMIT = Duration.ofSeconds(2);
@@ -26,11 +25,11 @@ public final class BirdAnnouncer implements Announcer {
     private final Lease lease;
 
     /**
-     * Makes an announcer; nothing is opened yet.
+     * Creates an announcer without connecting.
      *
      * @param socket BIRD's control socket
-     * @param includes file that BIRD's configuration includes in the static protocol of a version of IP
-     * @param lease file that is rewritten with a growing number at each confirmed announcement
+     * @param includes the route file per address family, included in its static protocol
+     * @param lease the lease file, rewritten with a higher number at each renewal
      */
     public BirdAnnouncer(Path socket, SortedMap<IpFamily, Path> includes, Path lease) {
         this.socket = socket;
@@ -50,7 +49,7 @@ public final class BirdAnnouncer implements Announcer {
         if (!strange.isEmpty()) {
             return new AnnounceResult(
                     false,
-                    "VIP %s cannot be announced: no file for routes of its version of IP is configured"
+                    "cannot announce VIP %s: no route file is configured for its address family"
                             .formatted(strange.first()));
         }
         try (BirdSession bird = BirdSession.open(socket, LIMIT)) {
@@ -64,7 +63,7 @@ public final class BirdAnnouncer implements Announcer {
     }
 
     private static String unwritable(IOException e) {
-        return "routes cannot be written (%s): check the directory and its permissions".formatted(e.getMessage());
+        return "cannot write the route file (%s): check the directory and its permissions".formatted(e.getMessage());
     }
 
     private AnnounceResult confirmed() {
@@ -74,7 +73,7 @@ public final class BirdAnnouncer implements Announcer {
         } catch (IOException e) {
             return new AnnounceResult(
                     true,
-                    "file %s cannot be written (%s): check the directory and its permissions; the watchdog will withdraw the VIPs"
+                    "cannot write %s (%s): check the directory and its permissions; the watchdog will withdraw the VIPs"
                             .formatted(lease.file().path(), e.getMessage()));
         }
     }
@@ -108,7 +107,7 @@ public final class BirdAnnouncer implements Announcer {
 
     @Override
     public AnnounceResult withdraw() {
-        // Files first, and even if BIRD is not running: a reload or a start enables the protocols with their content.
+        // Empty the files first, even if BIRD is down: a reload or start enables the protocols with the files' content.
         String problem = "";
         for (BirdRoutes protocol : protocols) {
             try {
@@ -123,7 +122,8 @@ public final class BirdAnnouncer implements Announcer {
             }
             return new AnnounceResult(false, problem);
         } catch (BirdException e) {
-            return new AnnounceResult(false, e.getMessage() + "; routes it may still announce could not be withdrawn");
+            return new AnnounceResult(
+                    false, e.getMessage() + "; could not withdraw the routes that it may still announce");
         }
     }
 
@@ -142,7 +142,7 @@ public final class BirdAnnouncer implements Announcer {
         }
         for (BirdRoutes protocol : protocols) {
             SortedSet<IpAddress> own = protocol.own(vips);
-            // Also where nothing is announced: a later `configure` may enable what is down.
+            // Write the file even if nothing is announced: a later `configure` may enable a protocol that is down.
             protocol.settle(own);
             if (!own.isEmpty()) {
                 protocol.bringUp(bird);
@@ -164,9 +164,8 @@ public final class BirdAnnouncer implements Announcer {
         for (BirdRoutes protocol : protocols) {
             SortedSet<IpAddress> own = protocol.own(vips);
             if (!own.isEmpty() && !protocol.held(bird, own)) {
-                throw new BirdException(
-                        "BIRD has not taken over the VIPs yet: its configuration must include %s in '%s'"
-                                .formatted(protocol.include().path(), protocol.declaration()));
+                throw new BirdException("BIRD has not loaded the VIPs: its configuration must include %s in '%s'"
+                        .formatted(protocol.include().path(), protocol.declaration()));
             }
         }
     }

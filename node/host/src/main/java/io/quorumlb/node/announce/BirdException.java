@@ -1,6 +1,6 @@
 package io.quorumlb.node.announce;
 
-/** BIRD cannot be asked, does not answer, or refuses. */
+/** BIRD is unreachable, does not respond, or rejects a command. */
 final class BirdException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -16,7 +16,7 @@ final class BirdException extends Exception {
         this.problem = problem;
     }
 
-    /** Returns what is wrong, one sentence for people. */
+    /** Returns a message for the operator. */
     @Override
     public String getMessage() {
         return problem;

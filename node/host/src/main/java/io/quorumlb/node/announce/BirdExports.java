@@ -42,7 +42,7 @@ public final class BirdExports {
     private final Path socket;
     private final List<BirdRoutes> families = new ArrayList<>();
 
-    /** Takes BIRD's control socket and the route file of each configured address family; opens nothing yet. */
+    /** Creates a reader for BIRD's control socket and the route file of each address family, without connecting. */
     public BirdExports(Path socket, SortedMap<IpFamily, Path> includes) {
         this.socket = socket;
         includes.forEach((family, include) -> families.add(new BirdRoutes(family, new SmallFile(include))));

@@ -4,15 +4,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Looks whether BIRD is there; changes nothing. */
+/** Checks that BIRD responds. */
 public final class BirdLook {
     private BirdLook() {}
 
     /**
-     * Returns why BIRD cannot be spoken to; empty if it can.
+     * Returns the reason why BIRD is unreachable; empty if it responds.
      *
      * @param socket BIRD's control socket
-     * @param limit time for its answer
+     * @param limit the time allowed for the response
      */
     public static Optional<String> trouble(Path socket, Duration limit) {
         try (BirdSession bird = BirdSession.open(socket, limit)) {

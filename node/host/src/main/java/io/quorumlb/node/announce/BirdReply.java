@@ -15,8 +15,8 @@ record BirdReply(List<Line> lines) {
     /**
      * One line.
      *
-     * @param code four digits: 0xxx done, 1xxx table row, 2xxx table head, 8xxx failed, 9xxx not understood
-     * @param text without the code
+     * @param code four digits: 0xxx success, 1xxx table row, 2xxx table heading, 8xxx runtime error, 9xxx parse error
+     * @param text the line without the code
      */
     record Line(int code, String text) {}
 
@@ -24,7 +24,7 @@ record BirdReply(List<Line> lines) {
         lines = List.copyOf(lines);
     }
 
-    /** Returns true if BIRD refused or did not understand. */
+    /** Returns true if BIRD reported an error. */
     boolean failed() {
         return lines.stream().anyMatch(line -> line.code() >= ERROR_CODE_MIN);
     }
@@ -37,7 +37,7 @@ record BirdReply(List<Line> lines) {
                 .toList();
     }
 
-    /** Returns code and text of what BIRD said last or complained of, for people. */
+    /** Returns the code and text of the first error, or else of the last line. */
     String summary() {
         Line line = lines.stream()
                 .filter(candidate -> candidate.code() >= ERROR_CODE_MIN)
@@ -46,19 +46,19 @@ record BirdReply(List<Line> lines) {
         return "%04d %s".formatted(line.code(), line.text()).strip();
     }
 
-    /** Puts a reply together from the lines as they arrive. */
+    /** Assembles a reply from lines as they arrive. */
     static final class Assembler {
         private final List<Line> lines = new ArrayList<>();
 
         /**
-         * Takes the next line, without its end.
+         * Adds the next line, without its terminator.
          *
-         * @return true if it ends the reply
-         * @throws BirdException if it is not of BIRD's protocol
+         * @return true if the line ends the reply
+         * @throws BirdException if the line violates BIRD's protocol
          */
         boolean add(String line) throws BirdException {
             if (line.startsWith("+")) {
-                return false; // a log message that BIRD puts between the lines of replies
+                return false; // an asynchronous log message
             }
             if (line.startsWith(" ") && !lines.isEmpty()) {
                 lines.add(new Line(lines.getLast().code(), line.substring(1)));
@@ -68,14 +68,14 @@ record BirdReply(List<Line> lines) {
                     && line.chars().limit(CODE_DIGITS).allMatch(c -> c >= '0' && c <= '9');
             char separator = line.length() > CODE_DIGITS ? line.charAt(CODE_DIGITS) : ' ';
             if (!coded || (separator != ' ' && separator != '-')) {
-                throw new BirdException("what answers is not BIRD: it says '%s'".formatted(printable(line)));
+                throw new BirdException("the server is not BIRD: it sent '%s'".formatted(printable(line)));
             }
             String text = line.length() > CODE_DIGITS ? line.substring(CODE_DIGITS + 1) : "";
             lines.add(new Line(Integer.parseInt(line.substring(0, CODE_DIGITS)), text));
             return separator == ' ';
         }
 
-        /** Returns the lines taken so far as a reply. */
+        /** Returns the lines so far as a reply. */
         BirdReply reply() {
             return new BirdReply(lines);
         }

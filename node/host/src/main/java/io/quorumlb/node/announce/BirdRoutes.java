@@ -12,11 +12,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * BIRD's static protocol with the VIPs of one version of IP: {@code vips} or {@code vips6}. Its spare, which BIRD's configuration may
- * have beside it ({@code vips_spare}), goes up and down with it; the watchdog alone takes down the one without the other.
+ * BIRD's static protocol for the VIPs of one address family: {@code vips} or {@code vips6}. The optional spare protocol
+ * ({@code vips_spare}) is enabled and disabled with it. Only the watchdog disables the main protocol alone.
  *
- * @param family which version
- * @param include file that BIRD's configuration includes in the protocol
+ * @param family the address family
+ * @param include the route file that BIRD's configuration includes in the protocol
  */
 record BirdRoutes(IpFamily family, SmallFile include) {
     private static final int PROTOCOL_ROW = 1002;
@@ -26,7 +26,7 @@ record BirdRoutes(IpFamily family, SmallFile include) {
     private static final Pattern HOST_ROUTE = Pattern.compile("([0-9.]+/32|[0-9a-f:.]+/128)(?!\\S)");
     private static final String UP = "up";
     private static final String DOWN = "down";
-    /** What the watchdog tells BIRD when it disables the protocol because no controller has confirmed it. */
+    /** The message with which the watchdog disables the protocol when the lease expires. */
     private static final String LAPSED = "no controller confirmed the announcement";
     /** An included line that overrides the {@code disabled yes} above the include. */
     private static final String ENABLED_LINE = "disabled no;\n";
@@ -49,7 +49,7 @@ record BirdRoutes(IpFamily family, SmallFile include) {
         };
     }
 
-    /** Returns those of the VIPs that are of this version. */
+    /** Returns the VIPs of this address family. */
     SortedSet<IpAddress> own(SortedSet<IpAddress> vips) {
         return vips.stream().filter(vip -> vip.family() == family).collect(Collectors.toCollection(TreeSet::new));
     }
@@ -83,16 +83,15 @@ record BirdRoutes(IpFamily family, SmallFile include) {
     }
 
     /**
-     * Writes the routes for the {@code configure} that follows. A protocol that is up stays up through it: what its
-     * configuration has at start is overridden in a line that {@link #settle} takes out again, so that a restarted BIRD
-     * waits for the controller's word.
+     * Writes the routes for the next {@code configure}. To keep a running protocol up, an extra line overrides its
+     * {@code disabled yes}. {@link #settle} removes that line, so that a restarted BIRD waits for the controller.
      */
     void prepare(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException, IOException {
         boolean up = state(bird).filter(state -> !state.equals(DOWN)).isPresent();
         include.write(up ? ENABLED_LINE + text(vips) : text(vips));
     }
 
-    /** Leaves the routes in the file, and nothing else. */
+    /** Writes the routes without the override line. */
     void settle(SortedSet<IpAddress> vips) throws IOException {
         include.ensure(text(vips));
     }
@@ -110,12 +109,12 @@ record BirdRoutes(IpFamily family, SmallFile include) {
         bird.require("enable " + protocol);
         Optional<String> state = state(bird, protocol);
         if (!state.equals(Optional.of(UP))) {
-            throw new BirdException("BIRD was told to announce, its protocol %s is still '%s'"
-                    .formatted(protocol, state.orElse("unknown")));
+            throw new BirdException(
+                    "BIRD's protocol %s is still '%s' after 'enable'".formatted(protocol, state.orElse("unknown")));
         }
     }
 
-    /** Withdraws the routes; the spare goes first, so that it does not announce them for a moment. */
+    /** Withdraws the routes. The spare is disabled first, so that it does not announce them briefly. */
     void bringDown(BirdSession bird) throws BirdException {
         var _ = requireState(bird);
         bringDown(bird, spare());
@@ -127,9 +126,9 @@ record BirdRoutes(IpFamily family, SmallFile include) {
             return;
         }
         bird.require("disable " + protocol);
-        // On a busy machine it is on its way down ("flush", "stop") for a moment; the route is no longer its own.
+        // On a busy host the protocol is briefly in "flush" or "stop"; its routes are already withdrawn then.
         if (state(bird, protocol).equals(Optional.of(UP))) {
-            throw new BirdException("BIRD was told to withdraw, its protocol %s is still '%s'".formatted(protocol, UP));
+            throw new BirdException("BIRD's protocol %s is still '%s' after 'disable'".formatted(protocol, UP));
         }
     }
 
@@ -152,7 +151,7 @@ record BirdRoutes(IpFamily family, SmallFile include) {
         return state(bird).filter(UP::equals).isPresent();
     }
 
-    /** Returns true if the routes were announced until the watchdog missed the controller's confirmation. */
+    /** Returns true if the watchdog disabled the protocol because the lease expired. */
     boolean lapsed(BirdSession bird) throws BirdException {
         return state(bird).filter(DOWN::equals).isPresent()
                 && bird.ask("show protocols all " + protocol()).texts(MESSAGE_ROW).stream()
@@ -166,7 +165,7 @@ record BirdRoutes(IpFamily family, SmallFile include) {
                         .formatted(protocol(), declaration())));
     }
 
-    /** Returns how BIRD's configuration declares the protocol. */
+    /** Returns the protocol's declaration in BIRD's configuration. */
     String declaration() {
         return "protocol static " + protocol();
     }

@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A connection to BIRD's control socket with one deadline for everything that is asked over it. Lines of text, each
- * with a four-digit code; see "Remote control" in BIRD's documentation and {@code doc/reply_codes} in its source.
+ * A connection to BIRD's control socket, with one deadline for all its commands. The protocol is lines of text with a
+ * four-digit code; see "Remote control" in BIRD's documentation and {@code doc/reply_codes} in its source.
  */
 final class BirdSession implements AutoCloseable {
     private static final int REPLY_BYTES_MAX = 1 << 20;
@@ -40,9 +40,9 @@ final class BirdSession implements AutoCloseable {
     /**
      * Connects and waits for BIRD's greeting.
      *
-     * @param socket path of the control socket
-     * @param limit time for the whole session
-     * @throws BirdException if nobody listens there, or not BIRD, or it is silent
+     * @param socket the control socket
+     * @param limit the time allowed for the whole session
+     * @throws BirdException if the connection fails, the server is not BIRD, or it does not respond
      */
     static BirdSession open(Path socket, Duration limit) throws BirdException {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
@@ -50,7 +50,7 @@ final class BirdSession implements AutoCloseable {
         try {
             BirdReply greeting = session.readReply();
             if (greeting.lines().getLast().code() != GREETING) {
-                throw new BirdException("BIRD at %s greets with '%s', '0001 BIRD ... ready.' expected"
+                throw new BirdException("BIRD at %s sent the greeting '%s', expected '0001 BIRD ... ready.'"
                         .formatted(socket, greeting.summary()));
             }
             return session;
@@ -66,7 +66,7 @@ final class BirdSession implements AutoCloseable {
             channel = SocketChannel.open(StandardProtocolFamily.UNIX);
             channel.configureBlocking(false);
             if (!channel.connect(UnixDomainSocketAddress.of(socket))) {
-                throw new IOException("its queue of connections is full");
+                throw new IOException("its listen queue is full");
             }
             Selector selector = Selector.open();
             channel.register(selector, SelectionKey.OP_READ);
@@ -76,14 +76,14 @@ final class BirdSession implements AutoCloseable {
                 closeQuietly(channel);
             }
             throw new BirdException(
-                    "BIRD cannot be reached at %s (%s): is it running?".formatted(socket, e.getMessage()), e);
+                    "cannot reach BIRD at %s (%s): is it running?".formatted(socket, e.getMessage()), e);
         }
     }
 
     /**
-     * Sends one command and returns the reply, whatever it says.
+     * Sends one command and returns the reply, even an error reply.
      *
-     * @throws BirdException if the reply does not come in time or is not of BIRD's protocol
+     * @throws BirdException if the reply is late or violates BIRD's protocol
      */
     BirdReply ask(String command) throws BirdException {
         ByteBuffer bytes = ByteBuffer.wrap((command + "\n").getBytes(StandardCharsets.US_ASCII));
@@ -102,12 +102,12 @@ final class BirdSession implements AutoCloseable {
     /**
      * Sends one command and returns the reply.
      *
-     * @throws BirdException also if BIRD refuses
+     * @throws BirdException also if BIRD rejects the command
      */
     BirdReply require(String command) throws BirdException {
         BirdReply reply = ask(command);
         if (reply.failed()) {
-            throw new BirdException("BIRD refuses '%s': %s".formatted(command, reply.summary()));
+            throw new BirdException("BIRD rejected '%s': %s".formatted(command, reply.summary()));
         }
         return reply;
     }
@@ -117,7 +117,7 @@ final class BirdSession implements AutoCloseable {
         int bytesLeft = REPLY_BYTES_MAX;
         while (true) {
             String line = readLine(bytesLeft);
-            // A character takes as many as three bytes.
+            // A character takes up to three bytes.
             bytesLeft -= line.getBytes(StandardCharsets.UTF_8).length + 1;
             if (assembler.add(line)) {
                 return assembler.reply();
@@ -137,7 +137,7 @@ final class BirdSession implements AutoCloseable {
                     line.write(next);
                     if (line.size() >= bytesMax) {
                         throw new BirdException(
-                                "BIRD at %s sends a reply longer than %d bytes".formatted(socket, REPLY_BYTES_MAX));
+                                "BIRD at %s sent a reply longer than %d bytes".formatted(socket, REPLY_BYTES_MAX));
                     }
                 }
                 fill();
@@ -152,7 +152,7 @@ final class BirdSession implements AutoCloseable {
         int count = channel.read(input);
         input.flip();
         if (count < 0) {
-            throw new BirdException("BIRD at %s closed the connection before it answered".formatted(socket));
+            throw new BirdException("BIRD at %s closed the connection before replying".formatted(socket));
         }
         if (count == 0) {
             await(SelectionKey.OP_READ);
@@ -162,18 +162,18 @@ final class BirdSession implements AutoCloseable {
     private void await(int operation) throws IOException, BirdException {
         long leftNanos = deadlineNanos - System.nanoTime();
         if (leftNanos <= 0) {
-            throw new BirdException("BIRD at %s does not answer within %d ms".formatted(socket, limit.toMillis()));
+            throw new BirdException("BIRD at %s did not respond within %d ms".formatted(socket, limit.toMillis()));
         }
         channel.keyFor(selector).interestOps(operation);
         selector.select(Duration.ofNanos(leftNanos).toMillis() + 1);
         selector.selectedKeys().clear();
         if (Thread.currentThread().isInterrupted()) {
-            throw new BirdException("the wait for BIRD's answer was interrupted");
+            throw new BirdException("interrupted while waiting for BIRD's reply");
         }
     }
 
     private BirdException lost(IOException e) {
-        return new BirdException("the connection to BIRD at %s broke: %s".formatted(socket, e.getMessage()), e);
+        return new BirdException("lost the connection to BIRD at %s: %s".formatted(socket, e.getMessage()), e);
     }
 
     @Override
@@ -186,7 +186,7 @@ final class BirdSession implements AutoCloseable {
         try {
             resource.close();
         } catch (IOException _) {
-            // Nothing is buffered in it, so there is nothing to lose and nobody to tell.
+            // Nothing is buffered, so a failed close loses nothing.
         }
     }
 }

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The file by which the controller confirms to the watchdog that the VIPs may be announced: a number that grows with
- * each confirmation, and on the next line BIRD's control socket. The watchdog has other nodes serve first when the number stops
- * growing.
+ * The file through which the controller tells the watchdog that the VIPs may stay announced. It holds a counter that
+ * grows with each renewal and, on the next line, BIRD's control socket. When the counter stops, the watchdog makes the
+ * routers prefer other nodes.
  */
 final class Lease {
     private final SmallFile file;
@@ -22,7 +22,7 @@ final class Lease {
         return file;
     }
 
-    /** Confirms once more. The number goes on from what an earlier process left. */
+    /** Renews the lease. The counter continues from the value of an earlier process. */
     void renew() throws IOException {
         long next = (last >= 0 ? last : found()) + 1;
         file.write(next + "\n" + birdSocket + "\n");

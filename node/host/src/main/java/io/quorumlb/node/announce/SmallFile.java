@@ -8,9 +8,9 @@ import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /**
- * A short text file that readers see either as it was or as it becomes, never half written.
+ * A short text file that is replaced atomically.
  *
- * @param path in a directory that can be written
+ * @param path a file in a writable directory
  */
 record SmallFile(Path path) {
     /** Returns the content; empty if there is no such file. */

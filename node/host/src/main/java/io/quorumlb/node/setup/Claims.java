@@ -9,17 +9,19 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Says which interfaces must not be given to the switch, because somebody would be cut off. */
+/**
+ * Finds interfaces that must not be attached to the bridge because the host or the operator would lose connectivity.
+ */
 final class Claims {
     private final Machine machine;
     private final IpAddress control;
     private final Optional<IpAddress> session;
 
     /**
-     * Takes what is known.
+     * Creates the check.
      *
-     * @param control the address by which nodes speak with each other
-     * @param session this machine's address in the operator's own connection
+     * @param control the node's control address
+     * @param session the local address of the operator's SSH connection
      */
     Claims(Machine machine, IpAddress control, Optional<IpAddress> session) {
         this.machine = machine;
@@ -27,7 +29,7 @@ final class Claims {
         this.session = session;
     }
 
-    /** Returns a sentence for each interface that must stay as it is, saying why and what to do. */
+    /** Returns one message, with cause and remedy, for each interface that must not be attached. */
     List<String> against(List<NetworkLink> links) {
         List<String> problems = new ArrayList<>();
         for (NetworkLink link : links) {
@@ -39,32 +41,32 @@ final class Claims {
 
     private Optional<String> problem(String physical) {
         if (!machine.above().containsKey(physical)) {
-            return Optional.of("this machine has no interface '%s'; it has %s. 'ip -brief link' shows which has a cable"
+            return Optional.of("this host has no interface '%s'; it has %s. 'ip -brief link' shows which have a link"
                     .formatted(physical, String.join(", ", machine.above().keySet())));
         }
         for (String name : machine.withAllAbove(physical)) {
-            String who = name.equals(physical) ? name : "%s, by %s above it,".formatted(physical, name);
+            String who = name.equals(physical) ? name : "%s, through %s on top of it,".formatted(physical, name);
             SortedSet<InterfacePrefix> addresses = machine.addresses().getOrDefault(name, new TreeSet<>());
             if (session.filter(address -> has(addresses, address)).isPresent()) {
                 return Optional.of(
-                        ("%s carries your own SSH connection (to %s), which would end here. Come in by another"
-                                        + " interface, or give the switch another one")
+                        ("%s carries your SSH connection (to %s), which would be cut. Connect through another"
+                                        + " interface, or use another one for the bridge")
                                 .formatted(who, session.get()));
             }
             if (has(addresses, control)) {
-                return Optional.of(("%s has %s, by which the nodes speak with each other. The switch needs an interface"
-                                + " of its own; or give the node another address in cluster.nodes")
+                return Optional.of(("%s has the control address %s. The bridge needs a dedicated"
+                                + " interface: use another one, or change the node's address in cluster.nodes")
                         .formatted(who, control));
             }
             if (machine.defaultRoutes().contains(name)) {
-                return Optional.of(("%s carries the machine's default route: without it nobody outside reaches this"
-                                + " machine any more. Give the switch another interface, or lead the route elsewhere first"
+                return Optional.of(("%s carries the host's default route: without it the host would be"
+                                + " unreachable. Use another interface for the bridge, or move the route first"
                                 + " (ip route)")
                         .formatted(who));
             }
             if (!name.equals(physical) && !addresses.isEmpty()) {
                 return Optional.of(
-                        "%s serves %s, which would fall silent. Remove %s first, or give the switch another interface"
+                        "%s carries %s, which would become unreachable. Remove %s first, or use another interface for the bridge"
                                 .formatted(physical, addresses.first(), name));
             }
         }

@@ -10,20 +10,20 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Finds a switch that started too early, and starts it again. Open vSwitch 3.1.0, that of Debian 12, counts no processors in the
- * first ten seconds of its machine. If it opens the kernel's datapath then, and there are no more than two, it listens to none:
- * the kernel has nobody to hand new packets to, and nothing but a new start of the switch changes that.
+ * Detects and restarts an ovs-vswitchd that started too soon after boot. Open vSwitch 3.1.0 (Debian 12) counts zero
+ * CPUs during the first ten seconds of uptime. If it opens the kernel datapath then, on a host with at most two CPUs,
+ * it registers no upcall handler. The kernel drops every new flow until ovs-vswitchd restarts.
  */
 final class EarlyStart {
     private static final Duration COUNTS_PROCESSORS = Duration.ofSeconds(11);
-    /** With many flows of others that are saved and brought back. */
+    /** Allows for saving and restoring many flows of other bridges. */
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
     private static final Path SYSTEM_BUS = Path.of("/run/dbus/system_bus_socket");
     private static final String UNIT = "openvswitch-switch.service";
     private static final String FAULT =
-            "the switch forwards nothing in the kernel, because it started too early after the machine";
+            "the kernel datapath forwards nothing, because Open vSwitch started too soon after boot";
 
     private final NetworkSettings settings;
     private final SwitchConfiguration configuration;
@@ -33,16 +33,15 @@ final class EarlyStart {
         this.configuration = configuration;
     }
 
-    /** Returns what is to be so before a bridge is of use. */
+    /** Returns the task that makes the kernel datapath usable. */
     Task task() {
         return new Task(
-                "the switch takes new connections; one that started too early after the machine does not, and is"
-                        + " started again",
+                "Open vSwitch receives upcalls (it is restarted if it started too soon" + " after boot)",
                 this::heard,
                 this::restart);
     }
 
-    /** A switch that is at its start, or that has just been given its flows back, comes to its end before it is judged. */
+    /** Waits for a switch that is still starting or restoring its flows before checking it again. */
     private boolean heard() throws IOException, LinuxException {
         if (!KernelDatapath.unheard()) {
             return true;
@@ -56,10 +55,10 @@ final class EarlyStart {
                 || !KernelDatapath.unheard();
     }
 
-    /** Debian's service saves the flows of all bridges before it stops the switch, and brings them back. */
+    /** Reloads Debian's service, which saves the flows of all bridges, restarts the switch and restores them. */
     private void restart() throws IOException, LinuxException {
         if (!startedBySystemd()) {
-            throw new IOException(FAULT + ". Start it again: /usr/share/openvswitch/scripts/ovs-ctl restart");
+            throw new IOException(FAULT + ". Restart it: /usr/share/openvswitch/scripts/ovs-ctl restart");
         }
         while (BootTime.nanos() < COUNTS_PROCESSORS.toNanos()) {
             LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
@@ -68,7 +67,7 @@ final class EarlyStart {
             SystemdBus.reload(SYSTEM_BUS, UNIT);
         } catch (IOException e) {
             throw new IOException(
-                    "%s, and systemd does not start it again (%s). Run 'systemctl reload openvswitch-switch'"
+                    "%s, and systemd did not restart it (%s). Run 'systemctl reload openvswitch-switch'"
                             .formatted(FAULT, e.getMessage()),
                     e);
         }
@@ -76,7 +75,7 @@ final class EarlyStart {
         while (KernelDatapath.unheard()) {
             if (System.nanoTime() - start > LIMIT.toNanos()) {
                 throw new IOException(
-                        "%s, also %d s after 'systemctl reload openvswitch-switch'; 'journalctl -u %s' says more"
+                        "%s, even %d s after 'systemctl reload openvswitch-switch'; see 'journalctl -u %s'"
                                 .formatted(FAULT, LIMIT.toSeconds(), UNIT));
             }
             LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());

@@ -5,9 +5,10 @@ import io.quorumlb.linux.IngressGuards;
 import io.quorumlb.linux.LinuxException;
 
 /**
- * Keeps the machine's own network stack from hearing what a switch in user space is told: it would answer clients with resets.
+ * Hides the frames of the userspace datapath's ports from the host's network stack, which would otherwise send resets
+ * to clients.
  *
- * @param settings whose interfaces
+ * @param settings names the interfaces
  */
 record Guard(NetworkSettings settings) {
     boolean loaded() throws LinuxException {

@@ -18,11 +18,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The machine's interfaces, as far as it matters whom they serve.
+ * The host's interfaces, with their stacking, addresses and default routes.
  *
- * @param above by name of an interface: those made of it, such as VLANs and the bond or bridge that it belongs to
- * @param addresses by name of an interface
- * @param defaultRoutes interfaces by which a default route leads out
+ * @param above the upper devices of each interface, such as its VLANs and the bond or bridge that it belongs to
+ * @param addresses the addresses of each interface
+ * @param defaultRoutes the interfaces that carry a default route
  */
 record Machine(
         SortedMap<String, SortedSet<String>> above,
@@ -37,7 +37,7 @@ record Machine(
         defaultRoutes = Collections.unmodifiableSortedSet(new TreeSet<>(defaultRoutes));
     }
 
-    /** Returns whether there is an interface of the name. */
+    /** Returns true if the interface exists. */
     static boolean has(String name) {
         return Files.exists(INTERFACES.resolve(name));
     }
@@ -46,7 +46,7 @@ record Machine(
         SortedMap<String, SortedSet<String>> above = new TreeMap<>();
         SortedMap<String, SortedSet<InterfacePrefix>> addresses = new TreeMap<>();
         for (Path directory : list(INTERFACES, "*")) {
-            // The folder has a file or two beside the interfaces.
+            // The directory also holds a few plain files.
             if (Files.isDirectory(directory)) {
                 String name = directory.getFileName().toString();
                 SortedSet<String> uppers = new TreeSet<>();
@@ -73,7 +73,7 @@ record Machine(
         }
     }
 
-    /** Returns an interface and all that is made of it, the interface first. */
+    /** Returns the interface, followed by all devices stacked on it. */
     List<String> withAllAbove(String name) {
         var found = new ArrayList<>(List.of(name));
         for (int i = 0; i < found.size(); i++) {

@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the machine's network as setup has made it, while the node runs. Each start of the switch spoils some of it, and a
- * reload of the machine's own packet filter takes the guard away. Where setup never was, no interface is touched. On the kernel
- * datapath it also reconciles the conntrack sysctls, with or without setup.
+ * Reconciles the host network with the result of setup while the node runs. Each restart of the switch resets part of
+ * it, and a reload of the host firewall removes the ingress guard. If setup never ran, no interface is touched. On the
+ * kernel datapath the conntrack sysctls are reconciled too, with or without setup.
  */
 public final class NetworkCare implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkCare.class);
     private static final Duration PERIOD = Duration.ofSeconds(2);
-    /** Nothing that needs the network comes back before this has looked. */
+    /** The period after a switch restart, because probes and BGP wait for the repair. */
     private static final Duration SOON = Duration.ofMillis(100);
 
     private static final Duration HURRY = Duration.ofSeconds(15);
@@ -33,9 +33,9 @@ public final class NetworkCare implements AutoCloseable {
     private final Guard guard;
     private final AtomicLong hurryUntil = new AtomicLong(System.nanoTime());
     private final Thread thread = Thread.ofVirtual().name("network-care").unstarted(this::run);
-    /** What was said last of each thing that could not be put right. */
+    /** The last logged error for each item that could not be repaired. */
     private final SortedMap<String, String> troubles = new TreeMap<>();
-    /** The process of the switch whose version is known to be in its database. */
+    /** The PID of the switch whose version is known to be in its database. */
     private String known = "";
 
     private NetworkCare(NetworkSettings settings) {
@@ -44,7 +44,7 @@ public final class NetworkCare implements AutoCloseable {
         this.guard = new Guard(settings);
     }
 
-    /** Begins to look, every two seconds. */
+    /** Starts reconciling every two seconds. */
     public static NetworkCare start(NetworkSettings settings) {
         var care = new NetworkCare(settings);
         if (!settings.links().isEmpty() || settings.datapathType() == DatapathType.SYSTEM) {
@@ -53,7 +53,7 @@ public final class NetworkCare implements AutoCloseable {
         return care;
     }
 
-    /** Has it look often for a while: the switch is gone, and will start again. Safe from any thread. */
+    /** Polls faster for a while, because the switch is down and about to restart. Thread-safe. */
     public void hurry() {
         hurryUntil.set(System.nanoTime() + HURRY.toNanos());
         LockSupport.unpark(thread);
@@ -82,8 +82,8 @@ public final class NetworkCare implements AutoCloseable {
             }
         }
         if (made) {
-            ensure("ingress guard", () -> guard.loaded() ? "" : "was gone", guard::load);
-            ensure("version of the switch", this::unknownVersion, this::noteVersion);
+            ensure("ingress guard", () -> guard.loaded() ? "" : "was missing", guard::load);
+            ensure("switch version", this::unknownVersion, this::noteVersion);
         }
     }
 
@@ -103,7 +103,7 @@ public final class NetworkCare implements AutoCloseable {
             String found = trouble.now();
             if (!found.isEmpty()) {
                 correction.run();
-                LOG.info("event=network-corrected {}: {}; put right", what, found);
+                LOG.info("event=network-corrected {}: {}; repaired", what, found);
             }
         } catch (IOException | LinuxException e) {
             failure = String.valueOf(e.getMessage());
@@ -117,7 +117,10 @@ public final class NetworkCare implements AutoCloseable {
         return Files.exists(switchProcess) ? Files.readString(switchProcess).strip() : "";
     }
 
-    /** Who starts the switch says its version, if he is Debian's and starts the database as well. The switch is asked once. */
+    /**
+     * Checks the version in the database once per switch process. Debian's start script records it only when it also
+     * starts the database.
+     */
     private String unknownVersion() throws IOException, LinuxException {
         String now = process();
         if (now.isEmpty() || now.equals(known)) {
@@ -128,7 +131,7 @@ public final class NetworkCare implements AutoCloseable {
                 known = now;
                 return "";
             }
-            return "was another one in its database";
+            return "was outdated in the database";
         }
     }
 

@@ -11,13 +11,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * One network that the node is attached to, as its operator wants it.
+ * The desired attachment of the node to one network.
  *
- * @param name {@code uplink}, or that of a segment
- * @param physical the machine's interface with the cable, which becomes a port of the switch
- * @param interfaceName the node's own interface there, made by the switch
- * @param addresses of the own interface, at least one
- * @param mac of the own interface
+ * @param name {@code uplink} or a segment name
+ * @param physical the host's physical interface, which becomes a bridge port
+ * @param interfaceName the node's internal port in that network, created by the switch
+ * @param addresses the internal port's addresses, at least one
+ * @param mac the internal port's MAC address
  */
 public record NetworkLink(
         String name, String physical, String interfaceName, SortedSet<InterfacePrefix> addresses, MacAddress mac) {
@@ -29,9 +29,9 @@ public record NetworkLink(
     }
 
     /**
-     * Returns the MAC address of a node that is given none: always the same one, and another one for each node and network.
+     * Returns the default MAC address, which is stable and differs for each node and network.
      *
-     * @param names of cluster, node and network
+     * @param names the cluster ID, node ID and network name
      */
     public static MacAddress macOf(Collection<String> names) {
         try {
@@ -43,7 +43,7 @@ public record NetworkLink(
             }
             return new MacAddress(LOCALLY_ADMINISTERED | value);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What the machine's network is to be made of.
+ * The desired host network.
  *
- * @param bridge name of the switch's bridge
- * @param rundir directory of Open vSwitch's sockets
- * @param datapathType what forwards packets
- * @param portType how a datapath in user space takes them from the networks
- * @param links the networks; none if the operator makes them so by other means
- * @param control the address by which nodes speak with each other, which is none of these networks
+ * @param bridge the bridge name
+ * @param rundir the directory of the Open vSwitch sockets
+ * @param datapathType the datapath type
+ * @param portType the port type of the userspace datapath
+ * @param links the networks; empty if they are managed externally
+ * @param control the node's control address, which is outside these networks
  */
 public record NetworkSettings(
         String bridge,
@@ -28,12 +28,15 @@ public record NetworkSettings(
         links = List.copyOf(links);
     }
 
-    /** Returns the interfaces with the cables. */
+    /** Returns the physical interfaces. */
     List<String> physical() {
         return links.stream().map(NetworkLink::physical).toList();
     }
 
-    /** Returns true if the machine's own network stack sees what the switch takes: the kernel's datapath takes it away before. */
+    /**
+     * Returns true if frames on the bridge's ports also reach the host's network stack. The kernel datapath consumes
+     * them first.
+     */
     boolean kernelListens() {
         return datapathType == DatapathType.NETDEV;
     }

@@ -13,17 +13,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Makes what a node needs of its machine's network, or takes it back. Each thing is looked at first and done only if it is not
- * so: who was stopped half way goes on, and who has all changes nothing.
+ * Creates or removes the host network that a node needs. Idempotent: each task runs only if its check fails, so an
+ * interrupted run can be resumed and a repeated run changes nothing.
  */
 public final class NetworkSetup {
     private final NetworkSettings settings;
     private final PrintStream out;
 
     /**
-     * Takes an order.
+     * Creates a setup.
      *
-     * @param out for what is done, a line each
+     * @param out receives one line per task
      */
     public NetworkSetup(NetworkSettings settings, PrintStream out) {
         this.settings = settings;
@@ -31,10 +31,10 @@ public final class NetworkSetup {
     }
 
     /**
-     * Says what is there and what is to do, and changes nothing.
+     * Prints the status of each task and changes nothing.
      *
-     * @return how much is to do
-     * @throws IOException if it could not be done, saying why and what helps
+     * @return the number of pending tasks
+     * @throws IOException if the setup could not be applied; gives the cause and the remedy
      */
     public int check() throws IOException {
         return with(configuration -> {
@@ -43,13 +43,13 @@ public final class NetworkSetup {
             for (Task task : tasks(configuration)) {
                 boolean done = look(task);
                 left += done ? 0 : 1;
-                out.printf("  %s  %s%n", done ? "there" : "to do", task.sentence());
+                out.printf("  %s  %s%n", done ? "ok   " : "to do", task.sentence());
             }
             return left;
         });
     }
 
-    /** What is asked of an interface that does not exist yet is not so. */
+    /** Checks a task. A task on an interface that does not exist yet counts as pending. */
     private static boolean look(Task task) throws IOException, LinuxException {
         try {
             return task.done().isSo();
@@ -62,10 +62,10 @@ public final class NetworkSetup {
     }
 
     /**
-     * Makes what is not there.
+     * Runs the pending tasks.
      *
-     * @return how much was done
-     * @throws IOException if something cannot be done, saying why and what helps; what was done before stays
+     * @return the number of tasks run
+     * @throws IOException if a task fails; gives the cause and the remedy. Earlier tasks stay applied
      */
     public int make() throws IOException {
         return with(configuration -> {
@@ -75,9 +75,9 @@ public final class NetworkSetup {
     }
 
     /**
-     * Takes back what was made, and only that.
+     * Reverts the changes that setup made, and no others.
      *
-     * @return how much was done
+     * @return the number of tasks run
      * @throws IOException as for {@link #make}
      */
     public int undo() throws IOException {
@@ -104,12 +104,13 @@ public final class NetworkSetup {
         try (var configuration = SwitchConfiguration.open(settings)) {
             return work.with(configuration);
         } catch (LinuxException e) {
-            String hint = e.notPermitted() ? "; it needs root (sudo), or in a container the capability NET_ADMIN" : "";
+            String hint =
+                    e.notPermitted() ? "; this requires root (sudo), or the NET_ADMIN capability in a container" : "";
             throw new IOException(e.getMessage() + hint, e);
         }
     }
 
-    /** What the switch has already, nobody else has: so this is asked each time. */
+    /** Runs on every invocation. An interface that is already attached has no addresses or routes, so it passes. */
     private void requireNoClaims() throws IOException, LinuxException {
         List<String> problems =
                 new Claims(Machine.read(), settings.control(), OperatorSession.address()).against(settings.links());
@@ -131,8 +132,7 @@ public final class NetworkSetup {
         }
         if (settings.kernelListens()) {
             tasks.add(new Task(
-                    "this machine itself does not answer what comes in by %s"
-                            .formatted(String.join(", ", settings.physical())),
+                    "the host's network stack ignores frames from %s".formatted(String.join(", ", settings.physical())),
                     guard::loaded,
                     guard::load));
         }
@@ -171,7 +171,7 @@ public final class NetworkSetup {
                 });
     }
 
-    /** Returns what an earlier run has given the interface and the configuration has no more. */
+    /** Returns the addresses that an earlier run added and the configuration no longer lists. */
     private static SortedSet<InterfacePrefix> outdated(SwitchConfiguration configuration, NetworkLink link)
             throws LinuxException {
         SortedSet<InterfacePrefix> outdated =

@@ -7,15 +7,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The connection over which the operator is at work here, if it is one of SSH. */
+/** Finds the operator's SSH connection, if there is one. */
 final class OperatorSession {
     private static final String VARIABLE = "SSH_CONNECTION=";
-    /** Address and port of the client, address and port of this machine. */
+    /** Client address, client port, server address, server port. */
     private static final int WORDS = 4;
 
     private OperatorSession() {}
 
-    /** Returns this machine's address in it. {@code sudo} takes the variable away: then a process further up still has it. */
+    /**
+     * Returns the connection's local address. Searches the parent processes too, because {@code sudo} removes the
+     * variable.
+     */
     static Optional<IpAddress> address() {
         Optional<ProcessHandle> process = Optional.of(ProcessHandle.current());
         while (process.isPresent()) {
@@ -38,7 +41,7 @@ final class OperatorSession {
                 }
             }
         } catch (IOException _) {
-            // A process that has ended, or is not ours to read.
+            // The process has exited, or its environment is not readable.
         }
         return Optional.empty();
     }
@@ -49,7 +52,7 @@ final class OperatorSession {
             return Optional.empty();
         }
         try {
-            // A link-local address has its interface behind it.
+            // A link-local address has a zone suffix.
             return Optional.of(IpAddress.parse(words[2].replaceFirst("%.*", "")));
         } catch (IllegalArgumentException _) {
             return Optional.empty();

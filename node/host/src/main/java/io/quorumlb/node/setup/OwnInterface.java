@@ -11,8 +11,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The node's own interface in one network. The switch makes it, and turns the offload of its checksums on again whenever it
- * starts: then neither probes nor BGP get a valid packet out.
+ * The node's internal port in one network. The switch creates it and re-enables TX checksum offload on every start,
+ * which gives probes and BGP packets invalid checksums.
  *
  * @param link the network
  */
@@ -25,26 +25,26 @@ record OwnInterface(NetworkLink link) {
         return Machine.has(name());
     }
 
-    /** Returns the addresses that it lacks. */
+    /** Returns the missing addresses. */
     SortedSet<InterfacePrefix> missing() throws LinuxException {
         SortedSet<InterfacePrefix> missing = new TreeSet<>(link.addresses());
         missing.removeAll(InterfaceAddresses.read(name()));
         return Collections.unmodifiableSortedSet(missing);
     }
 
-    /** Returns what is not as it must be, in words; empty if all is. */
+    /** Describes the difference from the desired state; empty if there is none. */
     String trouble() throws IOException, LinuxException {
         SortedSet<InterfacePrefix> missing = missing();
         if (!missing.isEmpty()) {
             return "lacked " + missing;
         }
         if (!LinkSettings.up(name())) {
-            return "was switched off";
+            return "was down";
         }
-        return Offload.TX_CHECKSUMS.on(name()) ? "sent wrong checksums" : "";
+        return Offload.TX_CHECKSUMS.on(name()) ? "had TX checksum offload on" : "";
     }
 
-    /** Makes it as it must be. */
+    /** Restores the desired state. */
     void correct() throws LinuxException {
         Offload.TX_CHECKSUMS.set(name(), false);
         LinkSettings.setUp(name(), true);

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is to become of an interface with a cable that the switch takes; all that it had is noted first. */
+/** The tasks that prepare a physical interface for the bridge. Each records the previous state first. */
 final class PhysicalTasks {
     private final NetworkSettings settings;
     private final SwitchConfiguration configuration;
@@ -25,29 +25,27 @@ final class PhysicalTasks {
         String name = link.physical();
         List<Task> tasks = new ArrayList<>();
         tasks.add(new Task(
-                "%s has no address of its own%s".formatted(name, leaving(name)),
+                "%s has no addresses%s".formatted(name, leaving(name)),
                 () -> InterfaceAddresses.read(name).isEmpty() && !LinkSettings.makesLinkLocal(name),
                 () -> takeAddresses(name)));
         if (settings.kernelListens()) {
             tasks.add(new Task(
-                    "%s hands over frames as the cable has them, with their checksums".formatted(name),
+                    "%s has receive and checksum offloads off".formatted(name),
                     () -> on(name).isEmpty(),
                     () -> turnOff(configuration, name)));
         }
-        tasks.add(new Task("%s is switched on".formatted(name), () -> LinkSettings.up(name), () -> switchOn(name)));
+        tasks.add(new Task("%s is up".formatted(name), () -> LinkSettings.up(name), () -> switchOn(name)));
         return tasks;
     }
 
-    /** Says which addresses go, as far as it is known already. */
+    /** Lists the addresses that will be removed, if the interface exists yet. */
     private static String leaving(String name) {
         try {
             List<String> routable = InterfaceAddresses.read(name).stream()
                     .filter(address -> address.address().routable())
                     .map(InterfacePrefix::toString)
                     .toList();
-            return routable.isEmpty()
-                    ? ""
-                    : " (%s goes, and comes back with --undo)".formatted(String.join(", ", routable));
+            return routable.isEmpty() ? "" : " (removes %s; --undo restores it)".formatted(String.join(", ", routable));
         } catch (LinuxException _) {
             return "";
         }
@@ -89,7 +87,7 @@ final class PhysicalTasks {
         return found;
     }
 
-    /** Has the kernel do all itself. */
+    /** Turns the offloads off. */
     static void turnOff(SwitchConfiguration configuration, String name) throws IOException, LinuxException {
         List<Offload> present = on(name);
         configuration.note(name, configuration.notes(name).withOffloads(present));

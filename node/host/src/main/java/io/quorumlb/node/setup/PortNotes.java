@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What setup has done to a port, written beside it in the switch's database ({@code external_ids}) before it is done: so it can
- * be taken back, and only that, however setup or the machine ended.
+ * The changes that setup made to a port, stored in the port's {@code external_ids}. Each is recorded before it is made,
+ * so that undo reverts exactly these changes, even after a crash.
  *
- * @param texts by key; only keys of setup
+ * @param texts the entries by key; only setup's keys
  */
 record PortNotes(SortedMap<String, String> texts) {
     static final PortNotes NONE = new PortNotes(new TreeMap<>());
@@ -38,7 +38,7 @@ record PortNotes(SortedMap<String, String> texts) {
         texts = Collections.unmodifiableSortedMap(new TreeMap<>(texts));
     }
 
-    /** Returns those of a port's notes that are ours. */
+    /** Returns setup's entries from a port's {@code external_ids}. */
     static PortNotes of(SortedMap<String, String> all) {
         var own = new TreeMap<>(all);
         own.keySet().removeIf(key -> !key.startsWith(OURS));
@@ -49,7 +49,7 @@ record PortNotes(SortedMap<String, String> texts) {
         return texts.isEmpty();
     }
 
-    /** Returns whether setup has added the port to the bridge. */
+    /** Returns true if setup added the port to the bridge. */
     boolean made() {
         return texts.containsKey(MADE);
     }
@@ -58,7 +58,7 @@ record PortNotes(SortedMap<String, String> texts) {
         return with(MADE, YES);
     }
 
-    /** Returns the addresses that setup has given the interface. */
+    /** Returns the addresses that setup added to the interface. */
     SortedSet<InterfacePrefix> given() {
         return addresses(GIVEN);
     }
@@ -67,7 +67,7 @@ record PortNotes(SortedMap<String, String> texts) {
         return withAddresses(GIVEN, more);
     }
 
-    /** Returns the addresses that the interface had. */
+    /** Returns the addresses that the interface had before. */
     SortedSet<InterfacePrefix> had() {
         return addresses(ADDRESSES);
     }
@@ -76,7 +76,7 @@ record PortNotes(SortedMap<String, String> texts) {
         return withAddresses(ADDRESSES, more);
     }
 
-    /** Returns the routes with a gateway that led out there. */
+    /** Returns the gateway routes that the interface had before. */
     List<Route> routes(String interfaceName) {
         return words(ROUTES, ",")
                 .flatMap(text -> Route.parse(interfaceName, text).stream())
@@ -87,7 +87,7 @@ record PortNotes(SortedMap<String, String> texts) {
         return withWords(ROUTES, ",", more.stream().map(Route::text));
     }
 
-    /** Returns what the interface did in place of the kernel. */
+    /** Returns the offloads that were on before. */
     List<Offload> offloads() {
         List<String> names = words(OFFLOADS, " ").toList();
         return Arrays.stream(Offload.values())
@@ -103,7 +103,7 @@ record PortNotes(SortedMap<String, String> texts) {
         return offload.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns whether the kernel gave the interface link-local addresses by itself. */
+    /** Returns true if the kernel generated link-local addresses for the interface before. */
     boolean linkLocal() {
         return texts.containsKey(LINK_LOCAL);
     }
@@ -112,7 +112,7 @@ record PortNotes(SortedMap<String, String> texts) {
         return with(LINK_LOCAL, YES);
     }
 
-    /** Returns whether the interface was switched off. */
+    /** Returns true if the interface was down before. */
     boolean down() {
         return texts.containsKey(DOWN);
     }
@@ -133,7 +133,7 @@ record PortNotes(SortedMap<String, String> texts) {
         return Arrays.stream(texts.getOrDefault(key, "").split(gap, -1)).filter(word -> !word.isEmpty());
     }
 
-    /** What was noted before stays. */
+    /** Adds values and keeps the existing ones. */
     private PortNotes withWords(String key, String gap, Stream<String> more) {
         String all = Stream.concat(words(key, gap), more).distinct().collect(Collectors.joining(gap));
         return all.isEmpty() ? this : with(key, all);

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** How the switch is configured, read once and again after each change. For one thread. */
+/**
+ * A connection to the switch's database, with a copy of its configuration that is refreshed after each change. Not
+ * thread-safe.
+ */
 final class SwitchConfiguration implements AutoCloseable {
     /** A switch that starts with many ports is busy for seconds. */
     private static final Duration LIMIT = Duration.ofSeconds(15);
@@ -40,7 +43,7 @@ final class SwitchConfiguration implements AutoCloseable {
         return BridgeEditor.open(settings.rundir().resolve("db.sock"), settings.bridge(), LIMIT);
     }
 
-    /** Connects again, after the database was stopped. */
+    /** Reconnects after a restart of the database. */
     void reconnect() throws IOException {
         editor.close();
         editor = connect(settings);
@@ -51,7 +54,7 @@ final class SwitchConfiguration implements AutoCloseable {
         return layout;
     }
 
-    /** Makes all of the changes or none, and waits until the switch has carried them out. */
+    /** Applies the changes atomically and waits until the switch has processed them. */
     void change(DatabaseChange... changes) throws IOException {
         try {
             editor.change(List.of(changes));
@@ -60,7 +63,7 @@ final class SwitchConfiguration implements AutoCloseable {
         }
     }
 
-    /** Returns the notes beside a port; none if there is no such port. */
+    /** Returns a port's undo record; an empty one if the port does not exist. */
     PortNotes notes(String port) {
         return layout.port(port).map(found -> PortNotes.of(found.notes())).orElse(PortNotes.NONE);
     }
@@ -71,13 +74,13 @@ final class SwitchConfiguration implements AutoCloseable {
         }
     }
 
-    /** Returns the version of the switch that runs, by its own word. */
+    /** Returns the version that the running ovs-vswitchd reports. */
     String runningVersion() throws IOException {
         try (var control = UnixControl.open(ControlSocket.of(settings.rundir(), "ovs-vswitchd"), LIMIT)) {
             String line = control.call("version").lines().findFirst().orElse("").strip();
             return line.substring(line.lastIndexOf(' ') + 1);
         } catch (UnixControlException e) {
-            throw new IOException("the switch does not say its version: " + e.getMessage(), e);
+            throw new IOException("cannot read the switch's version: " + e.getMessage(), e);
         }
     }
 

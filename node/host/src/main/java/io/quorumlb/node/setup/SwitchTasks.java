@@ -13,14 +13,16 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What is to stand in the switch's database: the bridge, its ports, a few settings. */
+/** The tasks in the switch's database: the bridge, its ports and a few settings. */
 final class SwitchTasks {
-    /** Note beside the bridge, and beside the whole switch the settings that are ours. */
+    /** The external ID that marks a bridge created by setup. The next one lists the global settings that setup made. */
     static final String MADE = "quorumlb-made";
 
     static final String SETTINGS = "quorumlb-settings";
 
-    /** One each: the switch must not take the processor from what it serves, and more do not forward more of our flows. */
+    /**
+     * One thread of each kind: more would take CPU time from the controller without forwarding our flows any faster.
+     */
     private static final List<String> THREADS = List.of("n-handler-threads", "n-revalidator-threads");
 
     private final NetworkSettings settings;
@@ -31,20 +33,19 @@ final class SwitchTasks {
         this.configuration = configuration;
     }
 
-    /** Returns what comes before all else. */
+    /** Returns the tasks that come before all others. */
     List<Task> bridge() {
         String datapath = settings.datapathType().word();
         return List.of(
                 new Task(
-                        "the switch has the bridge %s (datapath %s), which drops what no flow takes"
-                                .formatted(settings.bridge(), datapath),
+                        "bridge %s exists (datapath %s, fail mode secure)".formatted(settings.bridge(), datapath),
                         this::hasBridge,
                         () -> configuration.change(
                                 new DatabaseChange.AddBridge(datapath, new TreeMap<>(Map.of(MADE, "yes"))))),
-                new Task("the number of the switch's threads is set", this::hasThreads, this::setThreads));
+                new Task("the switch's thread counts are set", this::hasThreads, this::setThreads));
     }
 
-    /** A bridge that somebody else has made is used if it is right, and never changed: that would empty it. */
+    /** An existing bridge is used if it matches, and is never modified, because that would flush its flows. */
     private boolean hasBridge() throws IOException {
         Optional<SwitchLayout.Bridge> found = configuration.layout().bridge();
         if (found.isEmpty()) {
@@ -53,14 +54,14 @@ final class SwitchTasks {
         String name = settings.bridge();
         if (!found.get().failMode().equals("secure")) {
             throw new IOException(
-                    ("bridge %s is there and has fail_mode '%s', needed is 'secure'. If nothing uses it, run"
-                                    + " 'ovs-vsctl set-fail-mode %s secure', which empties it, and begin again")
+                    ("bridge %s exists with fail_mode '%s', but 'secure' is required. If it is unused, run"
+                                    + " 'ovs-vsctl set-fail-mode %s secure', which flushes its flows, and retry")
                             .formatted(name, found.get().failMode(), name));
         }
         if (!found.get().datapathType().equals(settings.datapathType().word())
                 && !(found.get().datapathType().isEmpty() && settings.datapathType() == DatapathType.SYSTEM)) {
-            throw new IOException(("bridge %s is there and has datapath '%s', configured is '%s'. Change"
-                            + " dataplane.datapathType, or take the bridge back with --undo and begin again")
+            throw new IOException(("bridge %s exists with datapath '%s', but '%s' is configured. Change"
+                            + " dataplane.datapathType, or remove the bridge with --undo and retry")
                     .formatted(
                             name,
                             found.get().datapathType(),
@@ -87,7 +88,7 @@ final class SwitchTasks {
         configuration.change(changes.toArray(DatabaseChange[]::new));
     }
 
-    /** Returns the ports of a network. */
+    /** Returns the tasks for a network's ports. */
     List<Task> ports(NetworkLink link) {
         String bridge = settings.bridge();
         return List.of(
@@ -96,8 +97,7 @@ final class SwitchTasks {
                         () -> taken(link.physical()),
                         () -> add(link.physical(), "", Optional.empty())),
                 new Task(
-                        "%s is the node's own interface there, with MAC address %s"
-                                .formatted(link.interfaceName(), link.mac()),
+                        "%s is an internal port with MAC address %s".formatted(link.interfaceName(), link.mac()),
                         () -> taken(link.interfaceName())
                                 && configuration
                                         .layout()
@@ -119,7 +119,7 @@ final class SwitchTasks {
     private void add(String name, String type, Optional<MacAddress> mac) throws IOException {
         if (configuration.layout().port(name).isEmpty()) {
             boolean xdp = mac.isEmpty() && settings.portType() == PortType.AF_XDP;
-            // Native or nothing: without saying so, AF_XDP falls back to copies that are slower than packet sockets.
+            // Require native mode: by default AF_XDP falls back to copying, which is slower than packet sockets.
             SortedMap<String, String> options =
                     xdp ? new TreeMap<>(Map.of("n_rxq", "1", "xdp-mode", "native")) : new TreeMap<>();
             configuration.change(new DatabaseChange.AddPort(
@@ -131,15 +131,15 @@ final class SwitchTasks {
         } else if (mac.isPresent()) {
             configuration.change(new DatabaseChange.Readdress(name, mac.get()));
         } else {
-            // A switch that has just started may not have come to it.
+            // A switch that has just started may not have opened the port yet.
             configuration.change();
         }
         Optional<SwitchLayout.Port> port = configuration.layout().port(name);
         if (port.filter(SwitchLayout.Port::taken).isEmpty()) {
             String reason = port.map(SwitchLayout.Port::error)
                     .filter(text -> !text.isEmpty())
-                    .orElse("it does not say why");
-            throw new IOException("the switch refuses port %s (datapath %s, port %s): %s; %s"
+                    .orElse("no reason given");
+            throw new IOException("the switch rejected port %s (datapath %s, port type %s): %s; %s"
                     .formatted(
                             name,
                             settings.datapathType().word(),
@@ -156,13 +156,13 @@ final class SwitchTasks {
         return settings.portType() == PortType.AF_XDP
                 ? "AF_XDP needs a driver with native XDP and, in a container, the capabilities NET_ADMIN, NET_RAW, SYS_ADMIN"
                         + " and IPC_LOCK; or set dataplane.portType to af_packet"
-                : "the log of ovs-vswitchd says more";
+                : "see the ovs-vswitchd log";
     }
 
-    /** Returns what tells controllers whether they know this switch. */
+    /** Returns the task that records the switch's version, which controllers check for compatibility. */
     Task version() {
         return new Task(
-                "the switch's database says which version runs",
+                "the switch's database has the running version",
                 () -> configuration.layout().version().equals(configuration.runningVersion()),
                 () -> configuration.change(new DatabaseChange.Version(configuration.runningVersion())));
     }

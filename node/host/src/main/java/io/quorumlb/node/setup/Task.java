@@ -4,20 +4,20 @@ import io.quorumlb.linux.LinuxException;
 import java.io.IOException;
 
 /**
- * One thing that is to be so.
+ * One idempotent step of the setup.
  *
- * @param sentence what, in plain words
- * @param done tells whether it is so now
- * @param action makes it so; it may have been begun before
+ * @param sentence describes the desired state
+ * @param done checks whether that state holds
+ * @param action establishes the state; must cope with an earlier partial run
  */
 record Task(String sentence, Question done, Action action) {
-    /** Looks, and changes nothing. */
+    /** A check without side effects. */
     @FunctionalInterface
     interface Question {
         boolean isSo() throws IOException, LinuxException;
     }
 
-    /** Changes something. */
+    /** A change. */
     @FunctionalInterface
     interface Action {
         void run() throws IOException, LinuxException;

@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Takes back what setup has done, by the notes that it left in the switch's database. */
+/** The tasks that revert a setup, derived from its records in the switch's database. */
 final class UndoTasks {
     private final NetworkSettings settings;
     private final SwitchConfiguration configuration;
@@ -29,22 +29,22 @@ final class UndoTasks {
         this.configuration = configuration;
     }
 
-    /** Returns what takes back everything. */
+    /** Returns the tasks that revert everything. */
     List<Task> all() {
         List<Task> tasks = new ArrayList<>(ports(List.of()));
-        tasks.add(new Task("the ingress guard is gone", () -> !IngressGuard.loaded(), IngressGuard::remove));
+        tasks.add(new Task("the ingress guard is removed", () -> !IngressGuard.loaded(), IngressGuard::remove));
         SwitchLayout layout = configuration.layout();
         if (layout.bridge()
                 .filter(found -> found.notes().containsKey(SwitchTasks.MADE))
                 .isPresent()) {
             tasks.add(new Task(
-                    "bridge %s is gone".formatted(settings.bridge()),
+                    "bridge %s is removed".formatted(settings.bridge()),
                     () -> configuration.layout().bridge().isEmpty(),
                     this::removeBridge));
         }
         if (layout.notes().containsKey(SwitchTasks.SETTINGS)) {
             tasks.add(new Task(
-                    "the switch chooses its number of threads by itself",
+                    "the switch's thread counts are back to their defaults",
                     () -> !configuration.layout().notes().containsKey(SwitchTasks.SETTINGS),
                     this::removeSettings));
         }
@@ -57,7 +57,7 @@ final class UndoTasks {
                 .toList();
         if (!others.isEmpty()) {
             throw new IOException(
-                    "bridge %s stays: somebody else has given it the ports %s. 'ovs-vsctl del-br %s' removes it"
+                    "bridge %s was not removed: it has ports that setup did not add: %s. To remove it: ovs-vsctl del-br %s"
                             .formatted(settings.bridge(), String.join(", ", others), settings.bridge()));
         }
         configuration.change(new DatabaseChange.RemoveBridge());
@@ -76,7 +76,7 @@ final class UndoTasks {
         configuration.change(changes.toArray(DatabaseChange[]::new));
     }
 
-    /** Returns what gives back every port that setup has touched, but for those that are wanted. */
+    /** Returns the tasks that release every port that setup changed, except the given ones. */
     List<Task> ports(Collection<String> wanted) {
         SortedMap<String, PortNotes> touched = new TreeMap<>();
         configuration
@@ -95,7 +95,7 @@ final class UndoTasks {
     }
 
     private String sentence(String name, PortNotes notes) {
-        String fate = notes.made() ? "is no port of %s any more".formatted(settings.bridge()) : "is as it was before";
+        String fate = notes.made() ? "is removed from %s".formatted(settings.bridge()) : "is restored";
         List<String> back = notes.had().stream()
                 .filter(address -> address.address().routable())
                 .map(InterfacePrefix::toString)
@@ -104,7 +104,10 @@ final class UndoTasks {
                 .formatted(name, fate, back.isEmpty() ? "" : ", and has %s again".formatted(String.join(", ", back)));
     }
 
-    /** The notes go last: who is stopped before that begins again. An interface that the switch has made goes with its port. */
+    /**
+     * Removes the undo record last, so that an interrupted run can be repeated. An internal interface disappears with
+     * its port.
+     */
     private void giveBack(String name) throws IOException, LinuxException {
         PortNotes notes = configuration.notes(name);
         if (Machine.has(name)) {

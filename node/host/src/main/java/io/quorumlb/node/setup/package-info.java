@@ -1,4 +1,6 @@
-/** What a node needs of its machine's network: made and taken back once, by the operator's order, and kept so while the node runs. */
+/**
+ * The host network that a node needs: created or removed by {@code lbnode setup}, and reconciled while the node runs.
+ */
 @NullMarked
 package io.quorumlb.node.setup;
 

@@ -23,7 +23,7 @@ import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How clients reach this node's API: with or without TLS, who they are, what they may do, and what was refused. */
+/** Access control for the client API: TLS, authentication, authorisation and the audit of rejected calls. */
 public final class Access implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Access.class);
 
@@ -45,22 +45,22 @@ public final class Access implements AutoCloseable {
     }
 
     /**
-     * Opens the access that the settings ask for; says in the log if it is open to everybody.
+     * Sets up access control, and logs a warning if clients are not authenticated.
      *
-     * @param ends is told again and again when the node's certificate ends; never without TLS
-     * @throws IOException naming the file that cannot be used
+     * @param ends periodically receives the expiry of the node's certificate; never called without TLS
+     * @throws IOException if a file cannot be used; names the file
      */
     public static Access open(AccessSettings settings, NodeId self, Consumer<Instant> ends) throws IOException {
         var calls = new OpenCalls();
         return switch (settings) {
             case AccessSettings.Loopback _ -> {
-                LOG.warn("clients are served on loopback only, without TLS, and may do everything there: "
-                        + "the configuration has no section 'access'");
+                LOG.warn("serving clients on loopback only, without TLS or authentication: "
+                        + "the configuration has no 'access' section");
                 yield new Access(settings, self, Optional.empty(), calls);
             }
             case AccessSettings.Open _ -> {
-                LOG.warn("everybody who reaches this node may do everything, without TLS: "
-                        + "the configuration says 'access: open'");
+                LOG.warn("any client that reaches this node has full access, without TLS: "
+                        + "the configuration has 'access: open'");
                 yield new Access(settings, self, Optional.empty(), calls);
             }
             case AccessSettings.Secured secured -> {
@@ -73,17 +73,18 @@ public final class Access implements AutoCloseable {
         };
     }
 
-    /** Returns the service behind the guard. */
+    /** Wraps the service in the access control interceptor. */
     public ServerServiceDefinition guarded(BindableService service) {
         return ServerInterceptors.intercept(service, guard);
     }
 
     /**
-     * Returns why somebody who asks for a page gets nothing, and notes it; empty if the node knows who it is.
+     * Authenticates a plain HTTP request. Returns and audits the reason for a rejection; empty if the caller is
+     * authenticated.
      *
-     * @param page what is asked for
-     * @param authorization header of the request
-     * @param session of its connection; empty without TLS
+     * @param page the requested path
+     * @param authorization the request's Authorization header
+     * @param session the connection's TLS session; empty without TLS
      */
     public Optional<String> refusal(
             String page, Optional<String> authorization, Optional<SSLSession> session, SocketAddress from) {
@@ -92,12 +93,12 @@ public final class Access implements AutoCloseable {
         return guard.refusal(page, headers, session, from);
     }
 
-    /** Returns the node's side of a gRPC connection. */
+    /** Returns the gRPC server credentials. */
     public ServerCredentials grpc() {
         return files.map(AccessFiles::grpc).orElseGet(InsecureServerCredentials::create);
     }
 
-    /** Returns the node's side of TLS; empty if there is none. */
+    /** Returns the server's TLS context; empty without TLS. */
     public Optional<SSLContext> tls() {
         return files.map(AccessFiles::context);
     }
@@ -107,17 +108,17 @@ public final class Access implements AutoCloseable {
         return settings instanceof AccessSettings.Loopback;
     }
 
-    /** Returns the node's files with secrets that everybody on this machine may read. */
+    /** Returns the node's secret files that are world-readable. */
     public List<Path> readableSecrets() {
         return files.map(AccessFiles::openToAll).orElseGet(List::of);
     }
 
-    /** Returns what was refused since the start, and writes that failed: the latest thousand kinds, in no order. */
+    /** Returns the rejected calls and failed writes since the start: the latest 1,000 distinct records, unordered. */
     public List<AuditRecord> refused() {
         return refused.records();
     }
 
-    /** Returns who was refused where only nodes speak with each other, in no order. */
+    /** Returns the rejections on the Raft and peer ports, unordered. */
     public List<AuditRecord> strangers() {
         return refused.records().stream()
                 .filter(record -> PEER_PORTS.contains(record.getMethod()))
@@ -129,7 +130,7 @@ public final class Access implements AutoCloseable {
         refused.note(record.toBuilder().setNode(self.value()).build());
     }
 
-    /** Notes somebody who was refused where only nodes speak with each other. */
+    /** Audits a rejection on the Raft or peer port. */
     public void note(RefusedPeer stranger) {
         refused.note(AuditRecord.newBuilder()
                 .setAddress(PlainText.of(stranger.address(), AccessGuard.ADDRESS_MAX))
@@ -145,7 +146,7 @@ public final class Access implements AutoCloseable {
                 .build());
     }
 
-    /** Stops looking at the files; what is being served goes on. */
+    /** Stops polling the files. Open connections are not affected. */
     @Override
     public void close() {
         files.ifPresent(AccessFiles::close);

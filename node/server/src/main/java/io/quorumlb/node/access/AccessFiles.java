@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that say who the node is and who its callers are. They are looked at every few seconds; new content is used from
- * then on, for new connections and new calls, and content that cannot be used leaves what was before.
+ * Authenticates clients against the configured certificate and token files. The files are polled; new content applies
+ * to new connections and calls, and invalid content leaves the previous credentials in use.
  */
 final class AccessFiles implements Recognition, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AccessFiles.class);
@@ -61,11 +61,11 @@ final class AccessFiles implements Recognition, AutoCloseable {
     }
 
     /**
-     * Reads the files and looks at them from now on.
+     * Reads the files and starts polling them.
      *
-     * @param clock says whether a new certificate is still good
-     * @param looked is told, now and after each look, when the node's certificate ends
-     * @throws IOException naming the file that cannot be used, and why
+     * @param clock used to reject a new certificate that has expired
+     * @param looked receives the expiry of the node's certificate, now and after each poll
+     * @throws IOException if a file cannot be used; names the file and the reason
      */
     static AccessFiles open(AccessSettings.Secured settings, Supplier<Instant> clock, Consumer<Instant> looked)
             throws IOException {
@@ -76,7 +76,7 @@ final class AccessFiles implements Recognition, AutoCloseable {
         return files;
     }
 
-    /** Returns the node's side of TLS for gRPC; a client may show a certificate. */
+    /** Returns the gRPC server credentials. A client certificate is optional. */
     ServerCredentials grpc() {
         return TlsServerCredentials.newBuilder()
                 .keyManager(identity.key())
@@ -85,23 +85,23 @@ final class AccessFiles implements Recognition, AutoCloseable {
                 .build();
     }
 
-    /** Returns the node's side of TLS. */
+    /** Returns the server's TLS context. */
     SSLContext context() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(new KeyManager[] {identity.key()}, new TrustManager[] {trust}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has TLS", e);
+            throw new IllegalStateException("every JDK supports TLS", e);
         }
     }
 
-    /** Returns what hands the node's key to handshakes. */
+    /** Returns the key manager. */
     CurrentKey key() {
         return identity.key();
     }
 
-    /** Returns when the node's certificate ends. */
+    /** Returns the expiry of the node's certificate. */
     Instant notAfter() {
         return identity.current().notAfter();
     }
@@ -114,7 +114,7 @@ final class AccessFiles implements Recognition, AutoCloseable {
         }
         return session.flatMap(AccessFiles::certificates)
                 .map(chain -> byCertificate(chain, address))
-                .orElseGet(() -> new Found.Unknown("the call came without a client certificate and without a token"));
+                .orElseGet(() -> new Found.Unknown("the request has neither a client certificate nor a token"));
     }
 
     private Found byToken(String authorization, String address) {
@@ -124,23 +124,23 @@ final class AccessFiles implements Recognition, AutoCloseable {
         String token = authorization.substring(SCHEME.length()).strip();
         if (token.isEmpty() || token.length() > TOKEN_MAX) {
             return new Found.Unknown(
-                    "the token has %d characters, 1..%d expected".formatted(token.length(), TOKEN_MAX));
+                    "the token has %d characters, expected 1..%d".formatted(token.length(), TOKEN_MAX));
         }
         return tokens.find(token, address)
                 .<Found>map(Found.Known::new)
                 .orElseGet(() -> new Found.Unknown("the token is not known to this node"));
     }
 
-    /** Returns whom a client's certificate stands for, now. */
+    /** Authenticates a client certificate against the current CAs. */
     Found byCertificate(X509Certificate[] chain, String address) {
         try {
             identity.current().requireTrusted(chain);
             return new Found.Known(CertifiedName.of(chain[0], address));
         } catch (CertificateException e) {
-            return new Found.Unknown("the client certificate is not trusted (any more): "
+            return new Found.Unknown("the client certificate is not trusted: "
                     + PlainText.of(String.valueOf(e.getMessage()), Caller.NAME_MAX * 2));
         } catch (IllegalArgumentException e) {
-            return new Found.Unknown("the client certificate says nobody's name and role: " + e.getMessage());
+            return new Found.Unknown("the client certificate has no valid name and role: " + e.getMessage());
         }
     }
 
@@ -153,13 +153,13 @@ final class AccessFiles implements Recognition, AutoCloseable {
         }
     }
 
-    /** Returns the files with secrets that everybody on this machine may read. */
+    /** Returns the secret files that are world-readable. */
     List<Path> openToAll() {
         return WatchedFiles.openToAll(Stream.concat(Stream.of(settings.key()), settings.tokens().stream())
                 .toList());
     }
 
-    /** Looks at the files once. */
+    /** Polls the files once. */
     void look() {
         if (identity.look()) {
             said();
@@ -169,7 +169,7 @@ final class AccessFiles implements Recognition, AutoCloseable {
                 tokens = readTokens();
                 LOG.info("tokens changed file={} tokens={}", settings.tokens().orElseThrow(), tokens.size());
             } catch (IOException e) {
-                LOG.error("new token file is not used, the tokens from before stay: {}", e.getMessage());
+                LOG.error("ignoring the new token file and keeping the previous tokens: {}", e.getMessage());
             }
         }
         looked.accept(notAfter());
@@ -182,11 +182,9 @@ final class AccessFiles implements Recognition, AutoCloseable {
                 PlainText.of(now.certificate().getSubjectX500Principal().getName(), 200),
                 now.notAfter(),
                 tokens.size());
-        openToAll()
-                .forEach(file -> LOG.warn(
-                        "everybody on this machine may read {}, which has secrets in it: chmod o-r {}", file, file));
+        openToAll().forEach(file -> LOG.warn("{} contains secrets and is world-readable: chmod o-r {}", file, file));
         if (now.notAfter().isBefore(clock.get())) {
-            LOG.error("the certificate has ended: clients refuse it until the files have another one");
+            LOG.error("the certificate has expired: clients will reject it until it is replaced");
         }
     }
 

@@ -19,12 +19,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
-/** Lets through only calls of those who may make them; the same for gRPC and for JSON over HTTP. */
+/** Authenticates and authorises API calls, for gRPC and for JSON over HTTP alike. */
 final class AccessGuard implements ServerInterceptor {
-    /** Longest address, in characters. */
+    /** The longest audited address, in characters. */
     static final int ADDRESS_MAX = 64;
 
-    /** Where somebody is who calls by the node's unix socket. */
+    /** The address of a caller on the unix socket. */
     private static final String LOCAL = "unix socket";
 
     private final NodeId self;
@@ -67,18 +67,18 @@ final class AccessGuard implements ServerInterceptor {
         };
     }
 
-    /** Who may open the node's unix socket administers it. */
+    /** Any user who can open the unix socket is an administrator. */
     private static Recognition.Found administrator(LocalUser user) {
         String number = "uid " + user.uid();
         try {
             return new Recognition.Found.Known(new Caller("%s (%s)".formatted(user.name(), number), Role.ADMIN, LOCAL));
         } catch (IllegalArgumentException _) {
-            // A machine may have names that no log entry takes.
+            // The user name is not valid in a log entry, so the uid alone identifies the caller.
             return new Recognition.Found.Known(new Caller(number, Role.ADMIN, LOCAL));
         }
     }
 
-    /** Returns why somebody who asks for a page gets nothing; empty if it is known. */
+    /** Authenticates a plain HTTP request. Returns the reason for a rejection; empty if the caller is authenticated. */
     Optional<String> refusal(String page, Metadata headers, Optional<SSLSession> session, SocketAddress from) {
         String address = address(from);
         return switch (recognition.who(headers, session, address)) {

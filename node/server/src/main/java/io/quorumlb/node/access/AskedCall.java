@@ -4,13 +4,13 @@ import io.grpc.Context;
 import io.quorumlb.consensus.machine.Authorship;
 import java.util.Optional;
 
-/** Who asked for the call that the present thread serves. */
+/** Gives a handler the author of the call that the current thread is serving. */
 public final class AskedCall {
     private static final Context.Key<Authorship> AUTHOR = Context.key("author");
 
     private AskedCall() {}
 
-    /** Returns who asked; empty outside of a guarded call. */
+    /** Returns the call's author; empty outside an authenticated call. */
     public static Optional<Authorship> author() {
         return Optional.ofNullable(AUTHOR.get());
     }

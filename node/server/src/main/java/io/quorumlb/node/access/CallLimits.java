@@ -7,24 +7,26 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What all calls of clients may hold of the node at once, shared between callers. */
+/** Limits the resources that concurrent client calls may hold, with quotas per caller. */
 final class CallLimits {
-    /** Calls that are worked on. */
+    /** Calls in progress. */
     static final int CALLS_MAX = 512;
 
-    /** Calls that wait until something happens: they cost little and take long, and keep nobody from working. */
+    /**
+     * Long polls and watches. They are cheap and long-lived, so they have their own limit and cannot block other calls.
+     */
     static final int WAITS_MAX = 512;
 
-    /** Requests that have begun and are not there yet, each up to 4 MiB. */
+    /** Requests that are still being received, each up to 4 MiB. */
     static final int ARRIVING_MAX = 16;
 
-    /** Requests that are worked on, as long as they were on the wire; in memory they may take ten times as much. */
+    /** Wire size of the requests in progress. Parsed requests may take ten times as much memory. */
     static final long REQUEST_BYTES_MAX = 32L << 20;
 
-    /** Answers that have not been taken. */
+    /** Size of the responses that clients have not read yet. */
     static final long ANSWER_BYTES_MAX = 128L << 20;
 
-    /** How long a caller may take for its request, and for an answer. */
+    /** The time that a caller has to send its request, and to read a response. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final Duration TURN_MAX = Duration.ofSeconds(5);
@@ -41,17 +43,17 @@ final class CallLimits {
         this(PATIENCE);
     }
 
-    /** Makes limits with another patience. */
+    /** Creates limits with another transfer timeout. */
     CallLimits(Duration patience) {
         this.patience = patience;
     }
 
     /**
-     * Begins a call; waits a little while too many other requests are on their way.
+     * Admits a call, waiting briefly if too many requests are being received.
      *
-     * @param method its name without the service
-     * @param attributes of the call
-     * @return what the call holds until it ends; empty if the caller has as many calls as it may
+     * @param method the method name without the service
+     * @param attributes the call's attributes
+     * @return the resources that the call holds until it ends; empty if the caller is at its limit
      */
     Optional<HeldByCall> begin(String method, Caller caller, Attributes attributes) {
         Shares places = WAITING.contains(method) ? waits : calls;

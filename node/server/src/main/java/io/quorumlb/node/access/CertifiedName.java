@@ -16,7 +16,9 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
-/** Reads who a certificate is for: CN is the name, OU=quorumlb-ROLE the role of a client, OU=quorumlb-node a node. */
+/**
+ * Parses a certificate's subject: CN is the name, OU=quorumlb-ROLE a client's role, and OU=quorumlb-node marks a node.
+ */
 final class CertifiedName {
     private static final String ROLE_PREFIX = "quorumlb-";
     private static final String NODE = "quorumlb-node";
@@ -32,14 +34,14 @@ final class CertifiedName {
                 take(rdn);
             }
         } catch (NamingException e) {
-            throw unfit("cannot be read: " + PlainText.of(String.valueOf(e.getMessage()), Caller.NAME_MAX));
+            throw unfit("cannot be parsed: " + PlainText.of(String.valueOf(e.getMessage()), Caller.NAME_MAX));
         }
     }
 
     /**
      * Returns the caller.
      *
-     * @throws IllegalArgumentException saying what the subject lacks
+     * @throws IllegalArgumentException if the subject lacks a name or a role
      */
     static Caller of(X509Certificate certificate, String address) {
         var read = new CertifiedName(certificate);
@@ -48,21 +50,21 @@ final class CertifiedName {
     }
 
     /**
-     * Returns the node.
+     * Returns the node ID.
      *
-     * @throws IllegalArgumentException saying what the subject lacks
+     * @throws IllegalArgumentException if the subject is not a node's
      */
     static NodeId node(X509Certificate certificate) {
         var read = new CertifiedName(certificate);
         if (!read.units.contains(NODE)) {
-            throw read.unfit("is not that of a node: the OU %s expected".formatted(NODE));
+            throw read.unfit("is not a node's: expected OU %s".formatted(NODE));
         }
         return new NodeId(read.name());
     }
 
     private String name() {
         if (names.size() != 1) {
-            throw unfit("has %d names: one CN expected".formatted(names.size()));
+            throw unfit("has %d names: expected one CN".formatted(names.size()));
         }
         return names.getFirst();
     }
@@ -73,7 +75,7 @@ final class CertifiedName {
                 .flatMap(Optional::stream)
                 .toList();
         if (roles.size() != 1) {
-            throw unfit("has %d roles: one OU of quorumlb-viewer, quorumlb-operator and quorumlb-admin expected"
+            throw unfit("has %d roles: expected one OU of quorumlb-viewer, quorumlb-operator and quorumlb-admin"
                     .formatted(roles.size()));
         }
         return roles.getFirst();
@@ -89,7 +91,7 @@ final class CertifiedName {
                     case "CN" -> names.add(value);
                     case "OU" -> units.add(value);
                     default -> {
-                        // Where somebody works does not matter here.
+                        // Other attributes are ignored.
                     }
                 }
             }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Looks at the certificates, keys and tokens that a configuration names, before a node starts with them. */
+/** Validates the configured certificates, keys and tokens before a node starts. */
 public final class CredentialCheck {
     private static final int BYTES_MAX = 1 << 20;
 
@@ -23,7 +23,7 @@ public final class CredentialCheck {
         this.now = now;
     }
 
-    /** Returns what is wrong with the files for clients, a sentence each that begins with the field. */
+    /** Returns the problems with the client-facing files. Each message begins with the field name. */
     public static List<String> problems(AccessSettings settings, Instant now) {
         var check = new CredentialCheck(now);
         if (settings instanceof AccessSettings.Secured secured) {
@@ -34,7 +34,7 @@ public final class CredentialCheck {
         return List.copyOf(check.problems);
     }
 
-    /** Returns what is wrong with the files for other nodes, a sentence each that begins with the field. */
+    /** Returns the problems with the peer-facing files. Each message begins with the field name. */
     public static List<String> problems(PeerSettings settings, NodeId self, Instant now) {
         var check = new CredentialCheck(now);
         check.identity("peers.", settings.certificate(), settings.key(), "peers.ca", settings.ca())
@@ -55,14 +55,14 @@ public final class CredentialCheck {
         Optional<PrivateKey> key = read(section + "key", keyFile, Pem::key);
         Optional<List<X509Certificate>> authorities = read(authorityField, authorityFile, Pem::certificates);
         if (!WatchedFiles.openToAll(List.of(keyFile)).isEmpty()) {
-            problem(section + "key", keyFile, "everybody on this machine may read it: chmod o-r " + keyFile);
+            problem(section + "key", keyFile, "the key is world-readable: chmod o-r " + keyFile);
         }
         chain.map(all -> all.getFirst().getNotAfter().toInstant())
                 .filter(end -> end.isBefore(now))
                 .ifPresent(end -> problem(
                         certificateField,
                         certificateFile,
-                        "it has ended at %s: 'lbctl ca renew' renews it".formatted(end)));
+                        "expired at %s: renew it with 'lbctl ca renew'".formatted(end)));
         if (chain.isEmpty() || key.isEmpty() || authorities.isEmpty()) {
             return Optional.empty();
         }
@@ -84,7 +84,7 @@ public final class CredentialCheck {
         });
     }
 
-    /** What reads a file's content. */
+    /** Parses a file's content. */
     private interface Form<T> {
         T of(byte[] content) throws GeneralSecurityException;
     }

@@ -14,20 +14,20 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the node's key to each handshake. A handshake asks for the certificate and for the key one after the other: both come
- * from the identity that it began with, which is why the one before is kept.
+ * A key manager whose identity can be replaced. A handshake fetches the certificate and the key in separate calls, so
+ * the previous identity is kept to give both from the same one.
  */
 final class CurrentKey extends X509ExtendedKeyManager {
     private final AtomicReference<Pair> pair;
 
-    /** The two latest identities, by the number that is their alias. */
+    /** The two latest identities. The number is the alias of the current one. */
     private record Pair(long number, ServerIdentity current, Optional<ServerIdentity> before) {}
 
     CurrentKey(ServerIdentity first) {
         pair = new AtomicReference<>(new Pair(0, first, Optional.empty()));
     }
 
-    /** Uses another identity for handshakes that begin from now on. */
+    /** Uses another identity for new handshakes. */
     void become(ServerIdentity next) {
         pair.updateAndGet(old -> new Pair(old.number() + 1, next, Optional.of(old.current())));
     }
@@ -80,7 +80,7 @@ final class CurrentKey extends X509ExtendedKeyManager {
         return identity(alias).map(ServerIdentity::key).orElse(null);
     }
 
-    /** Whom a node calls has the same certificate shown as who calls it. */
+    /** A node presents the same certificate as a client and as a server. */
     private @Nullable String alias(String[] keyTypes) {
         return Arrays.stream(keyTypes)
                 .map(this::alias)

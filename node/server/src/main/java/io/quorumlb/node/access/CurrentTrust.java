@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Checks certificates by what is trusted at the time. */
+/** A trust manager that delegates to the current CAs. */
 final class CurrentTrust extends X509ExtendedTrustManager {
     private final Supplier<X509ExtendedTrustManager> current;
 
@@ -46,7 +46,7 @@ final class CurrentTrust extends X509ExtendedTrustManager {
     }
 
     private static CertificateException notAClient() {
-        return new CertificateException("a node's API calls nobody");
+        return new CertificateException("the API makes no outgoing connections");
     }
 
     @Override

@@ -9,19 +9,19 @@ import io.grpc.protobuf.StatusProto;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Role;
 
-/** What callers are told who may not call. */
+/** Builds the errors for calls that fail authentication, authorisation or a quota. */
 final class Denial {
     private static final String DOMAIN = "quorumlb";
 
     private Denial() {}
 
-    /** Returns the error for a caller that has not said who it is. */
+    /** Returns the error for an unauthenticated caller. */
     static StatusRuntimeException unauthenticated(String reason) {
         return StatusProto.toStatusRuntimeException(Status.newBuilder()
                 .setCode(Code.UNAUTHENTICATED_VALUE)
                 .setMessage(reason
-                        + "; say who you are by a certificate of this node's client CA (lbctl: --tls-cert, --tls-key) "
-                        + "or by a token (lbctl: --token-file; over HTTP and gRPC: authorization: Bearer TOKEN)")
+                        + "; authenticate with a certificate from this node's client CA (lbctl: --tls-cert, --tls-key) "
+                        + "or with a token (lbctl: --token-file; HTTP and gRPC: authorization: Bearer TOKEN)")
                 .addDetails(Any.pack(ErrorInfo.newBuilder()
                         .setReason("UNAUTHENTICATED")
                         .setDomain(DOMAIN)
@@ -29,11 +29,11 @@ final class Denial {
                 .build());
     }
 
-    /** Returns the error for a caller whose role is less than the call takes. */
+    /** Returns the error for a caller whose role is insufficient. */
     static StatusRuntimeException denied(Caller caller, String method, Role needed) {
         return StatusProto.toStatusRuntimeException(Status.newBuilder()
                 .setCode(Code.PERMISSION_DENIED_VALUE)
-                .setMessage("'%s' has the role %s, %s takes the role %s: use a certificate or token of that role"
+                .setMessage("'%s' has role %s, but %s requires role %s: use a certificate or token with that role"
                         .formatted(caller.name(), caller.role().word(), method, needed.word()))
                 .addDetails(Any.pack(ErrorInfo.newBuilder()
                         .setReason("ROLE")
@@ -45,28 +45,27 @@ final class Denial {
                 .build());
     }
 
-    /** Returns the error for a caller that has as many calls under way as it may. */
+    /** Returns the error for a caller that has reached its limit of concurrent calls. */
     static StatusRuntimeException busy(Caller caller) {
         return exhausted(
                 "TOO_MANY_CALLS",
-                "'%s' has as many calls under way as this node serves at once for one caller, or for all with the role %s: wait until some have ended, or ask another node"
+                "too many concurrent calls from '%s', or from all callers with role %s: wait for some to finish, or use another node"
                         .formatted(caller.name(), caller.role().word()));
     }
 
-    /** Returns the error for a caller whose requests are long, and many. */
+    /** Returns the error for a caller whose requests in progress are too large in total. */
     static StatusRuntimeException requestsWait(Caller caller) {
         return exhausted(
                 "TOO_LONG_REQUESTS",
-                "the requests of '%s' that this node is working on are together as long as it takes from one caller, or from all with the role %s: wait until some have ended, or ask another node"
+                "the requests in progress from '%s', or from all callers with role %s, exceed this node's size limit: wait for some to finish, or use another node"
                         .formatted(caller.name(), caller.role().word()));
     }
 
-    /** Returns the error for a caller that lets answers wait. */
+    /** Returns the error for a caller that does not read its responses. */
     static StatusRuntimeException answersWait(Caller caller) {
         return exhausted(
                 "ANSWERS_NOT_TAKEN",
-                "too much that this node has answered to '%s' has not been taken: take it, then ask again"
-                        .formatted(caller.name()));
+                "too many unread responses for '%s': read them, then retry".formatted(caller.name()));
     }
 
     private static StatusRuntimeException exhausted(String reason, String message) {

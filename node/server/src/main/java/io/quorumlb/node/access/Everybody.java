@@ -6,7 +6,7 @@ import io.quorumlb.consensus.model.Role;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 
-/** Access is open: nobody is asked who it is, and everybody may do everything. */
+/** Treats every caller as an anonymous administrator. */
 record Everybody() implements Recognition {
     private static final String NAME = "anyone";
 

@@ -2,7 +2,7 @@ package io.quorumlb.node.access;
 
 import java.util.concurrent.TimeUnit;
 
-/** Looks at files every two seconds, on a thread of its own. */
+/** Polls files every two seconds on its own thread. */
 final class FileWatch implements AutoCloseable {
     private static final int LOOK_SECONDS = 2;
 
@@ -12,7 +12,7 @@ final class FileWatch implements AutoCloseable {
         this.thread = thread;
     }
 
-    /** Prepares to look; nothing is looked at before {@link #start}. */
+    /** Creates a poller that is idle until {@link #start}. */
     static FileWatch of(String name, Runnable look) {
         return new FileWatch(Thread.ofVirtual().name(name).unstarted(() -> follow(look)));
     }

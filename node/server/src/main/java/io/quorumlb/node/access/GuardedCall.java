@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** A call of somebody who has said who it is: served if the role is enough; noted if it is refused, or a write that failed. */
+/** A call by an authenticated caller. Checks the caller's role, and audits rejections and failed writes. */
 final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private static final int MESSAGE_MAX = 300;
     private static final int REQUEST_ID_MAX = 64;
@@ -37,32 +37,32 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final Supplier<Recognition.Found> recognizer;
     private final OpenCalls calls;
 
-    /** Cancelled when the call is ended here: what works or waits for it stops. */
+    /** Cancelled when this class ends the call, which stops the handler's work. */
     private final Context.CancellableContext work = Context.current().withCancellation();
 
     private volatile Optional<Asked> asked = Optional.empty();
 
-    /** Set once the call has been closed here: what its handler says afterwards has nobody to hear it. */
+    /** Set once the call is closed. Later output of the handler is dropped. */
     private volatile boolean closed;
 
     /**
-     * What came with the request.
+     * The details of the received request.
      *
-     * @param author who asked for what
-     * @param needed the role that this takes
-     * @param write what it says of itself; empty if the call writes nothing
+     * @param author the caller, method and object
+     * @param needed the required role
+     * @param write the write options; empty for a read
      */
     private record Asked(Authorship author, Role needed, Optional<WriteOptions> write) {}
 
     /**
-     * Guards a call.
+     * Wraps a call.
      *
-     * @param caller who makes it
-     * @param recognizer finds out again who makes it
-     * @param self the answering node
-     * @param refused takes what is refused
-     * @param held what the call holds of the node
-     * @param calls has the call while it lasts
+     * @param caller the authenticated caller
+     * @param recognizer authenticates the caller again
+     * @param self this node
+     * @param refused the audit of rejected calls
+     * @param held the resources that the call holds
+     * @param calls tracks the call while it is open
      */
     GuardedCall(
             ServerCall<Q, R> call,
@@ -82,7 +82,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         this.refused = refused;
     }
 
-    /** Returns the listener that looks at the request before the handler gets it. */
+    /** Returns a listener that authorises the request before passing it to the handler. */
     Listener<Q> guard(Listener<Q> handler) {
         calls.add(this);
         return new Gate(handler);
@@ -125,7 +125,9 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         held.answered();
     }
 
-    /** Ends the call if who has made it may not make it any more. A write goes on: its caller has to hear what became of it. */
+    /**
+     * Ends a read whose caller is no longer authorised. A write continues, because its caller must learn the outcome.
+     */
     void askAgain() {
         asked.filter(what -> !closed && what.needed() == Role.VIEWER)
                 .flatMap(what -> notAllowedNow(what.needed()))
@@ -138,7 +140,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private Optional<StatusRuntimeException> notAllowedNow(Role needed) {
         return switch (recognizer.get()) {
             case Recognition.Found.Unknown(String reason) ->
-                Optional.of(Denial.unauthenticated("this call was allowed when it began and is no more: " + reason));
+                Optional.of(Denial.unauthenticated("the call's credentials are no longer valid: " + reason));
             case Recognition.Found.Known(var now) ->
                 now.role().covers(needed)
                         ? Optional.empty()
@@ -162,7 +164,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                 .build();
     }
 
-    /** Lets a request through if the caller's role is enough for it. */
+    /** Passes a request on if the caller's role is sufficient. */
     private final class Gate extends SimpleForwardingServerCallListener<Q> {
         private boolean shut;
 

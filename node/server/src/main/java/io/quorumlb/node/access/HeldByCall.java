@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 
 /**
- * What one call holds of the node: a place among the calls, one among requests on their way, the bytes of its request, and those of
- * answers that its caller has not taken. Who takes too long for the request or for an answer loses its connection.
+ * The resources that one call holds: a call slot, a slot for receiving, its request bytes and its unread response
+ * bytes. A caller that is too slow to send the request or to read the response loses its connection.
  */
 final class HeldByCall {
     private final Caller caller;
@@ -50,7 +50,7 @@ final class HeldByCall {
         }
     }
 
-    /** Keeps the bytes of a request for the call; returns false if its caller has too many in work. */
+    /** Reserves the request's bytes. Returns false if the caller's quota is exhausted. */
     synchronized boolean request(long size) {
         arrived();
         boolean room = !ended && requests.take(caller, size);
@@ -59,11 +59,11 @@ final class HeldByCall {
     }
 
     /**
-     * An answer is to be sent.
+     * Reserves the bytes of a response.
      *
      * @param size in bytes
-     * @param othersTaken true if the caller has taken those before
-     * @return false if the caller lets too much wait
+     * @param othersTaken true if the caller has read all earlier responses
+     * @return false if the caller has too many unread responses
      */
     synchronized boolean answer(long size, boolean othersTaken) {
         if (othersTaken) {
@@ -74,7 +74,7 @@ final class HeldByCall {
         return room;
     }
 
-    /** Nothing more is sent: the rest is up to the caller. */
+    /** Marks the response as complete and starts the caller's time to read it. */
     synchronized void answered() {
         arrived();
         if (!ended) {
@@ -82,7 +82,7 @@ final class HeldByCall {
         }
     }
 
-    /** The caller has taken all, or has gone. */
+    /** Releases everything, once the caller has read the response or disconnected. */
     synchronized void end() {
         arrived();
         if (!ended) {

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files with a node's certificate, its key and the authorities that it trusts. New content is used for handshakes from then
- * on, and content that cannot be used leaves what was before. One thread at a time looks.
+ * Loads and reloads a node's certificate, key and trusted CAs. New content applies to new handshakes; invalid content
+ * leaves the previous identity in use. Only one thread may poll at a time.
  */
 final class IdentityFiles {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityFiles.class);
@@ -23,26 +23,26 @@ final class IdentityFiles {
     private final CurrentKey key;
 
     /**
-     * Where the files are.
+     * The paths of the files.
      *
-     * @param certificate the node's own, PEM, its chain behind it
-     * @param key of the certificate, PEM (PKCS #8)
-     * @param authorities certificates that sign those of others, PEM
-     * @param authoritiesField what the configuration calls the last one
+     * @param certificate the node's certificate followed by its chain, PEM
+     * @param key the private key, PEM
+     * @param authorities the trusted CAs, PEM
+     * @param authoritiesField the configuration field of the CA file, for messages
      */
     record Places(Path certificate, Path key, Path authorities, String authoritiesField) {}
 
-    /** What a certificate must be fit for. */
+    /** An additional requirement on the identity. */
     interface Check {
-        /** Throws, saying what is wrong, if it is not. */
+        /** Throws if the identity does not meet the requirement. */
         void of(ServerIdentity identity) throws GeneralSecurityException;
     }
 
     /**
      * Reads the files.
      *
-     * @param clock says whether a new certificate is still good
-     * @throws IOException naming the file that cannot be used, and why
+     * @param clock used to reject a new certificate that has expired
+     * @throws IOException if a file cannot be used; names the file and the reason
      */
     IdentityFiles(Places places, Check check, Supplier<Instant> clock) throws IOException {
         this.places = places;
@@ -52,17 +52,17 @@ final class IdentityFiles {
         key = new CurrentKey(read());
     }
 
-    /** Returns what hands the node's key to handshakes. */
+    /** Returns the key manager. */
     CurrentKey key() {
         return key;
     }
 
-    /** Returns what the files had when they were good last. */
+    /** Returns the last valid identity. */
     ServerIdentity current() {
         return key.current();
     }
 
-    /** Looks at the files once; returns true if they have something new that is used from now on. */
+    /** Polls the files once. Returns true if a new identity is now in use. */
     boolean look() {
         if (!files.changed()) {
             return false;
@@ -70,13 +70,12 @@ final class IdentityFiles {
         try {
             ServerIdentity next = read();
             if (next.notAfter().isBefore(clock.get())) {
-                throw new IOException(
-                        "certificate %s: it has ended at %s".formatted(places.certificate(), next.notAfter()));
+                throw new IOException("certificate %s: expired at %s".formatted(places.certificate(), next.notAfter()));
             }
             key.become(next);
             return true;
         } catch (IOException e) {
-            LOG.error("new certificate files are not used, those from before stay: {}", e.getMessage());
+            LOG.error("ignoring the new certificate files and keeping the previous ones: {}", e.getMessage());
             return false;
         }
     }
@@ -95,7 +94,7 @@ final class IdentityFiles {
         }
     }
 
-    /** What reads a file's content. */
+    /** Parses a file's content. */
     private interface Form<T> {
         T of(byte[] content) throws GeneralSecurityException;
     }

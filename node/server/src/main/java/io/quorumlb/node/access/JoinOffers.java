@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Encrypted credentials for hosts that are to become nodes. An offer is served once. It ends after {@link #KEPT}, and when its node joins,
- * is removed or is replaced. Thread-safe.
+ * Encrypted credentials for hosts that are about to join. An offer is served once. It expires after {@link #KEPT}, or
+ * when its node joins, is removed or is replaced. Thread-safe.
  */
 public final class JoinOffers {
     /** The lifetime of an offer. */
@@ -37,7 +37,10 @@ public final class JoinOffers {
     private int port;
     private Consumer<AuditRecord> audit = _ -> {};
 
-    /** The offer is valid while all of {@code awaited} are committed unchanged; {@code locked} is empty once it was served. */
+    /**
+     * The offer is valid while all of {@code awaited} are committed unchanged. {@code locked} is empty once the offer
+     * has been served.
+     */
     private record Offer(long since, List<ClusterNode> awaited, ByteString locked) {}
 
     /** Creates an empty store with a monotonic clock in nanoseconds. */
@@ -70,7 +73,7 @@ public final class JoinOffers {
         }
         if (locked.isEmpty() || locked.size() > BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "locked has %d bytes, 1..%d expected".formatted(locked.size(), BYTES_MAX));
+                    "locked has %d bytes, expected 1..%d".formatted(locked.size(), BYTES_MAX));
         }
         var offer = new Offer(nanoTime.getAsLong(), awaited(request.getNode()), locked);
         expire();
@@ -101,9 +104,9 @@ public final class JoinOffers {
     }
 
     /**
-     * Returns an offer and ends it; empty if it is unknown or has ended.
+     * Returns an offer and invalidates it; empty if it is unknown or no longer valid.
      *
-     * @param address of the client, for the audit
+     * @param address the client's address, for the audit
      */
     public synchronized Optional<byte[]> take(String name, String address) {
         expire();

@@ -3,7 +3,7 @@ package io.quorumlb.node.access;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The calls that are under way: a token or a certificate may end before a call does. Safe from any thread. */
+/** The calls in progress, tracked because a token or certificate may be revoked before a call ends. Thread-safe. */
 final class OpenCalls {
     private final Set<GuardedCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
 
@@ -15,7 +15,7 @@ final class OpenCalls {
         calls.remove(call);
     }
 
-    /** Ends those whose callers may not make them any more. */
+    /** Ends the calls whose callers are no longer authorised. */
     void askAgain() {
         calls.forEach(GuardedCall::askAgain);
     }

@@ -43,7 +43,7 @@ import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How the nodes reach each other, for the log and for gossip: in plain text, by mutual TLS, or by both while they change over. */
+/** Transport security between nodes, for Raft and gossip: plain text, mutual TLS, or both during a migration. */
 public final class PeerAccess implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAccess.class);
     private static final String RAFT = "raft";
@@ -56,7 +56,7 @@ public final class PeerAccess implements AutoCloseable {
     private final Optional<PeerFiles> files;
     private final Consumer<RefusedPeer> refused;
     private volatile SortedSet<NodeId> nodes;
-    /** Where the nodes' logs listen. */
+    /** The nodes by Raft address. */
     private volatile SortedMap<String, NodeId> logs = Collections.unmodifiableSortedMap(new TreeMap<>());
 
     private PeerAccess(Optional<PeerFiles> files, SortedSet<NodeId> nodes, Consumer<RefusedPeer> refused) {
@@ -66,14 +66,14 @@ public final class PeerAccess implements AutoCloseable {
     }
 
     /**
-     * Opens the access that the settings ask for; says in the log if it is plain text.
+     * Sets up peer security, and logs a warning if it is plain text.
      *
      * @param settings empty for plain text
-     * @param self this node, whose id the certificate must have
-     * @param nodes all nodes of the cluster, until {@link #follow} says otherwise
-     * @param ends is told again and again when the certificate ends; never without one
-     * @param refused is told who was refused for its certificate, or for having none; from many threads, must not block
-     * @throws IOException naming the file that cannot be used, and why
+     * @param self this node, which the certificate must name
+     * @param nodes the cluster's nodes, until {@link #follow} replaces them
+     * @param ends periodically receives the certificate's expiry; never called without TLS
+     * @param refused receives peers with a missing or invalid certificate; called from many threads, must not block
+     * @throws IOException if a file cannot be used; names the file and the reason
      */
     public static PeerAccess open(
             Optional<PeerSettings> settings,
@@ -87,26 +87,26 @@ public final class PeerAccess implements AutoCloseable {
                 : Optional.empty();
         if (files.isEmpty()) {
             LOG.warn(
-                    "nodes speak plain text with each other, and whoever reaches the ports raft and peer is taken for one: "
-                            + "the configuration has no section 'peers'");
+                    "traffic between nodes is plain text, and any client that reaches the raft and peer ports is trusted as a node: "
+                            + "the configuration has no 'peers' section");
         }
         return new PeerAccess(files, Collections.unmodifiableSortedSet(new TreeSet<>(nodes)), refused);
     }
 
-    /** Returns how far this node has changed over to TLS. */
+    /** Returns this node's stage in the migration to TLS. */
     public PeerTls tls() {
         return files.map(PeerFiles::tls).orElse(PeerTls.OFF);
     }
 
-    /** Returns the files with secrets that everybody on this machine may read. */
+    /** Returns the secret files that are world-readable. */
     public List<Path> readableSecrets() {
         return files.map(PeerFiles::openToAll).orElseGet(List::of);
     }
 
     /**
-     * Returns how the log is secured; empty for plain text.
+     * Returns the TLS settings of the Raft port; empty for plain text.
      *
-     * @param addresses where the nodes' logs listen, {@code host:port}
+     * @param addresses the nodes' Raft addresses, {@code host:port}
      */
     public Optional<RaftTls> log(SortedMap<NodeId, String> addresses) {
         follow(addresses);
@@ -117,7 +117,10 @@ public final class PeerAccess implements AutoCloseable {
                 session -> certified(session).filter(node -> isCurrentHost(session, node))));
     }
 
-    /** Makes the Raft port reject {@link ReplacedHosts}, by the committed nodes; the supplier returns none while they may be stale. */
+    /**
+     * Makes the Raft port reject {@link ReplacedHosts}. The supplier returns the committed nodes, or none while they
+     * may be stale.
+     */
     public void rejectReplacedHosts(Supplier<Map<NodeId, ClusterNode>> committedNodes) {
         committed = committedNodes;
     }
@@ -143,7 +146,7 @@ public final class PeerAccess implements AutoCloseable {
         }
     }
 
-    /** From now on these are the nodes of the cluster, and their logs listen there, {@code host:port}. */
+    /** Replaces the cluster's nodes and their Raft addresses, {@code host:port}. */
     public void follow(SortedMap<NodeId, String> addresses) {
         SortedMap<String, NodeId> byAddress = new TreeMap<>();
         addresses.forEach((node, address) -> byAddress.put(address, node));
@@ -155,10 +158,13 @@ public final class PeerAccess implements AutoCloseable {
         return new PeerTrust(known::current, known.connections(), stranger(port), called, port, refused);
     }
 
-    /** A log may well call itself. A node that does not belong to the cluster yet asks at the other port for it, and gets no further. */
+    /**
+     * Returns the membership check of a port. The Raft port accepts members only, including this node. The peer port
+     * also accepts a node that is not a member yet, which may only query the membership there.
+     */
     private Function<NodeId, String> stranger(String port) {
         return port.equals(RAFT)
-                ? node -> nodes.contains(node) ? "" : "which is none of the nodes %s".formatted(nodes)
+                ? node -> nodes.contains(node) ? "" : "which is not among the nodes %s".formatted(nodes)
                 : _ -> "";
     }
 
@@ -166,7 +172,7 @@ public final class PeerAccess implements AutoCloseable {
         return engine.getPeerHost() + ":" + engine.getPeerPort();
     }
 
-    /** Returns how this node connects to the peer port of another one. */
+    /** Returns the credentials for connecting to another node's peer port. */
     public ChannelCredentials toward(NodeId peer) {
         return files.filter(known -> known.tls().spoken())
                 .map(known -> TlsChannelCredentials.newBuilder()
@@ -176,24 +182,24 @@ public final class PeerAccess implements AutoCloseable {
                 .orElseGet(InsecureChannelCredentials::create);
     }
 
-    /** Returns how connections to this node's own peer port are taken. */
+    /** Returns the server credentials of this node's peer port. */
     public ServerCredentials port() {
         return files.map(known -> TlsOrPlainText.credentials(
                         known.tls(), known.key(), trust(known, _ -> Optional.empty(), "peer"), refused))
                 .orElseGet(InsecureServerCredentials::create);
     }
 
-    /** Returns the service; while it serves a call, {@link #certifiedCaller} and {@link #callerAddress} know who makes it. */
+    /** Wraps the service so that {@link #certifiedCaller} and {@link #callerAddress} work during its calls. */
     public static ServerServiceDefinition naming(BindableService service) {
         return ServerInterceptors.intercept(service, new Naming());
     }
 
-    /** Returns the node whose certificate the connection of the present call has shown; empty in plain text. */
+    /** Returns the node named in the current call's client certificate; empty in plain text. */
     public static Optional<NodeId> certifiedCaller() {
         return Optional.ofNullable(CERTIFIED.get());
     }
 
-    /** Returns where the present call comes from, {@code host:port}. */
+    /** Returns the current call's remote address, {@code host:port}. */
     public static String callerAddress() {
         return Optional.ofNullable(ADDRESS.get()).orElse("");
     }
@@ -202,12 +208,12 @@ public final class PeerAccess implements AutoCloseable {
         try {
             return certificate(session).map(CertifiedName::node);
         } catch (IllegalArgumentException _) {
-            // The handshake lets nobody through who has no node's name.
+            // The handshake has already rejected certificates that name no node.
             return Optional.empty();
         }
     }
 
-    /** Stops looking at the files; connections go on. */
+    /** Stops polling the files. Open connections are not affected. */
     @Override
     public void close() {
         files.ifPresent(PeerFiles::close);

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files that a node and its peers know each other by, looked at again and again. */
+/** The certificate, key and CAs for mutual TLS between nodes, reloaded when the files change. */
 final class PeerFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerFiles.class);
 
@@ -36,12 +36,12 @@ final class PeerFiles implements AutoCloseable {
     }
 
     /**
-     * Reads the files and looks at them from now on.
+     * Reads the files and starts polling them.
      *
-     * @param self whose certificate it must be
-     * @param clock says whether a certificate is still good
-     * @param ends is told now and at each look when the certificate ends
-     * @throws IOException naming the file that cannot be used, and why
+     * @param self the node that the certificate must name
+     * @param clock used to check the certificate's expiry
+     * @param ends receives the certificate's expiry, now and after each poll
+     * @throws IOException if a file cannot be used; names the file and the reason
      */
     static PeerFiles open(PeerSettings settings, NodeId self, Supplier<Instant> clock, Consumer<Instant> ends)
             throws IOException {
@@ -52,7 +52,10 @@ final class PeerFiles implements AutoCloseable {
         return files;
     }
 
-    /** Peers would refuse it, each in its own log: better said here, before it is used. */
+    /**
+     * Checks the certificate as a peer would, so that the error appears on this node and before the certificate is
+     * used.
+     */
     static void requireNode(ServerIdentity identity, NodeId self, Instant now) throws GeneralSecurityException {
         NodeId named;
         try {
@@ -62,7 +65,7 @@ final class PeerFiles implements AutoCloseable {
         }
         if (!named.equals(self)) {
             throw new GeneralSecurityException(
-                    "the certificate is that of node '%s', this is '%s'".formatted(named, self));
+                    "the certificate is for node '%s', but this is node '%s'".formatted(named, self));
         }
         if (identity.notAfter().isAfter(now)) {
             X509Certificate[] chain = identity.chain().toArray(X509Certificate[]::new);
@@ -72,7 +75,7 @@ final class PeerFiles implements AutoCloseable {
         }
     }
 
-    /** Looks at the files once. */
+    /** Polls the files once. */
     void look() {
         if (identity.look()) {
             said();
@@ -82,16 +85,14 @@ final class PeerFiles implements AutoCloseable {
     }
 
     private void said() {
-        LOG.info("certificate for peers in use not-after={} tls={}", notAfter(), settings.tls());
-        openToAll()
-                .forEach(file -> LOG.warn(
-                        "everybody on this machine may read {}, which has secrets in it: chmod o-r {}", file, file));
+        LOG.info("peer certificate in use not-after={} tls={}", notAfter(), settings.tls());
+        openToAll().forEach(file -> LOG.warn("{} contains secrets and is world-readable: chmod o-r {}", file, file));
         if (notAfter().isBefore(clock.get())) {
-            LOG.error("the certificate for peers has ended: they refuse it until the files have another one");
+            LOG.error("the peer certificate has expired: other nodes will reject it until it is replaced");
         }
     }
 
-    /** Returns the files with secrets that everybody on this machine may read. */
+    /** Returns the secret files that are world-readable. */
     List<Path> openToAll() {
         return WatchedFiles.openToAll(List.of(settings.key()));
     }

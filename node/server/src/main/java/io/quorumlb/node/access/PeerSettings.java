@@ -4,11 +4,12 @@ import io.quorumlb.consensus.model.PeerTls;
 import java.nio.file.Path;
 
 /**
- * What a node and its peers know each other by.
+ * The settings of mutual TLS between nodes.
  *
- * @param certificate the node's own, PEM, its chain behind it: CN is its id, one OU is {@code quorumlb-node}
- * @param key of the certificate, PEM (PKCS #8)
- * @param ca certificates that sign those of nodes, PEM
- * @param tls how far the node has changed over; not {@link PeerTls#OFF}
+ * @param certificate the node's certificate followed by its chain, PEM; CN is the node ID and one OU is {@code
+ *     quorumlb-node}
+ * @param key the private key, PEM
+ * @param ca the CAs that sign node certificates, PEM
+ * @param tls the stage of the migration to TLS; not {@link PeerTls#OFF}
  */
 public record PeerSettings(Path certificate, Path key, Path ca, PeerTls tls) {}

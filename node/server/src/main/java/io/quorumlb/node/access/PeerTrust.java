@@ -14,9 +14,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Knows the nodes of the cluster by their certificates, as far as they are trusted at the time. Who calls must be one of
- * them, who is called must be the one that was meant. What it throws has no cause: its message says all, and is what operators
- * of both nodes are told.
+ * Verifies node certificates against the current CAs. A client must pass the membership check, and a server must be the
+ * node that was dialled. Its exceptions have no cause, because their message is shown to the operators of both nodes.
  */
 final class PeerTrust extends X509ExtendedTrustManager {
     private static final int SUBJECT_MAX = 200;
@@ -29,14 +28,14 @@ final class PeerTrust extends X509ExtendedTrustManager {
     private final Consumer<RefusedPeer> refused;
 
     /**
-     * Makes the trust.
+     * Creates a trust manager.
      *
-     * @param identity what the node's files have now
-     * @param connections gets to know those that were trusted
-     * @param stranger says why a node of this name may not call, or nothing
-     * @param called says which node a connection is meant to lead to; empty if its address is none of theirs
-     * @param port to which the connections lead, as {@link RefusedPeer} has it
-     * @param refused is told who was called and is not the one that was meant. Who calls is told by the port
+     * @param identity supplies the current identity and CAs
+     * @param connections records the accepted connections
+     * @param stranger returns the reason why a node may not connect, or an empty string
+     * @param called returns the node that a connection should lead to; empty if the address is not a node's
+     * @param port the port name, as in {@link RefusedPeer}
+     * @param refused receives rejected servers; the port itself reports rejected clients
      */
     PeerTrust(
             Supplier<ServerIdentity> identity,
@@ -59,7 +58,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         NodeId node = node(chain);
         String objection = stranger.apply(node);
         if (!objection.isEmpty()) {
-            throw new CertificateException("its certificate is that of node '%s', %s".formatted(node, objection));
+            throw new CertificateException("its certificate is for node '%s', %s".formatted(node, objection));
         }
         connections.add(engine, chain);
     }
@@ -81,8 +80,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
         requireSigned(chain, () -> identity.get().trust().checkServerTrusted(chain, type));
         NodeId node = node(chain);
         if (!meant.equals(Optional.of(node))) {
-            throw new CertificateException("its certificate is that of node '%s', %s was called"
-                    .formatted(node, meant.map(id -> "node '%s'".formatted(id)).orElse("an address of no node")));
+            throw new CertificateException("its certificate is for node '%s', but the connection was made to %s"
+                    .formatted(node, meant.map(id -> "node '%s'".formatted(id)).orElse("an unknown address")));
         }
     }
 
@@ -107,7 +106,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         try {
             return CertifiedName.node(chain[0]);
         } catch (IllegalArgumentException e) {
-            var said = new CertificateException("its certificate says no node's name: " + e.getMessage());
+            var said = new CertificateException("its certificate names no node: " + e.getMessage());
             said.addSuppressed(e);
             throw said;
         }
@@ -134,10 +133,13 @@ final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     private static CertificateException withoutEngine() {
-        return new CertificateException("nodes are checked by the connection's engine only");
+        return new CertificateException("node certificates can only be checked with an SSLEngine");
     }
 
-    /** Names none: nodes have one certificate, and the list would tell strangers of the cluster. */
+    /**
+     * Returns no issuers: a node has only one certificate, and the list would identify the cluster to unauthenticated
+     * clients.
+     */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return new X509Certificate[0];

@@ -10,14 +10,14 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads what stands in PEM files. Complaints never have what is in a file. */
+/** Parses PEM files. Errors never quote a file's content. */
 final class Pem {
     private Pem() {}
 
     /**
-     * Returns the certificates of a file, in its order; at least one.
+     * Returns a file's certificates in order; at least one.
      *
-     * @throws GeneralSecurityException saying what is wrong
+     * @throws GeneralSecurityException if the file is invalid
      */
     static List<X509Certificate> certificates(byte[] file) throws GeneralSecurityException {
         List<X509Certificate> certificates = new ArrayList<>();
@@ -26,15 +26,15 @@ final class Pem {
             certificates.add((X509Certificate) certificate);
         }
         if (certificates.isEmpty()) {
-            throw new GeneralSecurityException("it has no certificate (-----BEGIN CERTIFICATE-----)");
+            throw new GeneralSecurityException("no certificate found (-----BEGIN CERTIFICATE-----)");
         }
         return certificates;
     }
 
     /**
-     * Returns the private key of a file.
+     * Returns a file's private key.
      *
-     * @throws GeneralSecurityException saying what is wrong
+     * @throws GeneralSecurityException if the file is invalid
      */
     static PrivateKey key(byte[] file) throws GeneralSecurityException {
         return PemKeys.read(file);

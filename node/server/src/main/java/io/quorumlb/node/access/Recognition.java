@@ -5,30 +5,30 @@ import io.quorumlb.consensus.model.Caller;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 
-/** Finds out who calls. */
+/** Authenticates API callers. */
 sealed interface Recognition permits AccessFiles, Everybody {
-    /** The header of HTTP and gRPC that a token comes in. */
+    /** The HTTP and gRPC header that carries a token. */
     Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** What was found. */
+    /** The result of an authentication. */
     sealed interface Found {
-        /** It is somebody. */
+        /** The caller is authenticated. */
         record Known(Caller caller) implements Found {}
 
         /**
-         * It cannot be said who it is.
+         * The caller could not be authenticated.
          *
-         * @param reason for people; without anything secret
+         * @param reason a message for the caller, free of secrets
          */
         record Unknown(String reason) implements Found {}
     }
 
     /**
-     * Returns who makes a call.
+     * Authenticates a call.
      *
-     * @param headers of the call
-     * @param session of its connection; empty without TLS
-     * @param address where it came from, printable ASCII, at most 64 characters
+     * @param headers the call's headers
+     * @param session the connection's TLS session; empty without TLS
+     * @param address the remote address, printable ASCII, at most 64 characters
      */
     Found who(Metadata headers, Optional<SSLSession> session, String address);
 }

@@ -11,18 +11,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node has refused since its start, and writes that failed: the latest {@value #COUNT_MAX} kinds of them. The same from
- * the same caller is one record with a count, and a caller has {@value #SHARE_MAX} records at most: who tries much pushes out only
- * its own. Who is unknown is told apart by address. Safe from any thread.
+ * The in-memory audit of rejected calls and failed writes: the latest {@value #COUNT_MAX} distinct records. Repeats by
+ * one caller increment a count. A caller has at most {@value #SHARE_MAX} records, so a noisy caller evicts only its
+ * own. Unauthenticated callers are distinguished by address. Thread-safe.
  */
 final class RefusedCalls {
-    /** Most records. */
+    /** The most records. */
     static final int COUNT_MAX = 1_000;
 
-    /** Most records of one caller. */
+    /** The most records per caller. */
     static final int SHARE_MAX = 100;
 
-    /** Most lines in the log in a minute; the audit has the rest. */
+    /** The most log lines per minute. The audit still records the rest. */
     static final int LINES_MAX = 60;
 
     private static final long MINUTE_MILLIS = 60_000;
@@ -37,18 +37,18 @@ final class RefusedCalls {
     private long sequence;
 
     /**
-     * Makes an empty memory.
+     * Creates an empty audit.
      *
-     * @param millis the clock for people, milliseconds since 1970
+     * @param millis the wall clock, in milliseconds since 1970
      */
     RefusedCalls(LongSupplier millis) {
         this.millis = millis;
     }
 
     /**
-     * Notes one call, and says so in the log the first, tenth, hundredth ... time.
+     * Records a call, and logs its 1st, 10th, 100th, ... occurrence.
      *
-     * @param refused without time, sequence and count
+     * @param refused the record, without time, sequence and count
      */
     void note(AuditRecord refused) {
         AuditRecord kind = kind(refused);
@@ -81,7 +81,10 @@ final class RefusedCalls {
         }
     }
 
-    /** The oldest record goes: of the caller if it has more than its share, else of all. */
+    /**
+     * Evicts the caller's oldest record if the caller is over its limit, or else the oldest of all if the audit is
+     * full.
+     */
     private void makeRoom(String caller) {
         boolean tooMany = shares.merge(caller, 1, Integer::sum) > SHARE_MAX;
         if (tooMany || records.size() > COUNT_MAX) {
@@ -107,7 +110,7 @@ final class RefusedCalls {
         return lines <= LINES_MAX;
     }
 
-    /** The port of a client is another one each time; a sentence may have numbers in it. */
+    /** Returns the key for counting repeats. It omits the client port, the message and the request ID, which vary. */
     private static AuditRecord kind(AuditRecord refused) {
         String address = refused.getAddress();
         int port = address.lastIndexOf(':');
@@ -126,7 +129,7 @@ final class RefusedCalls {
         return rest == 1;
     }
 
-    /** Returns the records in no order that counts. */
+    /** Returns the records in no particular order. */
     synchronized List<AuditRecord> records() {
         return new ArrayList<>(records.values());
     }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads from any request what it is about, for records: names only, nothing else of its content. */
+/** Extracts the object that a request addresses, for the audit. Reads only names, no other content. */
 final class RequestSubject {
     private static final List<String> NAMES =
             List.of("pool", "member", "listener", "segment", "name", "node", "id", "to");
@@ -17,7 +17,7 @@ final class RequestSubject {
 
     private RequestSubject() {}
 
-    /** Returns the names of what the request is about, for example web/be1, or a revision; empty if it names nothing. */
+    /** Returns the object's name, for example web/be1, or a revision; empty if the request names nothing. */
     static String of(Message request) {
         List<String> names = names(request);
         if (names.isEmpty()) {
@@ -45,7 +45,7 @@ final class RequestSubject {
         List<String> names = new ArrayList<>();
         for (String name : NAMES) {
             FieldDescriptor field = message.getDescriptorForType().findFieldByName(name);
-            // The segment of a member is where it is, not what it is called.
+            // A member's segment is its location, not part of its name.
             boolean place = name.equals("segment") && !names.isEmpty();
             if (field != null && field.getJavaType() == JavaType.STRING && !field.isRepeated() && !place) {
                 String value = (String) message.getField(field);
@@ -57,7 +57,7 @@ final class RequestSubject {
         return names;
     }
 
-    /** Returns what a write says of itself; empty if the request is of a call that writes nothing. */
+    /** Returns the request's write options; empty for a read. */
     static Optional<WriteOptions> options(Message request) {
         FieldDescriptor field = request.getDescriptorForType().findFieldByName(OPTIONS);
         return field != null && isMessage(field) && request.getField(field) instanceof WriteOptions options

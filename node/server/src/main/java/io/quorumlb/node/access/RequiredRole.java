@@ -9,7 +9,7 @@ import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.proto.v1.AccessProto;
 import java.util.Map;
 
-/** Which role a call takes, as the proto files say; where they say nothing it is the highest. */
+/** Reads the role that a call requires from the proto options. The default is admin. */
 final class RequiredRole {
     private static final String REFLECTION = "grpc.reflection.v1.ServerReflection";
 
@@ -19,19 +19,19 @@ final class RequiredRole {
         if (method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier proto) {
             return proto.getMethodDescriptor();
         }
-        throw new IllegalArgumentException("method %s is in no proto file".formatted(method.getFullMethodName()));
+        throw new IllegalArgumentException("method %s has no proto descriptor".formatted(method.getFullMethodName()));
     }
 
-    /** Returns the role that a call takes by itself. */
+    /** Returns the role that a method requires. */
     static Role of(MethodDescriptor method) {
         if (method.getService().getFullName().equals(REFLECTION)) {
-            // It says what the proto files say, to whoever is known.
+            // Reflection only exposes the public schema, so any authenticated caller may use it.
             return Role.VIEWER;
         }
         return role(method.getOptions().getExtension(AccessProto.requiredRole));
     }
 
-    /** Returns the role that a call with this request takes. */
+    /** Returns the role that a method requires for this request. */
     static Role of(MethodDescriptor method, Message request) {
         Role needed = of(method);
         for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {

@@ -7,24 +7,27 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 
-/** How many calls of one role are answered at once: however many viewers ask, an administrator waits for none of them. */
+/** Limits concurrent calls per role, so that viewers cannot make an administrator wait. */
 public final class RoleTurns {
     private final Map<Role, Semaphore> turns = new EnumMap<>(Role.class);
 
-    /** Makes so many turns for each role. */
+    /** Creates the given number of permits for each role. */
     public RoleTurns(int atOnce) {
         for (Role role : Role.values()) {
             turns.put(role, new Semaphore(atOnce, true));
         }
     }
 
-    /** Waits for a turn of the present call's role; who is unknown is served like an administrator. The caller gives it back. */
+    /**
+     * Acquires a permit of the current caller's role, or of admin outside an authenticated call. The caller must
+     * release it.
+     */
     public Semaphore acquire() throws InterruptedException {
         Role role = AskedCall.author()
                 .map(Authorship::caller)
                 .map(caller -> caller.role())
                 .orElse(Role.ADMIN);
-        Semaphore turn = Objects.requireNonNull(turns.get(role), "every role has one");
+        Semaphore turn = Objects.requireNonNull(turns.get(role), "every role has a semaphore");
         turn.acquire();
         return turn;
     }

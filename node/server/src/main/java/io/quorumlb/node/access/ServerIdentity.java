@@ -16,7 +16,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** A node's certificate with its key, and whose clients it trusts: what the files had at one time. */
+/** A node's certificate, private key and trusted CAs, as loaded at one time. */
 final class ServerIdentity {
     private static final int REMEMBERED_MAX = 256;
 
@@ -32,11 +32,11 @@ final class ServerIdentity {
     }
 
     /**
-     * Returns the identity.
+     * Creates an identity.
      *
-     * @param chain the node's certificate first
+     * @param chain the certificate chain, the node's certificate first
      * @param clientCas at least one
-     * @throws GeneralSecurityException if the key is not that of the certificate
+     * @throws GeneralSecurityException if the key does not match the certificate
      */
     static ServerIdentity of(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> clientCas)
             throws GeneralSecurityException {
@@ -62,7 +62,7 @@ final class ServerIdentity {
             pair = checking.verify(signing.sign());
         }
         if (!pair) {
-            throw new GeneralSecurityException("the key is not that of the certificate");
+            throw new GeneralSecurityException("the key does not match the certificate");
         }
     }
 
@@ -71,7 +71,7 @@ final class ServerIdentity {
         try {
             store.load(null, null);
         } catch (IOException e) {
-            throw new GeneralSecurityException("an empty key store cannot be made", e);
+            throw new GeneralSecurityException("cannot create an empty key store", e);
         }
         for (int i = 0; i < authorities.size(); i++) {
             store.setCertificateEntry("ca-" + i, authorities.get(i));
@@ -107,10 +107,11 @@ final class ServerIdentity {
     }
 
     /**
-     * Checks a client's certificate again: its connection may be older than this identity, and than the certificate's end.
+     * Verifies a client certificate again, because its connection may have outlived the certificate or the CA that was
+     * trusted at the handshake.
      *
-     * @param client its certificate first
-     * @throws CertificateException saying what is wrong
+     * @param client the chain, the client's certificate first
+     * @throws CertificateException if it is expired or untrusted
      */
     void requireTrusted(X509Certificate[] client) throws CertificateException {
         client[0].checkValidity();

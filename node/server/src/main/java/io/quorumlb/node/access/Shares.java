@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Something of which a node has only so much. No caller can take all of it, nor can all callers of one role: viewers together get
- * half, operators and viewers three quarters, so that there is always some left for an administrator. Safe from any thread.
+ * A bounded resource with quotas per caller and per role. All viewers together get half, and operators and viewers
+ * together three quarters, so that some is always left for an administrator. Thread-safe.
  */
 final class Shares {
     private final long all;
@@ -21,7 +21,7 @@ final class Shares {
         this.all = all;
     }
 
-    /** Returns how much one caller of the role may have. */
+    /** Returns the quota of one caller with the role. */
     long most(Role role) {
         return role == Role.VIEWER ? all / 4 : all / 2;
     }
@@ -34,10 +34,10 @@ final class Shares {
         };
     }
 
-    /** Takes an amount for the caller; returns false, and takes nothing, if that is more than its share. */
+    /** Acquires an amount for the caller. Returns false and acquires nothing if that would exceed a quota. */
     synchronized boolean take(Caller caller, long amount) {
         long own = byCaller.getOrDefault(who(caller), 0L);
-        // The first may be of any size, else some could never be served.
+        // A caller's first acquisition is exempt from its quota, or large requests could never be served.
         boolean tooMuch = own > 0 && own + amount > most(caller.role());
         if (tooMuch || takenUpTo(caller.role()) + amount > mostTogether(caller.role())) {
             return false;
@@ -47,7 +47,7 @@ final class Shares {
         return true;
     }
 
-    /** Takes one for the caller as soon as there is one for it; returns false if there was none in time. */
+    /** Waits for one unit. Returns false on timeout. */
     synchronized boolean awaitOne(Caller caller, Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         while (!take(caller, 1)) {
@@ -55,13 +55,13 @@ final class Shares {
             if (left <= 0) {
                 return false;
             }
-            // A millisecond more, since zero would wait for ever.
+            // One more millisecond, because wait(0) never times out.
             wait(TimeUnit.NANOSECONDS.toMillis(left) + 1);
         }
         return true;
     }
 
-    /** Gives back what the caller had taken. */
+    /** Releases an amount that the caller acquired. */
     synchronized void give(Caller caller, long amount) {
         byCaller.computeIfPresent(who(caller), (_, own) -> own > amount ? own - amount : null);
         byRole.merge(caller.role(), -amount, Long::sum);
@@ -75,7 +75,9 @@ final class Shares {
                 .sum();
     }
 
-    /** Where access is open all callers have one name: they are told apart by where they are. */
+    /**
+     * With open access all callers are administrators of the same name, so administrators are distinguished by address.
+     */
     private static String who(Caller caller) {
         String address = caller.address();
         int port = address.lastIndexOf(':');

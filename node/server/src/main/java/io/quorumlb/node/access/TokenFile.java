@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tokens and whom they stand for: lines {@code NAME ROLE SHA256}, the digest of the token in 64 hexadecimal digits. The file
- * never has a token itself. Empty lines, and those that begin with #, say nothing.
+ * The token file: lines of {@code NAME ROLE SHA256}, where the last field is the token's digest in 64 hexadecimal
+ * digits. The file never contains a token. Empty lines and lines that start with # are ignored.
  */
 final class TokenFile {
-    /** Most tokens of a file. */
+    /** The most tokens in a file. */
     static final int COUNT_MAX = 1_000;
 
     private static final int DIGEST_BYTES = 32;
@@ -40,16 +40,16 @@ final class TokenFile {
         this.tokens = List.copyOf(tokens);
     }
 
-    /** Returns a file that has no token. */
+    /** Returns a file without tokens. */
     static TokenFile empty() {
         return new TokenFile(List.of());
     }
 
     /**
-     * Reads a file.
+     * Parses a file.
      *
-     * @throws IllegalArgumentException naming the line and what is wrong with it, never the digest: somebody may have written
-     *     the token there
+     * @throws IllegalArgumentException naming the line and the problem, but never the digest field, which may hold a
+     *     token by mistake
      */
     static TokenFile parse(String text) {
         List<Token> tokens = new ArrayList<>();
@@ -63,7 +63,7 @@ final class TokenFile {
             try {
                 Token token = token(content);
                 if (tokens.stream().anyMatch(other -> MessageDigest.isEqual(other.digest, token.digest))) {
-                    throw new IllegalArgumentException("the same token stands in a line before");
+                    throw new IllegalArgumentException("the same token appears on an earlier line");
                 }
                 tokens.add(token);
             } catch (IllegalArgumentException e) {
@@ -80,7 +80,7 @@ final class TokenFile {
         String[] fields = line.split("\\s+", -1);
         if (fields.length != 3) {
             throw new IllegalArgumentException(
-                    "%d fields: NAME ROLE SHA256 expected, and no spaces in any of them".formatted(fields.length));
+                    "%d fields: expected NAME ROLE SHA256, without spaces inside a field".formatted(fields.length));
         }
         Role role = role(fields[1]);
         // Checks the name.
@@ -95,7 +95,7 @@ final class TokenFile {
             }
         }
         throw new IllegalArgumentException(
-                "role '%s': viewer, operator or admin expected".formatted(PlainText.of(word, 20)));
+                "role '%s' is invalid: expected viewer, operator or admin".formatted(PlainText.of(word, 20)));
     }
 
     private static byte[] digest(String hex) {
@@ -103,19 +103,19 @@ final class TokenFile {
             try {
                 return HexFormat.of().parseHex(hex);
             } catch (IllegalArgumentException _) {
-                // Said below, without it.
+                // Reported below, without quoting the field.
             }
         }
         throw new IllegalArgumentException(
-                "the third field is not a SHA-256 of 64 hexadecimal digits (sha256sum of the token without a line end makes one)");
+                "the third field is not a SHA-256 of 64 hexadecimal digits (run sha256sum on the token without a trailing newline)");
     }
 
-    /** Returns how many tokens are good. */
+    /** Returns the number of tokens. */
     int size() {
         return tokens.size();
     }
 
-    /** Returns whom a token stands for; takes as long for any token. */
+    /** Returns the caller that a token belongs to. Runs in constant time. */
     Optional<Caller> find(String presented, String address) {
         byte[] digest = sha256(presented);
         Optional<Token> found = Optional.empty();

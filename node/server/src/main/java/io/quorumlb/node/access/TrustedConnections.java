@@ -11,11 +11,11 @@ import javax.net.ssl.X509TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connections to and from other nodes, with the certificates for which they were trusted. */
+/** The open connections to and from other nodes, with their certificate chains. */
 final class TrustedConnections {
     private static final Logger LOG = LoggerFactory.getLogger(TrustedConnections.class);
 
-    /** An engine is kept by its connection only. */
+    /** Weak keys: only its connection keeps an engine alive. */
     private final Map<SSLEngine, X509Certificate[]> open = new WeakHashMap<>();
 
     synchronized void add(SSLEngine engine, X509Certificate[] chain) {
@@ -23,8 +23,8 @@ final class TrustedConnections {
     }
 
     /**
-     * Ends the connections whose certificates nobody vouches for any more. One whose certificate has only run out goes on: a
-     * cluster must not fall apart at midnight.
+     * Closes the connections whose CA is no longer trusted. A certificate that has merely expired keeps its connection,
+     * so that an expiry does not break up a running cluster.
      */
     synchronized void endUntrusted(X509TrustManager trust, Instant now) {
         Iterator<Map.Entry<SSLEngine, X509Certificate[]>> left = open.entrySet().iterator();
@@ -33,9 +33,9 @@ final class TrustedConnections {
             X509Certificate[] chain = connection.getValue();
             if (chain[0].getNotAfter().toInstant().isAfter(now) && !trusted(trust, chain)) {
                 LOG.warn(
-                        "connection ended: its authority is trusted no more peer={}",
+                        "closed a connection whose CA is no longer trusted peer={}",
                         chain[0].getSubjectX500Principal());
-                // What is written next takes the connection down.
+                // The next write closes the connection.
                 connection.getKey().closeOutbound();
                 left.remove();
             }

@@ -12,7 +12,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Files that belong together, and whether their content has changed since it was read. One thread at a time. */
+/** A group of files whose content is checked for changes. Not thread-safe. */
 final class WatchedFiles {
     private static final int BYTES_MAX = 1 << 20;
 
@@ -23,7 +23,7 @@ final class WatchedFiles {
         this.files = List.copyOf(files);
     }
 
-    /** Returns true if the content, or why it cannot be read, is another than when it was looked at last. */
+    /** Returns true if the content, or the read error, has changed since the last check. */
     boolean changed() {
         byte[] now;
         try {
@@ -39,7 +39,7 @@ final class WatchedFiles {
     /**
      * Reads the files.
      *
-     * @throws IOException naming the one that cannot be read
+     * @throws IOException naming the unreadable file
      */
     List<byte[]> read() throws IOException {
         List<byte[]> contents = contents();
@@ -47,7 +47,7 @@ final class WatchedFiles {
         return contents;
     }
 
-    /** Returns those of the files that everybody on this machine may read. */
+    /** Returns the files that are world-readable. */
     static List<Path> openToAll(List<Path> files) {
         return files.stream().filter(WatchedFiles::openToAll).toList();
     }
@@ -56,7 +56,7 @@ final class WatchedFiles {
         try {
             return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
         } catch (IOException | UnsupportedOperationException _) {
-            // Whoever reads it says what is wrong with it.
+            // The code that reads the file reports the error.
             return false;
         }
     }

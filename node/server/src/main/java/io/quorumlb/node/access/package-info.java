@@ -1,4 +1,4 @@
-/** Who calls, what a call takes, and what became of calls that were refused; certificates and tokens on files. */
+/** Authentication, authorisation, quotas and the audit of rejected calls; loading of certificates and tokens. */
 @NullMarked
 package io.quorumlb.node.access;
 

@@ -16,14 +16,14 @@ import java.util.function.LongSupplier;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The committed state in parts that fit into an answer. All parts are of one moment: it is written down when the first is asked for, and kept
- * until nobody has asked for a minute.
+ * Serves the committed state in pages that fit into a response. All pages come from one snapshot, which is taken for
+ * the first page and cached until it has been unused for a minute.
  */
 public final class StateParts {
-    /** Clients of gRPC take 4 MiB unless they are told otherwise. */
+    /** gRPC clients accept 4 MiB by default. */
     private static final int PART_BYTES = 2 << 20;
 
-    /** More at once would only cost memory; who comes back for an older one begins again. */
+    /** The most cached snapshots. A client whose snapshot was evicted starts over. */
     private static final int KEPT = 2;
 
     private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(1);
@@ -33,7 +33,7 @@ public final class StateParts {
     private final Deque<Written> written = new ArrayDeque<>();
     private long number;
 
-    /** The state as it was when somebody asked. */
+    /** A serialised snapshot. */
     private static final class Written {
         private final long number;
         private final BackupResponse head;
@@ -49,9 +49,9 @@ public final class StateParts {
     }
 
     /**
-     * Holds nothing yet.
+     * Creates an empty pager.
      *
-     * @param nanoTime any clock that goes on, in nanoseconds
+     * @param nanoTime a monotonic clock, in nanoseconds
      */
     public StateParts(LongSupplier nanoTime) {
         this(nanoTime, PART_BYTES);
@@ -63,9 +63,9 @@ public final class StateParts {
     }
 
     /**
-     * Returns the first part of the state.
+     * Returns the first page of the state.
      *
-     * @param caveat what to know of it, for people; empty if it is as new as any
+     * @param caveat a warning for the operator; empty if the state is known to be current
      */
     public BackupResponse first(NodeState state, String caveat) {
         ClusterState cluster = state.cluster();
@@ -95,10 +95,10 @@ public final class StateParts {
     }
 
     /**
-     * Returns the next part.
+     * Returns the next page.
      *
-     * @param token of the answer before
-     * @return empty if it is no longer here, or never was
+     * @param token the page token of the previous response
+     * @return empty if the token is unknown or has expired
      */
     public synchronized Optional<BackupResponse> next(String token) {
         forget();
@@ -134,7 +134,7 @@ public final class StateParts {
         try (var out = new GZIPOutputStream(compressed)) {
             out.write(snapshot);
         } catch (IOException e) {
-            throw new UncheckedIOException("memory takes what is written", e);
+            throw new UncheckedIOException("writing to memory cannot fail", e);
         }
         return compressed.toByteString();
     }

@@ -1,4 +1,4 @@
-/** What is committed, handed out in parts to who keeps it. */
+/** Serves the committed state to backup clients, page by page. */
 @NullMarked
 package io.quorumlb.node.backup;
 

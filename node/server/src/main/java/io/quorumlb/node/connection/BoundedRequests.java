@@ -24,25 +24,28 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 
 /**
- * Services that read a request only once it is known how much it holds. An empty part of a message takes two bytes on the wire and a
- * hundred in memory: without a bound a few requests of the permitted length fill the heap, before anybody asks who sent them.
+ * Wraps services so that a request's submessages are counted before it is parsed. An empty submessage takes two bytes
+ * on the wire and a hundred in memory, so a few requests of permitted size could fill the heap before their sender is
+ * authenticated.
  */
 public final class BoundedRequests {
-    /** Most messages within a request, and fields that are not known here. */
+    /** The most submessages and unknown fields in a request. */
     public static final int PARTS_MAX = 500_000;
 
     private static final int DEPTH_MAX = 64;
 
-    /** Shorter ones cannot hold much. */
+    /** Shorter requests cannot contain enough to matter. */
     private static final int SMALL = 64 << 10;
 
-    /** Long ones are made one after the other, so that they are judged before the next ones fill the memory. */
+    /**
+     * Large requests are parsed one at a time, so that each is checked against the quotas before the next takes memory.
+     */
     private final Semaphore turns = new Semaphore(1, true);
 
-    /** Makes the bounds of one port. */
+    /** Creates the limits of one port. */
     public BoundedRequests() {}
 
-    /** Returns the same service, whose callers get INVALID_ARGUMENT for a request that cannot be read or holds too much. */
+    /** Wraps a service. A request that is malformed or too complex fails with INVALID_ARGUMENT. */
     public ServerServiceDefinition of(ServerServiceDefinition service) {
         var methods = service.getMethods().stream().map(this::bounded).toList();
         ServiceDescriptor before = service.getServiceDescriptor();
@@ -55,14 +58,14 @@ public final class BoundedRequests {
     }
 
     /**
-     * Counts the parts of a message without making any of them.
+     * Counts a message's parts without parsing them into objects.
      *
      * @param like a message or builder of the same type
-     * @throws InvalidProtocolBufferException if it has more than {@value #PARTS_MAX}, or is no message
+     * @throws InvalidProtocolBufferException if it has more than {@value #PARTS_MAX} parts or is malformed
      */
     public static void check(byte[] message, MessageOrBuilder like) throws InvalidProtocolBufferException {
         if (message.length <= SMALL) {
-            // Nor is its description loaded, which takes a while at the first call.
+            // This also avoids loading the descriptor, which is slow on the first call.
             return;
         }
         try {
@@ -84,7 +87,7 @@ public final class BoundedRequests {
             parts += message || field == null ? 1 : 0;
             if (parts > PARTS_MAX || depth > DEPTH_MAX) {
                 throw new InvalidProtocolBufferException(
-                        "it has more than %d parts, or is nested deeper than %d: send less at a time"
+                        "it has more than %d parts, or is nested deeper than %d: split the request"
                                 .formatted(PARTS_MAX, DEPTH_MAX));
             }
             if (message) {
@@ -92,7 +95,7 @@ public final class BoundedRequests {
                 parts = count(in, field.getMessageType(), depth + 1, parts);
                 in.popLimit(outer);
             } else if (!in.skipField(tag)) {
-                throw new InvalidProtocolBufferException("a group ends that has not begun");
+                throw new InvalidProtocolBufferException("unmatched end-group tag");
             }
         }
         return parts;
@@ -107,7 +110,7 @@ public final class BoundedRequests {
                 });
     }
 
-    /** Takes requests as they come. */
+    /** Passes requests through as bytes. */
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] value) {
@@ -124,11 +127,11 @@ public final class BoundedRequests {
         }
     }
 
-    /** A call as its method knows it. */
+    /** A call with its original method descriptor. */
     private static final class ParsedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private final MethodDescriptor<Q, A> method;
 
-        @SuppressWarnings("unchecked") // The type of requests is that of the method only, which is replaced.
+        @SuppressWarnings("unchecked") // The request type appears only in the method descriptor, which is replaced.
         ParsedCall(ServerCall<byte[], A> call, MethodDescriptor<Q, A> method) {
             super((ServerCall<Q, A>) (ServerCall<?, A>) call);
             this.method = method;
@@ -141,7 +144,8 @@ public final class BoundedRequests {
 
         Q read(byte[] request) {
             var marshaller = (PrototypeMarshaller<Q>) method.getRequestMarshaller();
-            var prototype = (Message) Objects.requireNonNull(marshaller.getMessagePrototype(), "protobuf's has one");
+            var prototype = (Message)
+                    Objects.requireNonNull(marshaller.getMessagePrototype(), "a protobuf marshaller has a prototype");
             try {
                 check(request, prototype);
                 return marshaller.parse(new ByteArrayInputStream(request));
@@ -154,13 +158,13 @@ public final class BoundedRequests {
 
         private StatusRuntimeException unreadable(InvalidProtocolBufferException cause) {
             return Status.INVALID_ARGUMENT
-                    .withDescription("the request of %s cannot be read: %s"
-                            .formatted(method.getBareMethodName(), cause.getMessage()))
+                    .withDescription(
+                            "cannot parse the %s request: %s".formatted(method.getBareMethodName(), cause.getMessage()))
                     .asRuntimeException();
         }
     }
 
-    /** Hands requests on as messages. */
+    /** Parses requests and passes them to the handler. */
     private final class Reading<Q> extends ServerCall.Listener<byte[]> {
         private final ParsedCall<Q, ?> call;
         private final ServerCall.Listener<Q> handler;

@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads that serve calls of clients. They are the system's, not virtual ones: these give way to each other only when they wait,
- * so a call that computes would keep probes, peers and the lease waiting.
+ * Executors for client calls. They use platform threads: virtual threads yield only when they block, so a CPU-bound
+ * call would delay probes, gossip and the route lease.
  */
 public final class CallThreads {
     private static final Logger LOG = LoggerFactory.getLogger(CallThreads.class);
 
-    /** More calls than that are not served at once; what is refused needs a thread for a moment only. */
+    /** Above the limit of concurrent calls. A rejected call needs its thread only briefly. */
     private static final int THREADS_MAX = 1_200;
 
     private static final int IDLE_SECONDS = 30;
@@ -26,9 +26,9 @@ public final class CallThreads {
     private CallThreads() {}
 
     /**
-     * Returns a service that runs each task at once.
+     * Returns an executor that starts each task immediately.
      *
-     * @param name what the threads' names begin with
+     * @param name the prefix of the thread names
      */
     public static ExecutorService open(String name) {
         return new ThreadPoolExecutor(
@@ -42,10 +42,10 @@ public final class CallThreads {
     }
 
     /**
-     * Returns a service with one thread that computes, and gets little of a processor that others want. It must start no
-     * threads: these would get as little.
+     * Returns an executor with one low-priority thread for CPU-bound work. Its tasks must not start threads, which
+     * would inherit the priority.
      *
-     * @param name of the thread
+     * @param name the thread name
      */
     public static ExecutorService yielding(String name) {
         var one = new ThreadPoolExecutor(
@@ -66,11 +66,11 @@ public final class CallThreads {
         try {
             ThreadPriority.lower();
         } catch (LinuxException e) {
-            LOG.warn("a thread that should give way to others does not: {}", e.getMessage());
+            LOG.warn("cannot lower the thread's priority: {}", e.getMessage());
         }
     }
 
-    /** A task that nobody runs would leave its caller without an answer. */
+    /** Runs the task on a virtual thread, because dropping it would leave its caller without a response. */
     private static void beyond(Runnable task, ThreadPoolExecutor threads) {
         if (threads.isShutdown()) {
             throw new RejectedExecutionException("the node is stopping");

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** The connection that a gRPC call comes by. */
+/** The connection of a gRPC call. */
 public final class Connection {
     static final Attributes.Key<Connection> KEY = Attributes.Key.create("connection");
 
@@ -20,27 +20,27 @@ public final class Connection {
         this.address = address;
     }
 
-    /** Returns the connection of a call; empty if it came another way. */
+    /** Returns a call's connection; empty if the call did not arrive over gRPC. */
     public static Optional<Connection> of(Attributes call) {
         return Optional.ofNullable(call.get(KEY));
     }
 
-    /** Ends the connection, with all its calls, after the time, unless what is returned is cancelled before. */
+    /** Closes the connection and all its calls after the delay, unless the returned future is cancelled first. */
     public Future<?> endIn(Duration time) {
         return channel.eventLoop().schedule(() -> end(channel), time.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Returns where the client is. */
+    /** Returns the client's address. */
     InetAddress address() {
         return address;
     }
 
-    /** Ends the connection at once, with all its calls. */
+    /** Closes the connection and all its calls immediately. */
     void end() {
         end(channel);
     }
 
-    /** Ends a connection at once; closed in the usual way, gRPC would wait for what its client does not take. */
+    /** Closes a channel immediately. A graceful close would wait for the client to read pending data. */
     static void end(Channel channel) {
         channel.eventLoop().execute(() -> channel.unsafe().close(channel.newPromise()));
     }

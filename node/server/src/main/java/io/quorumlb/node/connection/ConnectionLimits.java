@@ -1,9 +1,10 @@
 package io.quorumlb.node.connection;
 
 /**
- * How many connections a port holds.
+ * The connection limits of a port.
  *
- * @param total most of all; one more from an address with few ends one of the address that has most
- * @param perAddress most from one address
+ * @param total the limit for all clients; at the limit, a connection from an address with few displaces one from the
+ *     address with the most
+ * @param perAddress the limit per client address
  */
 public record ConnectionLimits(int total, int perAddress) {}

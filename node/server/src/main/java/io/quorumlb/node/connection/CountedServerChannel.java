@@ -4,7 +4,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.List;
 
-/** Accepts only connections that its port has room for; others are closed before anything is kept for them. */
+/**
+ * A server channel that enforces its port's connection limits. Excess connections are closed before any state is
+ * allocated for them.
+ */
 final class CountedServerChannel extends NioServerSocketChannel {
     private final OpenConnections connections;
 

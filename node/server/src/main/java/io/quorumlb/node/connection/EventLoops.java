@@ -8,17 +8,17 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Threads that read and write the connections of some ports, and of no others: who keeps one port busy delays no other. */
+/** The I/O threads of one group of ports, so that load on one group does not delay another. */
 public final class EventLoops implements AutoCloseable {
     private static final Duration STOP_MAX = Duration.ofSeconds(1);
 
     private final MultiThreadIoEventLoopGroup group;
 
     /**
-     * Makes the threads; they start when they are needed.
+     * Creates the group. Threads start on demand.
      *
-     * @param name what their names begin with
-     * @param threads how many, at least one
+     * @param name the prefix of the thread names
+     * @param threads the number of threads, at least one
      */
     public EventLoops(String name, int threads) {
         group = new MultiThreadIoEventLoopGroup(
@@ -26,9 +26,9 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /**
-     * Has a port for gRPC served by these threads, within limits of its own.
+     * Configures a gRPC server to use these threads, with its own limits.
      *
-     * @param streamBytes most that all calls hold before their requests are there whole, see {@link OpenStreams}
+     * @param streamBytes the memory limit for incomplete requests, see {@link OpenStreams}
      */
     public NettyServerBuilder serving(NettyServerBuilder port, ConnectionLimits limits, long streamBytes) {
         var connections = new OpenConnections(limits);
@@ -39,18 +39,18 @@ public final class EventLoops implements AutoCloseable {
                 .addStreamTracerFactory(new OpenStreams(streamBytes));
     }
 
-    /** Returns what opens a port of another kind that these threads serve, within limits of its own. */
+    /** Returns a bootstrap for a TCP port on these threads, with its own limits. */
     public ServerBootstrap serving(ConnectionLimits limits) {
         var connections = new OpenConnections(limits);
         return new ServerBootstrap().group(group).channelFactory(() -> new CountedServerChannel(connections));
     }
 
-    /** Returns what opens a unix socket that these threads serve. */
+    /** Returns a bootstrap for a unix socket on these threads. */
     public ServerBootstrap servingLocally() {
         return new ServerBootstrap().group(group).channelFactory(NioServerDomainSocketChannel::new);
     }
 
-    /** Ends the threads; their ports must be closed before, and are let go of by the kernel only now. */
+    /** Stops the threads. Close their ports first; the kernel releases them only now. */
     @Override
     public void close() {
         var _ = group.shutdownGracefully(0, STOP_MAX.toMillis(), TimeUnit.MILLISECONDS)

@@ -9,20 +9,20 @@ import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
 
 /**
- * Whose process is at the other end of a unix socket: the kernel says so, so nobody needs to be asked.
+ * The user at the other end of a unix socket, as reported by the kernel.
  *
- * @param name as the machine knows the user; the number if it has no name
- * @param uid its number
+ * @param name the user name, or the uid if it has none
+ * @param uid the user ID
  */
 public record LocalUser(String name, long uid) {
     private static final Attributes.Key<LocalUser> KEY = Attributes.Key.create("local-user");
 
-    /** Returns who has made a call; empty if it did not come by a unix socket. */
+    /** Returns a call's local user; empty if the call did not arrive on a unix socket. */
     public static Optional<LocalUser> of(Attributes call) {
         return Optional.ofNullable(call.get(KEY));
     }
 
-    /** Returns the user behind a connection; empty if it is none by a unix socket. */
+    /** Returns a connection's peer user; empty if it is not a unix socket. */
     public static Optional<LocalUser> behind(Channel connection) {
         UnixDomainPrincipal principal =
                 connection.config().getOption(NioChannelOption.of(ExtendedSocketOptions.SO_PEERCRED));
@@ -33,10 +33,10 @@ public record LocalUser(String name, long uid) {
 
     private static long uid(String name) {
         return UserIds.of(name)
-                .orElseThrow(() -> new IllegalStateException("user '%s' has gone meanwhile".formatted(name)));
+                .orElseThrow(() -> new IllegalStateException("user '%s' no longer exists".formatted(name)));
     }
 
-    /** Adds the user to what a call knows of its connection. */
+    /** Adds the user to a call's attributes. */
     public Attributes.Builder addTo(Attributes.Builder attributes) {
         return attributes.set(KEY, this);
     }

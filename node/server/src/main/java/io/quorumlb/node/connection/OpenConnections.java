@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The open connections of one port, from the moment in which they are accepted. When the port is full, a newcomer from an address
- * with few connections takes the place of the oldest one from the address that has most: nobody keeps others out.
+ * Counts the connections of one port from the moment they are accepted. When the port is full, a connection from an
+ * address with few connections displaces the oldest one of the address with the most, so that no client can lock others
+ * out.
  */
 final class OpenConnections extends ServerTransportFilter {
     private final ConnectionLimits limits;
@@ -24,10 +25,10 @@ final class OpenConnections extends ServerTransportFilter {
         this.limits = limits;
     }
 
-    /** Returns true if the connection may stay; it is counted until it ends. */
+    /** Returns true if the connection is admitted. It is counted until it closes. */
     boolean admit(Channel connection) {
         if (!(connection.remoteAddress() instanceof InetSocketAddress from)) {
-            // It has ended already.
+            // Already closed.
             return false;
         }
         Optional<Map.Entry<InetSocketAddress, Channel>> displaced;
@@ -62,7 +63,7 @@ final class OpenConnections extends ServerTransportFilter {
 
     private synchronized void forget(Channel connection, InetSocketAddress from) {
         Map<InetSocketAddress, Channel> same = open.get(from.getAddress());
-        // The port of one that has been displaced may belong to another by now.
+        // Another connection may have reused the client port of a displaced one.
         if (same != null && same.remove(from, connection)) {
             count--;
             if (same.isEmpty()) {
@@ -76,7 +77,7 @@ final class OpenConnections extends ServerTransportFilter {
                 open.getOrDefault(from.getAddress(), Map.of()).get(from));
     }
 
-    /** Lets those who serve calls know the connection that these come by. */
+    /** Makes the connection available to call handlers. */
     @Override
     public Attributes transportReady(Attributes attributes) {
         return attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress from

@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the calls of one port hold before anybody has looked at a request: their streams, and the bytes of requests that are not there
- * whole. When that is too much, the address that has most of it loses the connection that has most. Whoever sends what it has begun
- * holds nothing.
+ * Limits the memory that a port's calls hold before their requests are complete: the streams and the partial request
+ * bytes. Over the limit, the address that holds the most loses its largest connection. The bytes of a complete request
+ * no longer count.
  */
 final class OpenStreams extends ServerStreamTracer.Factory {
-    /** A stream without a byte costs the node about as much. */
+    /** The approximate memory cost of an empty stream. */
     private static final int STREAM_BYTES = 16 << 10;
 
     private final long bytesMax;
@@ -23,9 +23,9 @@ final class OpenStreams extends ServerStreamTracer.Factory {
     private long bytes;
 
     /**
-     * Counts the streams of a port.
+     * Creates the limit of one port.
      *
-     * @param bytesMax most that they hold together, {@value #STREAM_BYTES} for each stream
+     * @param bytesMax the total limit, where each stream counts as {@value #STREAM_BYTES}
      */
     OpenStreams(long bytesMax) {
         this.bytesMax = bytesMax;
@@ -72,7 +72,7 @@ final class OpenStreams extends ServerStreamTracer.Factory {
         public synchronized void serverCallStarted(ServerCallInfo<?, ?> call) {
             if (!closed) {
                 connection = Connection.of(call.getAttributes());
-                // On a busy node much of the request is there before its call begins.
+                // On a busy node, much of the request arrives before its call starts.
                 connection.ifPresent(by -> add(by, STREAM_BYTES + arriving));
             }
         }

@@ -29,11 +29,11 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 
 /**
- * Takes TLS at the peer port and, while a cluster changes over, plain text as well: the first byte tells. The Raft port has the
- * same, written against the gRPC and the Netty that Ratis has for itself.
+ * Accepts TLS on the peer port and, during a migration, plain text too, by inspecting the first byte. The Raft port has
+ * an equivalent, written against Ratis' shaded gRPC and Netty.
  */
 public final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotiator {
-    /** A record of TLS that begins a handshake (RFC 8446, 5.1). */
+    /** The content type of a TLS handshake record (RFC 8446, 5.1). */
     private static final byte HANDSHAKE = 22;
 
     private static final String PORT = "peer";
@@ -52,17 +52,17 @@ public final class TlsOrPlainText implements InternalProtocolNegotiator.Protocol
                             SslProvider.JDK)
                     .build());
         } catch (SSLException e) {
-            throw new IllegalStateException("every JDK has TLS", e);
+            throw new IllegalStateException("every JDK supports TLS", e);
         }
     }
 
     /**
-     * Returns how a port for nodes takes connections.
+     * Returns the server credentials of the peer port.
      *
-     * @param stage whether plain text is taken as well
-     * @param key hands out this node's certificate
-     * @param trust knows the certificates of the other nodes
-     * @param refused is told whom the port has refused; from many threads, must not block
+     * @param stage whether plain text is accepted too
+     * @param key supplies this node's certificate
+     * @param trust verifies the other nodes' certificates
+     * @param refused receives rejected peers; called from many threads, must not block
      */
     public static ServerCredentials credentials(
             PeerTls stage, KeyManager key, TrustManager trust, Consumer<RefusedPeer> refused) {
@@ -89,7 +89,7 @@ public final class TlsOrPlainText implements InternalProtocolNegotiator.Protocol
         return String.valueOf(connection.channel().remoteAddress());
     }
 
-    /** Waits for the first byte, then gives way to what reads the rest. */
+    /** Inspects the first byte, then replaces itself with the TLS or plain-text handler. */
     private final class FirstByte extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler http;
         private ProtocolNegotiationEvent begun = InternalProtocolNegotiationEvent.getDefault();
@@ -120,7 +120,7 @@ public final class TlsOrPlainText implements InternalProtocolNegotiator.Protocol
             context.pipeline().addAfter(context.name(), null, next);
             context.fireUserEventTriggered(begun);
             if (handshake) {
-                // It is there since the event.
+                // The negotiation event has added the SslHandler.
                 String tls = context.pipeline().context(SslHandler.class).name();
                 context.pipeline().addAfter(tls, null, new HandshakeEnd());
             }
@@ -128,12 +128,12 @@ public final class TlsOrPlainText implements InternalProtocolNegotiator.Protocol
         }
     }
 
-    /** Tells of a handshake that has failed. */
+    /** Reports a failed handshake. */
     private final class HandshakeEnd extends ChannelInboundHandlerAdapter {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
             if (event instanceof SslHandshakeCompletionEvent end) {
-                // Whoever only goes away was not refused, and a slow one may come again.
+                // A disconnect or a timeout is not a rejection.
                 if (end.cause() instanceof SSLException && !(end.cause() instanceof SslHandshakeTimeoutException)) {
                     RefusedPeer.of(PORT, address(context), end.cause()).ifPresent(refused);
                 }

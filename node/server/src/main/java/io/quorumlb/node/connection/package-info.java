@@ -1,4 +1,4 @@
-/** Who is connected to the node's gRPC ports, within limits, and the threads that serve them. */
+/** Connection and request limits of the node's ports, and the threads that serve them. */
 @NullMarked
 package io.quorumlb.node.connection;
 

@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What one HTTP request is answered with. */
+/** An HTTP response. */
 public final class Answer {
     private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -22,11 +22,11 @@ public final class Answer {
     }
 
     /**
-     * Returns an answer.
+     * Creates a response.
      *
-     * @param status HTTP status, 200..599
-     * @param type media type of the body
-     * @param body copied
+     * @param status the HTTP status, 200..599
+     * @param type the body's media type
+     * @param body the body, which is copied
      */
     public static Answer of(int status, String type, byte[] body) {
         SortedMap<String, String> headers = new TreeMap<>();
@@ -34,17 +34,17 @@ public final class Answer {
         return new Answer(status, headers, body.clone());
     }
 
-    /** Returns an answer of text. */
+    /** Creates a text response. */
     static Answer text(int status, String type, String text) {
         return of(status, type, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns an answer of one line for people. */
+    /** Creates a plain-text response of one line. */
     static Answer line(int status, String line) {
         return text(status, TEXT, line + "\n");
     }
 
-    /** Returns the same answer with one more header. */
+    /** Returns a copy with one more header. */
     public Answer with(String name, String value) {
         SortedMap<String, String> more = new TreeMap<>(headers);
         more.put(name, value);

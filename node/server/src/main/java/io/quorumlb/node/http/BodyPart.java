@@ -5,7 +5,7 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.io.ByteArrayOutputStream;
 
-/** A piece of a request's body. */
+/** A chunk of a request body. */
 final class BodyPart {
     private final byte[] bytes;
     private final boolean last;
@@ -19,12 +19,12 @@ final class BodyPart {
         return new BodyPart(ByteBufUtil.getBytes(content.content()), content instanceof LastHttpContent);
     }
 
-    /** Adds the bytes to a body of at most so many. */
+    /** Appends the bytes to a body, up to its size limit. */
     void addTo(ByteArrayOutputStream body, int bytesMax) {
         body.write(bytes, 0, Math.min(bytes.length, bytesMax - body.size()));
     }
 
-    /** Returns true if none follows. */
+    /** Returns true if this is the last chunk. */
     boolean last() {
         return last;
     }

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Answers {@code GET /metrics} to those whom the node knows, on a port that is for other requests. */
+/** Serves {@code GET /metrics} to authenticated callers on the API port. */
 public final class GuardedMetrics implements Function<Request, Answer> {
     private static final String PATH = "/metrics";
     private static final int UNAUTHORIZED = 401;
@@ -14,11 +14,11 @@ public final class GuardedMetrics implements Function<Request, Answer> {
     private final Function<Request, Answer> others;
 
     /**
-     * Makes the page.
+     * Creates the handler.
      *
-     * @param metrics all meters in Prometheus' text format 0.0.4
-     * @param refusal says why the one who asks gets nothing; empty if it is known
-     * @param others answers all other requests
+     * @param metrics supplies all metrics in the Prometheus text format 0.0.4
+     * @param refusal returns the reason for rejecting a request; empty if the caller is authenticated
+     * @param others handles all other requests
      */
     public GuardedMetrics(
             Supplier<String> metrics, Function<Request, Optional<String>> refusal, Function<Request, Answer> others) {

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection: it takes a request, has it answered, and takes the next one. What comes is read piece by piece, when somebody wants
- * it, and whoever keeps the node waiting is cut off. All of it happens on the connection's event loop, but for the making of answers.
+ * One HTTP connection, which handles its requests one at a time. Input is read only on demand, and a client that is too
+ * slow is disconnected. Everything except the handler runs on the connection's event loop.
  */
 final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
@@ -42,7 +42,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final int INTERNAL_ERROR = 500;
     private static final int PART = 64 << 10;
 
-    /** How long what a client still sends is taken, so that it reads why nobody wants it. */
+    /** How long input is drained before closing, so that the client can read the error response. */
     private static final Duration PARTING = Duration.ofSeconds(1);
 
     private final Function<Request, Answer> answers;
@@ -50,7 +50,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final HttpLimits limits;
 
     private Await await = Await.NOTHING;
-    /** How much longer the client may keep the node waiting. */
+    /** The remaining time that the client may take. */
     private long patienceNanos;
 
     private long awaitsSince;
@@ -58,21 +58,21 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private CompletableFuture<BodyPart> part = new CompletableFuture<>();
     private boolean inputEnded;
 
-    /** The request in work. */
+    /** The state of the current request. */
     private boolean persistent;
 
     private boolean headOnly;
     private boolean waitsToGoOn;
     private boolean bodyEnded;
 
-    /** What the client is to send. */
+    /** The input that is expected next. */
     private enum Await {
         NOTHING,
         REQUEST,
         BODY,
-        /** What is left of a body that nobody reads. */
+        /** The unread rest of a body. */
         REST,
-        /** Whatever comes before the client goes. */
+        /** Any input until the client disconnects. */
         END
     }
 
@@ -92,7 +92,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         await = what;
         awaitsSince = System.nanoTime();
         cutIn(context, patienceNanos);
-        // What has come already is handed over at once.
+        // Buffered input is delivered synchronously.
         context.read();
         if (inputEnded && await != Await.NOTHING) {
             ended(context);
@@ -121,7 +121,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** What was read was not enough for a whole message: that ends the reading, too, but not what is awaited. */
+    /** Reads on if the input so far did not complete the expected message. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (await != Await.NOTHING) {
@@ -154,7 +154,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private void malformed(ChannelHandlerContext context, String reason) {
         persistent = false;
-        send(context, Answer.line(BAD_REQUEST, "this is no HTTP request: " + reason));
+        send(context, Answer.line(BAD_REQUEST, "malformed HTTP request: " + reason));
     }
 
     private Answer answer(Request request) {
@@ -162,11 +162,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             return answers.apply(request);
         } catch (RuntimeException e) {
             LOG.error("request failed path={}", request.path(), e);
-            return Answer.line(INTERNAL_ERROR, "this is a defect of the node; its log says more");
+            return Answer.line(INTERNAL_ERROR, "internal error; see the node's log");
         }
     }
 
-    /** Has the client asked for the next part of the body; from any thread. */
+    /** Requests the next chunk of the body. Callable from any thread. */
     private CompletableFuture<BodyPart> nextPart(ChannelHandlerContext context) {
         var asked = new CompletableFuture<BodyPart>();
         context.executor().execute(() -> {
@@ -188,13 +188,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private void take(ChannelHandlerContext context, Await awaited, HttpContent content) {
         bodyEnded |= content instanceof LastHttpContent;
         if (content.decoderResult().isFailure()) {
-            // What is left on the connection is no request.
+            // The remaining input cannot be parsed as a request.
             persistent = false;
             part.completeExceptionally(new IOException(content.decoderResult().cause()));
         } else if (awaited == Await.BODY) {
             part.complete(BodyPart.of(content));
         } else {
-            // Not at once: a body may have thousands of parts, each of which would be taken within the one before.
+            // Deferred, because a body of thousands of chunks would otherwise overflow the stack.
             context.executor().execute(() -> {
                 if (awaited == Await.REST && bodyEnded) {
                     nextRequest(context);
@@ -207,7 +207,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private void send(ChannelHandlerContext context, Answer answer) {
         cutIn(context, limits.answer().toNanos());
-        // A client that still waits to be told to go on may send its body or not.
+        // A client that still expects 100 Continue may or may not send its body.
         persistent &= !waitsToGoOn;
         var _ = context.write(head(answer));
         ChannelFuture sent = headOnly || answer.length() == 0
@@ -258,7 +258,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         super.userEventTriggered(context, event);
     }
 
-    /** Nothing more comes of what is awaited. */
+    /** Handles the end of input while more is expected. */
     private void ended(ChannelHandlerContext context) {
         cut.cancel(false);
         if (await == Await.BODY) {
@@ -275,7 +275,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void broken() {
-        part.completeExceptionally(new IOException("the connection ended"));
+        part.completeExceptionally(new IOException("the connection was closed"));
     }
 
     @Override
@@ -287,8 +287,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        // A client that has gone, or speaks something else.
-        LOG.debug("connection of {} ended", context.channel().remoteAddress(), cause);
+        // The client has disconnected or speaks another protocol.
+        LOG.debug("connection from {} closed", context.channel().remoteAddress(), cause);
         end(context);
     }
 }

@@ -34,10 +34,10 @@ import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 
 /**
- * A port that speaks HTTP/1.1. Every request is answered on a thread of its own.
+ * An HTTP/1.1 server on one port. Each request is handled on its own thread.
  *
- * <p>These are the system's threads: to read a request and to make a page is to compute, which would keep virtual ones, and so probes
- * and peers, waiting.
+ * <p>These are platform threads: parsing requests and rendering pages is CPU-bound and would delay virtual threads, and
+ * thereby probes and gossip.
  */
 public final class HttpEndpoint implements AutoCloseable {
     private static final int BACKLOG = 32;
@@ -58,33 +58,33 @@ public final class HttpEndpoint implements AutoCloseable {
     private HttpEndpoint() {}
 
     /**
-     * Opens the port for {@code GET /metrics}, {@code /healthz} (the process is alive) and {@code /readyz} (200 if the
-     * node takes traffic, else 503 with the reason).
+     * Opens a port for {@code GET /metrics}, {@code /healthz} (the process is alive) and {@code /readyz} (200 if the
+     * node is forwarding, else 503 with the reason).
      *
-     * @param addresses own addresses; never 0.0.0.0, since everybody who reaches the port is answered
-     * @param port 1..65535, or 0 for any free one on each address
-     * @param pages what is answered
-     * @throws IOException naming address and port if it cannot be opened; nothing stays open then
+     * @param addresses local addresses; never 0.0.0.0, because the port is unauthenticated
+     * @param port 1..65535, or 0 for a free port on each address
+     * @param pages supplies the responses
+     * @throws IOException if the port cannot be opened; names address and port, and leaves nothing open
      */
     public static HttpEndpoint start(SortedSet<Ipv4Address> addresses, int port, Pages pages) throws IOException {
         return start(addresses, port, new PageHandler(pages, System::nanoTime));
     }
 
-    /** Opens the port for plain text within the usual limits; else as the other one. */
+    /** Opens a plain-text port with the default limits. */
     public static HttpEndpoint start(SortedSet<Ipv4Address> addresses, int port, Function<Request, Answer> answers)
             throws IOException {
         return start(addresses, port, answers, Optional.empty(), HttpLimits.USUAL);
     }
 
     /**
-     * Opens the port on each address and answers from now on.
+     * Opens the port on each address and starts serving.
      *
-     * @param addresses own addresses; never 0.0.0.0, since everybody who reaches the port is answered
-     * @param port 1..65535, or 0 for any free one on each address
-     * @param answers called for each request, on its own thread; may block
-     * @param tls the node's side; clients may show certificates. Empty for plain text
-     * @param limits what clients can hold
-     * @throws IOException naming address and port if it cannot be opened; nothing stays open then
+     * @param addresses local addresses; never 0.0.0.0, which would expose the port on every network
+     * @param port 1..65535, or 0 for a free port on each address
+     * @param answers handles each request on its own thread; may block
+     * @param tls the server's TLS context, with optional client certificates; empty for plain text
+     * @param limits the client limits
+     * @throws IOException if the port cannot be opened; names address and port, and leaves nothing open
      */
     public static HttpEndpoint start(
             SortedSet<Ipv4Address> addresses,
@@ -111,9 +111,9 @@ public final class HttpEndpoint implements AutoCloseable {
         return loops.serving(limits.connections())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
-                // Nothing is read that nobody has asked for.
+                // Read only on demand.
                 .childOption(ChannelOption.AUTO_READ, false)
-                // Whoever has sent everything may say so, and still wants the answer.
+                // A client may shut down its output and still expect the response.
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
@@ -128,7 +128,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 });
     }
 
-    /** Has a connection speak HTTP/1.1, with bounds for all that it sends. */
+    /** Adds the HTTP/1.1 handlers, with size limits on all input. */
     static void speak(ChannelPipeline pipeline, HttpConnection connection) {
         pipeline.addLast(
                 new HttpServerCodec(new HttpDecoderConfig()
@@ -140,11 +140,11 @@ public final class HttpEndpoint implements AutoCloseable {
                 connection);
     }
 
-    /** Without TLS nothing is served here but the reason. */
+    /** Rejects plain-text requests with an explanation. */
     private static Answer overTls(Request request, Function<Request, Answer> answers) {
         return request.session().isPresent()
                 ? answers.apply(request)
-                : Answer.line(UPGRADE_REQUIRED, "this port speaks TLS: write https:// before the address")
+                : Answer.line(UPGRADE_REQUIRED, "this port requires TLS: use https://")
                         .with("Upgrade", "TLS/1.2, HTTP/1.1");
     }
 
@@ -167,7 +167,7 @@ public final class HttpEndpoint implements AutoCloseable {
         ChannelFuture opened = port.bind(at).awaitUninterruptibly();
         if (!opened.isSuccess()) {
             throw new IOException(
-                    "HTTP port %s:%d cannot be opened (%s): is another process using it, and is the address this host's?"
+                    "cannot open HTTP port %s:%d (%s): check that no other process uses it and that the address belongs to this host"
                             .formatted(
                                     at.getAddress().getHostAddress(),
                                     at.getPort(),
@@ -177,14 +177,14 @@ public final class HttpEndpoint implements AutoCloseable {
         return opened.channel();
     }
 
-    /** Returns where the endpoint listens, in the order of the addresses. */
+    /** Returns the bound addresses, in the order given. */
     public List<InetSocketAddress> listening() {
         return ports.stream()
                 .map(port -> (InetSocketAddress) port.localAddress())
                 .toList();
     }
 
-    /** Closes the port at once. */
+    /** Closes the port immediately. */
     @Override
     public void close() {
         ports.forEach(port -> port.close().awaitUninterruptibly());

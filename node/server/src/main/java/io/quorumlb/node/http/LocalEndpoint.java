@@ -27,7 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/** A unix socket that speaks HTTP/1.1, for users of this machine whom its permissions let in. */
+/** An HTTP/1.1 server on a unix socket, protected by the socket's file permissions. */
 public final class LocalEndpoint implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 64;
     private static final String PERMISSIONS = "rw-rw----";
@@ -45,12 +45,12 @@ public final class LocalEndpoint implements AutoCloseable {
     }
 
     /**
-     * Opens the socket, in place of one that nobody listens on any more. Only its owner and its group may open it.
+     * Opens the socket, replacing a stale one. Only its owner and its group may connect.
      *
-     * @param socket its path; its folder is made if only that is missing
-     * @param group who may open it; if the machine has no such group it stays that of the process
-     * @param answers called for each request, on its own thread; may block
-     * @throws IOException saying in one sentence why it cannot be opened
+     * @param socket the socket path; its directory is created if only that is missing
+     * @param group the group that may connect; if it does not exist, the process's group is kept
+     * @param answers handles each request on its own thread; may block
+     * @throws IOException if the socket cannot be opened
      */
     public static LocalEndpoint start(Path socket, String group, Function<Request, Answer> answers, HttpLimits limits)
             throws IOException {
@@ -71,29 +71,29 @@ public final class LocalEndpoint implements AutoCloseable {
         }
         if (!Files.readAttributes(socket, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
                 .isOther()) {
-            throw new IOException("%s is no socket: it is left as it is".formatted(socket));
+            throw new IOException("%s is not a socket and was left unchanged".formatted(socket));
         }
         try (var _ = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            throw new IOException("another process listens on %s".formatted(socket));
+            throw new IOException("another process is listening on %s".formatted(socket));
         } catch (SocketException _) {
-            // Its process has ended without taking it away.
+            // A stale socket of a process that has exited.
         }
     }
 
     private void open(String group, Function<Request, Answer> answers, HttpLimits limits) throws IOException {
         Path folder = Optional.ofNullable(socket.getParent())
-                .orElseThrow(() -> new IOException("%s is in no folder".formatted(socket)));
+                .orElseThrow(() -> new IOException("%s has no parent directory".formatted(socket)));
         if (!Files.exists(folder)) {
             Files.createDirectory(folder);
         }
-        // Under another name until nobody else can open it.
+        // Bind under a temporary name until the permissions are restricted.
         Path made = socket.resolveSibling(socket.getFileName() + ".new");
         Files.deleteIfExists(made);
         ChannelFuture opened =
                 serving(answers, limits).bind(UnixDomainSocketAddress.of(made)).awaitUninterruptibly();
         if (!opened.isSuccess()) {
             throw new IOException(
-                    "%s cannot be made: %s".formatted(made, opened.cause().getMessage()), opened.cause());
+                    "cannot create %s: %s".formatted(made, opened.cause().getMessage()), opened.cause());
         }
         port = Optional.of(opened.channel());
         Files.setPosixFilePermissions(made, PosixFilePermissions.fromString(PERMISSIONS));
@@ -108,7 +108,7 @@ public final class LocalEndpoint implements AutoCloseable {
                     made.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group);
             Files.getFileAttributeView(made, PosixFileAttributeView.class).setGroup(principal);
         } catch (UserPrincipalNotFoundException _) {
-            // Then it is for the owner, and for whoever is in the process's own group.
+            // The socket keeps the process's group.
         }
     }
 
@@ -138,7 +138,7 @@ public final class LocalEndpoint implements AutoCloseable {
         }
     }
 
-    /** Closes the socket and takes it away, unless another one stands there by now. */
+    /** Closes the socket and deletes it, unless another process has replaced it. */
     @Override
     public void close() {
         port.ifPresent(open -> open.close().awaitUninterruptibly());
@@ -146,7 +146,7 @@ public final class LocalEndpoint implements AutoCloseable {
             try {
                 Files.deleteIfExists(socket);
             } catch (IOException _) {
-                // Whoever opens it next finds nobody there.
+                // A stale socket only refuses connections.
             }
         }
         connections.close().awaitUninterruptibly();

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Answers {@code GET /join/NAME} to everybody: who does not have the token can do nothing with it. */
+/** Serves {@code GET /join/NAME} without authentication. An offer is useless without its token. */
 public final class OfferedPackets implements Function<Request, Answer> {
     private static final String PATH = "/join/";
     private static final int OK = 200;
@@ -14,10 +14,10 @@ public final class OfferedPackets implements Function<Request, Answer> {
     private final Function<Request, Answer> others;
 
     /**
-     * Makes the page.
+     * Creates the handler.
      *
-     * @param packets returns the packet with a name, for a request
-     * @param others answers all other requests
+     * @param packets returns the offer with the given name for a request
+     * @param others handles all other requests
      */
     public OfferedPackets(BiFunction<String, Request, Optional<byte[]>> packets, Function<Request, Answer> others) {
         this.packets = packets;
@@ -31,6 +31,6 @@ public final class OfferedPackets implements Function<Request, Answer> {
         }
         return packets.apply(request.path().substring(PATH.length()), request)
                 .map(locked -> Answer.of(OK, "application/octet-stream", locked))
-                .orElseGet(() -> Answer.line(NOT_FOUND, "there is nothing under this name, or no more"));
+                .orElseGet(() -> Answer.line(NOT_FOUND, "unknown or expired join offer"));
     }
 }

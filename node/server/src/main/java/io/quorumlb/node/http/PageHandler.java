@@ -5,7 +5,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** Answers with the node's pages. That of the metrics is made once a second at most, however many ask for it. */
+/** Serves the metrics, health and readiness pages. The metrics are rendered at most once a second. */
 final class PageHandler implements Function<Request, Answer> {
     private static final long FRESH_NANOS = 1_000_000_000L;
     private static final int OK = 200;
@@ -44,7 +44,7 @@ final class PageHandler implements Function<Request, Answer> {
     @Override
     public Answer apply(Request request) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
-            return Answer.line(METHOD_NOT_ALLOWED, "only GET and HEAD are answered here")
+            return Answer.line(METHOD_NOT_ALLOWED, "only GET and HEAD are allowed")
                     .with("Allow", "GET, HEAD");
         }
         return switch (request.path()) {
@@ -58,7 +58,7 @@ final class PageHandler implements Function<Request, Answer> {
                         .get()
                         .map(reason -> Answer.line(UNAVAILABLE, "not ready: " + reason))
                         .orElseGet(() -> Answer.line(OK, "ready"));
-            default -> Answer.line(NOT_FOUND, "known here: /metrics, /healthz, /readyz");
+            default -> Answer.line(NOT_FOUND, "not found; available: /metrics, /healthz, /readyz");
         };
     }
 }

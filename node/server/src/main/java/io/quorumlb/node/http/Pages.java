@@ -4,14 +4,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What the HTTP port answers; asked at each request, from any thread.
+ * The content of the metrics and health port. The suppliers are called per request, from any thread.
  *
- * @param metrics all meters in Prometheus' text format 0.0.4
- * @param elsewhere where to get the metrics instead, for people; empty if here
- * @param notReady why the node takes no traffic, for people; empty if it does
+ * @param metrics supplies all metrics in the Prometheus text format 0.0.4
+ * @param elsewhere if present, metrics are denied here and this message says where to get them
+ * @param notReady supplies the reason why the node is not forwarding; empty if it is
  */
 public record Pages(Supplier<String> metrics, Optional<String> elsewhere, Supplier<Optional<String>> notReady) {
-    /** Makes pages that everybody gets here. */
+    /** Creates pages whose metrics any client may read. */
     public Pages(Supplier<String> metrics, Supplier<Optional<String>> notReady) {
         this(metrics, Optional.empty(), notReady);
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
-/** One HTTP request; only while it is being answered. */
+/** An HTTP request. Valid only while it is being handled. */
 public final class Request {
     private final HttpRequest head;
     private final String path;
@@ -42,10 +42,10 @@ public final class Request {
     }
 
     /**
-     * Makes the request that has come by a connection.
+     * Creates a request.
      *
-     * @param parts has the client send more of the body
-     * @throws URISyntaxException if the client asks for something that is no path
+     * @param parts reads the next chunk of the body
+     * @throws URISyntaxException if the request target is invalid
      */
     static Request of(HttpRequest head, Channel connection, Supplier<CompletableFuture<BodyPart>> parts)
             throws URISyntaxException {
@@ -59,12 +59,12 @@ public final class Request {
                 parts);
     }
 
-    /** Returns the method as the client wrote it, for example {@code GET}. */
+    /** Returns the method, for example {@code GET}. */
     public String method() {
         return head.method().name();
     }
 
-    /** Returns the path without the query, decoded; empty if the client gave none. */
+    /** Returns the decoded path without the query; empty if there is none. */
     public String path() {
         return path;
     }
@@ -74,12 +74,12 @@ public final class Request {
         return Optional.ofNullable(head.headers().get(name));
     }
 
-    /** Returns the client's address and port; of one on this machine's unix socket a path that says nothing. */
+    /** Returns the client's address and port; on a unix socket, a meaningless path. */
     public SocketAddress from() {
         return from;
     }
 
-    /** Returns who is at the other end of a unix socket; empty if the request came another way. */
+    /** Returns the peer user on a unix socket; otherwise empty. */
     public Optional<LocalUser> user() {
         return user;
     }
@@ -90,10 +90,10 @@ public final class Request {
     }
 
     /**
-     * Has the client send the body, and returns it. To be called once.
+     * Reads the body. Call it at most once.
      *
-     * @param bytesMax positive; of a longer one this much is returned
-     * @throws IOException if the body is malformed or the connection ends
+     * @param bytesMax positive; a longer body is truncated
+     * @throws IOException if the body is malformed or the connection closes
      */
     public byte[] body(int bytesMax) throws IOException {
         var body = new ByteArrayOutputStream();
@@ -110,7 +110,8 @@ public final class Request {
             return parts.get().get();
         } catch (ExecutionException e) {
             throw new IOException(
-                    Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("the connection ended"), e);
+                    Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("the connection was closed"),
+                    e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("this node is stopping");

@@ -1,4 +1,4 @@
-/** The HTTP/1.1 server of the node, and its pages: metrics, health and readiness. */
+/** The node's HTTP/1.1 server and its metrics, health and readiness pages. */
 @NullMarked
 package io.quorumlb.node.http;
 

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Lets a node without a log begin one. It asks the others first: if they are a cluster already, it may not found one with them, and
- * must not vote with an empty memory under a name that has voted before.
+ * Decides how a node without a Raft log starts one. The node queries its peers first. If they already form a cluster,
+ * it must not bootstrap a second one, and it must not vote with an empty log under an ID that has voted before.
  */
 final class Admission {
     private final NodeConfiguration configuration;
@@ -31,9 +31,9 @@ final class Admission {
     }
 
     /**
-     * Returns the folder of the node's log; where there is none, waits until the cluster takes the node in.
+     * Returns the node's Raft log directory. If there is none, waits until the cluster admits the node.
      *
-     * @throws IOException if the folder cannot be used, or the certificates for other nodes
+     * @throws IOException if the directory or the peer certificates cannot be used
      */
     static LogFolder await(NodeConfiguration configuration, NodeSettings settings, StartWait startWait)
             throws IOException, InterruptedException {
@@ -43,7 +43,7 @@ final class Admission {
 
     private LogFolder await() throws IOException, InterruptedException {
         Optional<LogFolder> prepared = LogFolder.prepared(log);
-        // The survivor of a recovery founds the new cluster even if it had joined the old one.
+        // The survivor of a recovery bootstraps the new cluster even if it had joined the old one.
         boolean recovered = Founding.read(log).nodes().contains(settings.self());
         boolean founds = !LogFolder.left(log)
                 && (recovered
@@ -60,7 +60,7 @@ final class Admission {
                     return LogFolder.begin(log, LogStart.FOUND);
                 }
                 String objection = nodes.map(known -> objection(known.nodes(), prepared))
-                        .orElse("none of the nodes %s answers".formatted(settings.nodes()));
+                        .orElse("none of the nodes %s responds".formatted(settings.nodes()));
                 if (objection.isEmpty()) {
                     ClusterNode self =
                             Objects.requireNonNull(nodes.orElseThrow().nodes().get(settings.self()));
@@ -68,7 +68,7 @@ final class Admission {
                     Founding.join(log, nodes.orElseThrow().identity());
                     return folder;
                 }
-                startWait.pause("to be taken into cluster %s: %s".formatted(settings.clusterId(), objection));
+                startWait.pause("to be admitted to cluster %s: %s".formatted(settings.clusterId(), objection));
             }
         }
     }
@@ -76,11 +76,11 @@ final class Admission {
     private String objection(SortedMap<NodeId, ClusterNode> nodes, Optional<LogFolder> prepared) {
         ClusterNode self = nodes.get(settings.self());
         if (self == null) {
-            return "it is none of the nodes %s; run 'lbctl node add %s --address %s' with a way to one of them"
+            return "this node is not among the cluster's nodes %s; run 'lbctl node add %s --address %s' against one of them"
                     .formatted(nodes.keySet(), settings.self(), configuration.address());
         }
         if (!self.address().equals(configuration.address())) {
-            return "node %1$s is another machine now, at %2$s; if it is to be this one again, run 'lbctl node replace %1$s --address %3$s'"
+            return "node %1$s is now another host, at %2$s; to move it back to this host, run 'lbctl node replace %1$s --address %3$s'"
                     .formatted(settings.self(), self.address(), configuration.address());
         }
         boolean expected = self.disk().isEmpty()
@@ -88,7 +88,7 @@ final class Admission {
                         .isPresent();
         return expected
                 ? ""
-                : "it had a log there, which is gone; run 'lbctl node replace %s' with a way to one of the nodes %s"
+                : "this node's Raft log is missing; run 'lbctl node replace %s' against one of the nodes %s"
                         .formatted(settings.self(), nodes.keySet());
     }
 }

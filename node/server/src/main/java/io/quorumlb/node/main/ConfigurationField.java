@@ -1,101 +1,124 @@
 package io.quorumlb.node.main;
 
 /**
- * The fields of a node's configuration: what they mean, and what they usually are. {@code lbnode init} writes them with these words, and
- * the manual has them too. {@link ConfigurationReader} says which values are possible.
+ * The fields of node.yaml, with their descriptions and default or example values. {@code lbnode init} writes the
+ * descriptions as comments, and the reference is generated from them. {@link ConfigurationReader} validates the values.
  */
 enum ConfigurationField {
-    NODE("node", Need.REQUIRED, "n1", "id of this machine, one of cluster.nodes"),
-    CLUSTER_ID("cluster.id", Need.REQUIRED, "lb", "name of the cluster, the same on all nodes"),
-    NODES_ID("cluster.nodes[].id", Need.REQUIRED, "n1", "id of a node: 1 to 63 of a-z, 0-9 and -"),
-    NODES_ADDRESS("cluster.nodes[].address", Need.REQUIRED, "172.30.0.11", "IPv4 address by which the others reach it"),
-    PORTS_RAFT("ports.raft", Need.DEFAULT, "7401", "port of the replicated log, for nodes only"),
-    PORTS_PEER("ports.peer", Need.DEFAULT, "7402", "port of gossip, for nodes only"),
-    PORTS_API("ports.api", Need.DEFAULT, "7400", "port of the API over gRPC"),
-    PORTS_JSON("ports.json", Need.DEFAULT, "7403", "port of the API over HTTP, of lbctl and the page"),
-    PORTS_HTTP("ports.http", Need.DEFAULT, "7480", "port of health and metrics"),
-    DATA("data", Need.REQUIRED, "/var/lib/quorumlb", "folder of what the cluster has committed"),
-    OVS_BRIDGE("ovs.bridge", Need.REQUIRED, "br-lb", "bridge of Open vSwitch"),
-    OVS_RUNDIR("ovs.rundir", Need.REQUIRED, "/run/openvswitch", "folder of its sockets"),
-    DATAPATH_TYPE(
-            "dataplane.datapathType",
+    NODE("node", Need.REQUIRED, "n1", "ID of this node, one of cluster.nodes"),
+    CLUSTER_ID("cluster.id", Need.REQUIRED, "lb", "cluster name, the same on all nodes"),
+    NODES_ID("cluster.nodes[].id", Need.REQUIRED, "n1", "node ID: 1 to 63 of a-z, 0-9 and -"),
+    NODES_ADDRESS(
+            "cluster.nodes[].address",
+            Need.REQUIRED,
+            "172.30.0.11",
+            "IPv4 address at which the other nodes reach this node"),
+    PORTS_RAFT("ports.raft", Need.DEFAULT, "7401", "Raft port, for nodes only"),
+    PORTS_PEER("ports.peer", Need.DEFAULT, "7402", "gossip port, for nodes only"),
+    PORTS_API("ports.api", Need.DEFAULT, "7400", "gRPC API port"),
+    PORTS_JSON("ports.json", Need.DEFAULT, "7403", "HTTP API port, used by lbctl and the web UI"),
+    PORTS_HTTP("ports.http", Need.DEFAULT, "7480", "health and metrics port"),
+    DATA("data", Need.REQUIRED, "/var/lib/quorumlb", "data directory: Raft log and snapshots"),
+    OVS_BRIDGE("ovs.bridge", Need.REQUIRED, "br-lb", "Open vSwitch bridge"),
+    OVS_RUNDIR("ovs.rundir", Need.REQUIRED, "/run/openvswitch", "directory of the Open vSwitch sockets"),
+    DATAPATH_TYPE("dataplane.datapathType", Need.DEFAULT, "netdev", "datapath: userspace (netdev) or kernel (system)"),
+    PORT_TYPE(
+            "dataplane.portType",
             Need.DEFAULT,
-            "netdev",
-            "who forwards packets: the switch's process (netdev) or the kernel (system)"),
-    PORT_TYPE("dataplane.portType", Need.DEFAULT, "af_packet", "how it takes them from the wire: af_packet or af_xdp"),
+            "af_packet",
+            "port type of the userspace datapath: af_packet or af_xdp"),
     CONNTRACK_ZONES(
             "dataplane.conntrackZones",
             Need.OPTIONAL,
             "40000-59999",
-            "conntrack zones of this node; without it, all zones by pool ID"),
-    NEXT_HOP("uplink.nextHop", Need.OPTIONAL, "192.0.2.1", "router towards clients; this one, nextHop6 or both"),
-    NEXT_HOP_6("uplink.nextHop6", Need.OPTIONAL, "\"fe80::1\"", "the same for IPv6"),
-    UPLINK_PORT("uplink.port", Need.OPTIONAL, "x-uplink", "without links: the bridge's port towards clients"),
+            "conntrack zones that this node may use; by default any zone, chosen by pool ID"),
+    NEXT_HOP(
+            "uplink.nextHop", Need.OPTIONAL, "192.0.2.1", "IPv4 router towards clients; set nextHop, nextHop6 or both"),
+    NEXT_HOP_6("uplink.nextHop6", Need.OPTIONAL, "\"fe80::1\"", "IPv6 router towards clients"),
+    UPLINK_PORT("uplink.port", Need.OPTIONAL, "x-uplink", "without links: the bridge port towards clients"),
     UPLINK_INTERFACE(
             "uplink.interface",
             Need.OPTIONAL,
             "uplink",
-            "without links: the interface with the node's own address there"),
-    LINKS_PHYSICAL("links.*.physical", Need.REQUIRED, "eno2", "interface with the cable; the switch takes it"),
-    LINKS_ADDRESSES("links.*.addresses", Need.REQUIRED, "192.0.2.11/24", "the node's own addresses there"),
+            "without links: the internal port with the node's uplink address"),
+    LINKS_PHYSICAL("links.*.physical", Need.REQUIRED, "eno2", "physical interface; setup attaches it to the bridge"),
+    LINKS_ADDRESSES("links.*.addresses", Need.REQUIRED, "192.0.2.11/24", "the node's local addresses on this network"),
     LINKS_INTERFACE(
-            "links.*.interface", Need.OPTIONAL, "uplink", "interface that has them; the link's own name by default"),
-    LINKS_MAC("links.*.mac", Need.OPTIONAL, "02:00:0a:14:00:0b", "its MAC address; one of its own by default"),
-    SEGMENTS_PORT(
-            "segments.*.port", Need.OPTIONAL, "x-servers", "without links: the bridge's port towards these members"),
+            "links.*.interface",
+            Need.OPTIONAL,
+            "uplink",
+            "internal port that holds the addresses; by default the link's name"),
+    LINKS_MAC(
+            "links.*.mac",
+            Need.OPTIONAL,
+            "02:00:0a:14:00:0b",
+            "MAC address of the internal port; generated by default"),
+    SEGMENTS_PORT("segments.*.port", Need.OPTIONAL, "x-servers", "without links: the bridge port towards this segment"),
     SEGMENTS_INTERFACE(
             "segments.*.interface",
             Need.OPTIONAL,
             "servers",
-            "without links: the interface with the node's own address there"),
-    BIRD_SOCKET("announce.birdSocket", Need.REQUIRED, "/run/bird/bird.ctl", "control socket of BIRD"),
+            "without links: the internal port with the node's address in this segment"),
+    BIRD_SOCKET("announce.birdSocket", Need.REQUIRED, "/run/bird/bird.ctl", "BIRD's control socket"),
     VIPS(
             "announce.vips",
             Need.OPTIONAL,
             "/run/quorumlb/vips.conf",
-            "routes of the VIPs, which BIRD's configuration includes; needed with nextHop"),
-    VIPS_6("announce.vips6", Need.OPTIONAL, "/run/quorumlb/vips6.conf", "the same for IPv6; needed with nextHop6"),
+            "file of IPv4 VIP routes, included by BIRD's configuration; required with nextHop"),
+    VIPS_6(
+            "announce.vips6",
+            Need.OPTIONAL,
+            "/run/quorumlb/vips6.conf",
+            "file of IPv6 VIP routes; required with nextHop6"),
     LEASE(
             "announce.lease",
             Need.REQUIRED,
             "/run/quorumlb/announce-lease",
-            "file by which the watchdog sees that the controller lives"),
-    ELECTION_MIN(
-            "election.min", Need.DEFAULT, "500ms", "a node waits for a silent leader at least so long, 100ms..30s"),
-    ELECTION_MAX("election.max", Need.DEFAULT, "1000ms", "and at most so long; more than min"),
+            "lease file that shows the watchdog that the controller is alive"),
+    ELECTION_MIN("election.min", Need.DEFAULT, "500ms", "minimum election timeout, 100ms..30s"),
+    ELECTION_MAX("election.max", Need.DEFAULT, "1000ms", "maximum election timeout; greater than min"),
     ACCESS_CERTIFICATE(
             "access.certificate",
             Need.REQUIRED,
             "/etc/quorumlb/access/node.crt",
-            "the node's certificate for clients, its chain behind it"),
-    ACCESS_KEY("access.key", Need.REQUIRED, "/etc/quorumlb/access/node.key", "its key (PKCS #8, PKCS #1 or SEC1)"),
+            "server certificate for clients, followed by its chain"),
+    ACCESS_KEY("access.key", Need.REQUIRED, "/etc/quorumlb/access/node.key", "private key (PKCS #8, PKCS #1 or SEC1)"),
     ACCESS_CLIENT_CA(
-            "access.clientCa", Need.REQUIRED, "/etc/quorumlb/access/ca.crt", "who signs the certificates of clients"),
-    ACCESS_TOKENS(
-            "access.tokens", Need.OPTIONAL, "/etc/quorumlb/access/tokens", "clients that show a token, a line each"),
+            "access.clientCa", Need.REQUIRED, "/etc/quorumlb/access/ca.crt", "CA that signs client certificates"),
+    ACCESS_TOKENS("access.tokens", Need.OPTIONAL, "/etc/quorumlb/access/tokens", "file of bearer tokens, one per line"),
     PEERS_CERTIFICATE(
             "peers.certificate",
             Need.REQUIRED,
             "/etc/quorumlb/access/node.crt",
-            "the node's certificate for the other nodes"),
-    PEERS_KEY("peers.key", Need.REQUIRED, "/etc/quorumlb/access/node.key", "its key (PKCS #8, PKCS #1 or SEC1)"),
-    PEERS_CA("peers.ca", Need.REQUIRED, "/etc/quorumlb/access/ca.crt", "who signs the certificates of nodes"),
+            "certificate that this node presents to other nodes"),
+    PEERS_KEY("peers.key", Need.REQUIRED, "/etc/quorumlb/access/node.key", "private key (PKCS #8, PKCS #1 or SEC1)"),
+    PEERS_CA("peers.ca", Need.REQUIRED, "/etc/quorumlb/access/ca.crt", "CA that signs node certificates"),
     PEERS_TLS(
-            "peers.tls", Need.DEFAULT, "require", "also accept and speak, while a running cluster changes over to TLS"),
-    HOST_NAMES("hostNames", Need.OPTIONAL, "lb1.example lb1", "names by which browsers call a node without access"),
+            "peers.tls",
+            Need.DEFAULT,
+            "require",
+            "require; use accept, then speak, to migrate a running cluster to TLS"),
+    HOST_NAMES(
+            "hostNames",
+            Need.OPTIONAL,
+            "lb1.example lb1",
+            "host names that browsers may use when access control is off"),
     VIP_PREFIXES(
-            "vipPrefixes", Need.OPTIONAL, "192.0.2.128/25", "networks that VIPs come from; from anywhere by default"),
-    SOCKET("socket", Need.DEFAULT, "/run/quorumlb/api.sock", "API for administrators of this machine; off for none");
+            "vipPrefixes",
+            Need.OPTIONAL,
+            "192.0.2.128/25",
+            "networks that VIPs must belong to; unrestricted by default"),
+    SOCKET("socket", Need.DEFAULT, "/run/quorumlb/api.sock", "unix socket for local administrators; off disables it");
 
     private final String path;
     private final Need need;
     private final String usual;
     private final String meaning;
 
-    /** Whether a field has to be there, if its section is. */
+    /** Whether a field is required when its section is present. */
     enum Need {
         REQUIRED,
-        /** Without it, it is as usual. */
+        /** Optional, with a default value. */
         DEFAULT,
         OPTIONAL
     }
@@ -107,17 +130,20 @@ enum ConfigurationField {
         this.meaning = meaning;
     }
 
-    /** Returns where it is in the file; {@code []} is an entry of a list, {@code *} a name that the operator gives. */
+    /**
+     * Returns the field's path in the file; {@code []} stands for a list entry, {@code *} for a name that the operator
+     * chooses.
+     */
     String path() {
         return path;
     }
 
-    /** Returns its name in its section. */
+    /** Returns the field's name within its section. */
     String field() {
         return path.substring(path.lastIndexOf('.') + 1);
     }
 
-    /** Returns the section that it is in; empty for none. */
+    /** Returns the field's section; empty at the top level. */
     String section() {
         return path.substring(0, Math.max(path.lastIndexOf('.'), 0));
     }
@@ -126,7 +152,7 @@ enum ConfigurationField {
         return need;
     }
 
-    /** Returns the default, what {@code lbnode init} writes, or else an example. */
+    /** Returns the default, else the value that {@code lbnode init} writes, else an example. */
     String usual() {
         return usual;
     }
@@ -135,7 +161,7 @@ enum ConfigurationField {
         return meaning;
     }
 
-    /** Returns its row in the manual. */
+    /** Returns the field's row in the reference. */
     String row() {
         String without = switch (need) {
             case REQUIRED -> "needed";

@@ -13,26 +13,25 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 import tools.jackson.dataformat.yaml.YAMLParser;
 
-/** Reads a node's configuration from YAML; {@link ConfigurationField} has its fields. */
+/** Loads node.yaml. {@link ConfigurationField} lists its fields. */
 final class ConfigurationFile {
     private static final int FILE_BYTES_MAX = 1 << 20;
 
     private ConfigurationFile() {}
 
     /**
-     * Returns the configuration in the file.
+     * Loads and validates the file.
      *
-     * @throws ConfigurationException if the file cannot be read or its content cannot be used; names everything that
-     *     is wrong with it
+     * @throws ConfigurationException if the file is unreadable or invalid; lists every problem
      */
     static NodeConfiguration load(Path file) throws ConfigurationException {
         return parse(file.toString(), text(file));
     }
 
     /**
-     * Returns the configuration in the text.
+     * Parses and validates the text.
      *
-     * @param file for messages
+     * @param file the file name, for messages
      * @throws ConfigurationException as {@link #load}
      */
     static NodeConfiguration parse(String file, String text) throws ConfigurationException {
@@ -49,13 +48,13 @@ final class ConfigurationFile {
         }
     }
 
-    /** The tree has the name of an alias in place of what it stands for. */
+    /** Rejects YAML aliases, because the parsed tree would hold the alias name instead of its value. */
     private static void refuseAliases(String file, YAMLMapper mapper, String text) throws ConfigurationException {
         var problems = new ArrayList<String>();
         try (JsonParser events = mapper.createParser(text)) {
             while (events.nextToken() != null) {
                 if (events instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
-                    problems.add("line %d: aliases are not known here: write the value itself in place of *%s"
+                    problems.add("line %d: YAML aliases are not supported: replace *%s with its value"
                             .formatted(yaml.currentTokenLocation().getLineNr(), yaml.getString()));
                 }
             }
@@ -74,7 +73,7 @@ final class ConfigurationFile {
             JsonNode tree = mapper.readTree(text);
             if (!tree.isObject()) {
                 throw new ConfigurationException(
-                        file, List.of("it must be YAML with 'name: value' fields, the first for example 'node: n1'"));
+                        file, List.of("expected YAML with 'name: value' fields, for example 'node: n1'"));
             }
             return tree;
         } catch (JacksonException e) {

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 
-/** Turns a parsed configuration file into a {@link NodeConfiguration} and collects all that is wrong with it. */
+/** Converts a parsed node.yaml to a {@link NodeConfiguration} and collects all validation errors. */
 final class ConfigurationReader {
     private static final Duration ELECTION_MIN = Duration.ofMillis(100);
     private static final Duration ELECTION_MAX = Duration.ofSeconds(30);
@@ -32,9 +32,9 @@ final class ConfigurationReader {
     private final List<String> problems;
 
     /**
-     * Makes a reader.
+     * Creates a reader.
      *
-     * @param problems takes one sentence per problem
+     * @param problems receives one message per problem
      */
     ConfigurationReader(List<String> problems) {
         this.problems = problems;
@@ -51,7 +51,7 @@ final class ConfigurationReader {
         self.filter(id -> !nodes.isEmpty() && !nodes.containsKey(id))
                 .ifPresent(id -> root.problem(
                         "node",
-                        "'%s' is not among cluster.nodes %s; list it there or correct the name"
+                        "'%s' is not in cluster.nodes %s; add it there or correct the ID"
                                 .formatted(id, nodes.keySet())));
         Optional<NodeConfiguration.Ports> ports = ports(root);
         Optional<Path> data = root.value("data", Forms::path);
@@ -126,11 +126,11 @@ final class ConfigurationReader {
             }
             nodes.forEach((other, used) -> {
                 if (used.equals(address.get())) {
-                    entry.problem("address", "%s is the address of node '%s' already".formatted(used, other));
+                    entry.problem("address", "%s is already the address of node '%s'".formatted(used, other));
                 }
             });
             if (nodes.putIfAbsent(id.get(), address.get()) != null) {
-                entry.problem("id", "'%s' is listed twice; every node has its own id".formatted(id.get()));
+                entry.problem("id", "'%s' is listed twice; node IDs must be unique".formatted(id.get()));
             }
         }
         return nodes;
@@ -159,7 +159,7 @@ final class ConfigurationReader {
         port.ifPresent(number -> {
             String other = seen.putIfAbsent(number, field);
             if (other != null) {
-                section.problem(field, "%d is the port of '%s' already; give each its own".formatted(number, other));
+                section.problem(field, "port %d is already used by '%s'; ports must differ".formatted(number, other));
             }
         });
         return port;
@@ -188,7 +188,8 @@ final class ConfigurationReader {
         section.refuseOthers();
         if (datapath.equals(Optional.of(DatapathType.SYSTEM)) && port.equals(Optional.of(PortType.AF_XDP))) {
             section.problem(
-                    "portType", "'af_xdp' needs datapathType 'netdev': the kernel's datapath takes frames itself");
+                    "portType",
+                    "'af_xdp' requires datapathType 'netdev': the kernel datapath receives frames directly");
         }
         return datapath.flatMap(
                 type -> port.flatMap(ports -> zones.map(range -> new NodeConfiguration.Dataplane(type, ports, range))));
@@ -208,8 +209,8 @@ final class ConfigurationReader {
     private void noteLink(String path, String link, Map<String, String> seen) {
         String other = seen.putIfAbsent(link, path);
         if (other != null) {
-            problems.add(
-                    "%s: '%s' is %s already; each port and interface serves one network".formatted(path, link, other));
+            problems.add("%s: '%s' is already used by %s; each port and interface serves one network"
+                    .formatted(path, link, other));
         }
     }
 
@@ -221,7 +222,7 @@ final class ConfigurationReader {
         var seen = new TreeMap<Path, String>();
         for (IpFamily family : IpFamily.values()) {
             String field = family == IpFamily.IPV4 ? "vips" : "vips6";
-            // Without a next hop nothing of that version is announced; the field may be there all the same.
+            // Without a next hop no VIP of that address family is announced, but the field is still allowed.
             if (nextHops.containsKey(family) || section.has(field)) {
                 file(section, field, seen).ifPresent(path -> vips.put(family, path));
             }
@@ -236,7 +237,7 @@ final class ConfigurationReader {
         file.ifPresent(path -> {
             String other = seen.putIfAbsent(path, field);
             if (other != null) {
-                section.problem(field, "%s is announce.%s already; give it a file of its own".formatted(path, other));
+                section.problem(field, "%s is already used by announce.%s; choose another file".formatted(path, other));
             }
         });
         return file;
@@ -256,7 +257,7 @@ final class ConfigurationReader {
         if (max.get().compareTo(min.get()) <= 0) {
             section.problem(
                     "max",
-                    "%dms must be more than election.min, %dms"
+                    "%dms must be greater than election.min (%dms)"
                             .formatted(max.get().toMillis(), min.get().toMillis()));
         }
         return Optional.of(new NodeConfiguration.Election(min.get(), max.get()));
@@ -288,7 +289,7 @@ final class ConfigurationReader {
         Optional<PeerTls> tls = section.value("tls", text -> Forms.oneOf(PeerTls.class, text), PeerTls.REQUIRE);
         section.refuseOthers();
         if (tls.equals(Optional.of(PeerTls.OFF))) {
-            section.problem("tls", "'off' is said by leaving the section 'peers' out");
+            section.problem("tls", "'off' is not allowed; to disable TLS between nodes, remove the 'peers' section");
         }
         if (certificate.isEmpty() || key.isEmpty() || ca.isEmpty() || tls.isEmpty()) {
             return Optional.empty();
@@ -299,7 +300,7 @@ final class ConfigurationReader {
     private static AccessSettings open(String word) {
         if (!word.equals("open")) {
             throw new IllegalArgumentException(
-                    "'%s': 'open', or a section with certificate, key and clientCa expected".formatted(word));
+                    "'%s' is invalid: expected 'open' or a section with certificate, key and clientCa".formatted(word));
         }
         return new AccessSettings.Open();
     }

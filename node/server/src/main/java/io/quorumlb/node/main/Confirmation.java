@@ -10,7 +10,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Has somebody type what a step is about before it is done: who only nods has not read it. */
+/**
+ * Confirms a destructive step by having the operator type the affected names, which a plain "yes" would not make them
+ * read.
+ */
 final class Confirmation {
     private static final int ATTEMPTS = 3;
 
@@ -18,9 +21,9 @@ final class Confirmation {
     private final Optional<BufferedReader> terminal;
 
     /**
-     * Makes it.
+     * Creates a confirmation prompt.
      *
-     * @param terminal where somebody answers; empty if nobody does, then options have to say it
+     * @param terminal the operator's input; if empty, the confirmation must come from an option
      */
     Confirmation(PrintStream out, Optional<BufferedReader> terminal) {
         this.out = out;
@@ -28,29 +31,29 @@ final class Confirmation {
     }
 
     /**
-     * Returns if the names are given, or typed now, in any order.
+     * Returns normally if the option or the operator supplies the names, in any order.
      *
-     * @param question what they confirm
-     * @param names expected
-     * @param option that gives them without a question
-     * @param given its value, if there is one
-     * @throws IOException if they are not: nothing may be done then
+     * @param question the prompt
+     * @param names the expected names
+     * @param option the option that confirms without a prompt
+     * @param given the option's value, if present
+     * @throws IOException if the step is not confirmed; the caller must then change nothing
      */
     void require(String question, SortedSet<String> names, String option, Optional<String> given) throws IOException {
         String expected = String.join(",", names);
         if (given.isPresent()) {
             if (!words(given.get()).equals(names)) {
                 throw new IOException(
-                        "nothing was changed: %s says '%s', expected is '%s'".formatted(option, given.get(), expected));
+                        "nothing was changed: %s is '%s', expected '%s'".formatted(option, given.get(), expected));
             }
             return;
         }
         if (terminal.isEmpty()) {
-            throw new IOException("nothing was changed: nobody is at a terminal to confirm it; say %s %s"
-                    .formatted(option, expected));
+            throw new IOException(
+                    "nothing was changed: no terminal to confirm on; pass %s %s".formatted(option, expected));
         }
         for (int i = 0; i < ATTEMPTS; i++) {
-            out.printf("%s%n  type %s to go on: ", question, String.join(" ", names));
+            out.printf("%s%n  type %s to continue: ", question, String.join(" ", names));
             out.flush();
             String line = terminal.get().readLine();
             if (line == null || line.isBlank()) {
@@ -59,9 +62,9 @@ final class Confirmation {
             if (words(line).equals(names)) {
                 return;
             }
-            out.printf("  '%s' is not it%n", line.strip());
+            out.printf("  '%s' does not match%n", line.strip());
         }
-        throw new IOException("nothing was changed: it was not confirmed");
+        throw new IOException("nothing was changed: not confirmed");
     }
 
     private static SortedSet<String> words(String text) {

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares, once the switch answers, its datapath and ports with the configuration and logs each difference. The node runs on all the same: it
- * would forward, only slower or by another hash, and other proofs watch over that.
+ * Compares the switch's datapath and port types with the configuration at startup and logs each difference. A
+ * difference does not stop the node: it still forwards, though more slowly or with another hash, which other checks
+ * detect.
  */
 final class DataplaneCheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataplaneCheck.class);
@@ -23,7 +24,7 @@ final class DataplaneCheck implements AutoCloseable {
         this.thread = thread;
     }
 
-    /** Starts to ask; ends by itself with the first answer. */
+    /** Starts the check, which retries until the switch responds. */
     static DataplaneCheck start(NodeConfiguration configuration, OvsBridge bridge) {
         return new DataplaneCheck(Thread.ofVirtual().name("dataplane-check").start(() -> run(configuration, bridge)));
     }
@@ -34,14 +35,14 @@ final class DataplaneCheck implements AutoCloseable {
                 say(differences(configuration, DatapathForm.read(bridge)), configuration, bridge);
                 return;
             } catch (DatapathException unreachable) {
-                // The loop says that the switch does not answer; it may come later.
+                // The node loop reports an unreachable switch. It may still come up.
                 LOG.debug("{}", unreachable.getMessage());
                 LockSupport.parkNanos(AGAIN.toNanos());
             }
         }
     }
 
-    /** Returns what differs. */
+    /** Returns one message per difference. */
     static List<String> differences(NodeConfiguration configuration, DatapathForm found) {
         return found.differences(
                 configuration.dataplane().datapathType(),

@@ -15,12 +15,12 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The written forms of configuration values; each throws IllegalArgumentException naming value and limit. */
+/** Parsers for configuration values. Each throws an IllegalArgumentException that names the value and the limit. */
 final class Forms {
     private static final int PORT_MAX = 65_535;
     private static final int PREFIXES_MAX = 64;
     static final int INTERFACE_NAME_MAX = 15;
-    /** Size of sun_path less the zero at its end. */
+    /** Size of sun_path without the terminating zero. */
     private static final int SOCKET_PATH_BYTES_MAX = 107;
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,62}");
@@ -33,57 +33,58 @@ final class Forms {
 
     private Forms() {}
 
-    /** Returns the name of a cluster or a segment. */
+    /** Parses a cluster or segment name. */
     static String name(String text) {
         if (!NAME.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "'%s' is not a name: 1 to 63 of a-z, 0-9 and -, not starting with -, expected".formatted(text));
+                    "'%s' is not a valid name: expected 1 to 63 of a-z, 0-9 and -, not starting with -"
+                            .formatted(text));
         }
         return text;
     }
 
-    /** Returns the name of a bridge, port or interface. */
+    /** Parses a bridge, port or interface name. */
     static String link(String text) {
         if (text.length() > INTERFACE_NAME_MAX || !INTERFACE.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "'%s' is not an interface name: 1 to %d of A-Z, a-z, 0-9, _, . and -, a letter or digit first, expected"
+                    "'%s' is not an interface name: expected 1 to %d of A-Z, a-z, 0-9, _, . and -, starting with a letter or digit"
                             .formatted(text, INTERFACE_NAME_MAX));
         }
         return text;
     }
 
-    /** Returns an address that one host can have. */
+    /** Parses a unicast IPv4 address. */
     static Ipv4Address hostAddress(String text) {
         Ipv4Address address = Ipv4Address.parse(text);
         int first = address.bits() >>> 24;
         if (first == 0 || first >= 224) {
             throw new IllegalArgumentException(
-                    "'%s' is not the address of one host; give the address of one interface".formatted(text));
+                    "'%s' is not a unicast address; use the address of an interface".formatted(text));
         }
         return address;
     }
 
-    /** Returns an IPv6 address that one host can have, a link-local one among them. */
+    /** Parses a unicast IPv6 address, which may be link-local. */
     static Ipv6Address hostAddress6(String text) {
         Ipv6Address address = Ipv6Address.parse(text);
         int first = (int) (address.high() >>> 56);
         if (first == 0 || first == 0xff) {
             throw new IllegalArgumentException(
-                    "'%s' is not the address of one host; give the address of one interface".formatted(text));
+                    "'%s' is not a unicast address; use the address of an interface".formatted(text));
         }
         return address;
     }
 
-    /** Returns a TCP port. */
+    /** Parses a TCP port. */
     static int port(String text) {
         int port = NUMBER.matcher(text).matches() ? Integer.parseInt(text) : 0;
         if (port < 1 || port > PORT_MAX) {
-            throw new IllegalArgumentException("'%s' is not a TCP port: 1..%d expected".formatted(text, PORT_MAX));
+            throw new IllegalArgumentException("'%s' is not a TCP port: expected 1..%d".formatted(text, PORT_MAX));
         }
         return port;
     }
 
-    /** Returns a file or directory. */
+    /** Parses an absolute path. */
     static Path path(String text) {
         if (!text.startsWith("/") || text.indexOf('\0') >= 0) {
             throw new IllegalArgumentException(
@@ -92,17 +93,18 @@ final class Forms {
         return Path.of(text).normalize();
     }
 
-    /** Returns the path of a unix socket. */
+    /** Parses the path of a unix socket. */
     static Path socketPath(String text) {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > SOCKET_PATH_BYTES_MAX) {
-            throw new IllegalArgumentException("'%s' has %d bytes, a socket's path at most %d; use a shorter one"
-                    .formatted(text, bytes, SOCKET_PATH_BYTES_MAX));
+            throw new IllegalArgumentException(
+                    "'%s' has %d bytes, but a socket path is limited to %d; use a shorter path"
+                            .formatted(text, bytes, SOCKET_PATH_BYTES_MAX));
         }
         return path(text);
     }
 
-    /** Returns the constant whose name the text has in lower case. */
+    /** Parses the lower-case name of an enum constant. */
     static <E extends Enum<E>> E oneOf(Class<E> type, String text) {
         List<String> known = Arrays.stream(type.getEnumConstants())
                 .map(constant -> constant.name().toLowerCase(Locale.ROOT))
@@ -114,7 +116,7 @@ final class Forms {
         return type.getEnumConstants()[index];
     }
 
-    /** Returns a duration such as {@code 300ms} or {@code 2s}, between the limits. */
+    /** Parses a duration such as {@code 300ms} or {@code 2s} and checks its range. */
     static Duration duration(String text, Duration min, Duration max) {
         Matcher matcher = DURATION.matcher(text);
         if (!matcher.matches()) {
@@ -129,24 +131,24 @@ final class Forms {
         return duration;
     }
 
-    /** Returns the networks that the text lists, separated by spaces or commas. */
+    /** Parses a list of networks, separated by spaces or commas. */
     static List<IpPrefix> prefixes(String text) {
         String[] networks = GAP.split(text.strip(), -1);
         if (networks.length > PREFIXES_MAX) {
             throw new IllegalArgumentException(
-                    "%d networks: at most %d expected".formatted(networks.length, PREFIXES_MAX));
+                    "%d networks are too many: the limit is %d".formatted(networks.length, PREFIXES_MAX));
         }
         return Arrays.stream(networks).map(IpPrefix::parse).toList();
     }
 
-    /** Returns the addresses of an interface that the text lists, separated by spaces or commas. */
+    /** Parses a list of interface addresses, separated by spaces or commas. */
     static SortedSet<InterfacePrefix> interfaceAddresses(String text) {
         SortedSet<InterfacePrefix> addresses = new TreeSet<>();
         for (String written : GAP.split(text.strip(), -1)) {
             InterfacePrefix address = InterfacePrefix.parse(written);
             if (!address.address().routable() || address.length() == 0) {
                 throw new IllegalArgumentException(
-                        "'%s' is not the address of one host in its network, for example 10.20.0.11/24"
+                        "'%s' is not a host address with a prefix length, for example 10.20.0.11/24"
                                 .formatted(written));
             }
             addresses.add(address);
@@ -154,13 +156,13 @@ final class Forms {
         return addresses;
     }
 
-    /** Returns the names of hosts that the text lists, separated by spaces or commas, in lower case. */
+    /** Parses a list of host names, separated by spaces or commas, and converts them to lower case. */
     static SortedSet<String> hostNames(String text) {
         SortedSet<String> names = new TreeSet<>();
         for (String name : GAP.split(text.strip().toLowerCase(Locale.ROOT), -1)) {
             if (!HOST_NAME.matcher(name).matches()) {
                 throw new IllegalArgumentException(
-                        "'%s': names of hosts expected, for example 'lb1.example lb1'".formatted(name));
+                        "'%s' is not a host name: expected for example 'lb1.example lb1'".formatted(name));
             }
             names.add(name);
         }

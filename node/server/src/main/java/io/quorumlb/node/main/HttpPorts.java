@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What a node answers over HTTP: its API as JSON on one port, metrics and health on another. */
+/** A node's HTTP listeners: the JSON API on one port, metrics and health on another. */
 final class HttpPorts implements AutoCloseable {
     static final Ipv4Address LOOPBACK = Ipv4Address.parse("127.0.0.1");
 
@@ -45,10 +45,10 @@ final class HttpPorts implements AutoCloseable {
     /**
      * Opens the ports.
      *
-     * @param control the API, behind its guard
-     * @param offers what is kept for machines that are to become nodes
-     * @param metrics all meters in Prometheus' text format
-     * @throws IOException naming the port that cannot be opened; none stays open then
+     * @param control the API service, wrapped in access control
+     * @param offers the pending join offers for new nodes
+     * @param metrics supplies all metrics in the Prometheus text format
+     * @throws IOException if a port cannot be opened; all ports are closed then
      */
     static HttpPorts start(
             NodeConfiguration configuration,
@@ -79,7 +79,7 @@ final class HttpPorts implements AutoCloseable {
         if (!access.loopbackOnly()) {
             addresses.add(configuration.address());
         }
-        // On other addresses than loopback clients may well use a name that their own DNS has.
+        // On non-loopback addresses, clients may use any name from their own DNS.
         var names = new HostNames(
                 configuration.hostNames(), access.loopbackOnly() ? HostNames.Others.REFUSED : HostNames.Others.SERVED);
         Function<Request, Answer> gateway = new OfferedPackets(
@@ -98,7 +98,7 @@ final class HttpPorts implements AutoCloseable {
         return access.refusal(request.path(), request.header("Authorization"), request.session(), request.from());
     }
 
-    /** From its own machine everybody gets the metrics. */
+    /** Opens the metrics and health port. Local clients always get the metrics. */
     private void openPages(Supplier<Optional<String>> notReady, Optional<String> elsewhere) throws IOException {
         int port = configuration.ports().http();
         if (!configuration.address().equals(LOOPBACK)) {
@@ -108,14 +108,17 @@ final class HttpPorts implements AutoCloseable {
                 new TreeSet<>(List.of(configuration.address())), port, new Pages(metrics, elsewhere, notReady)));
     }
 
-    /** Where nodes require TLS of each other, metrics leave the machine by TLS only, if there is a port for that. */
+    /**
+     * Returns the response for remote plain-text scrapes if they are denied: when peer TLS is required and the API port
+     * offers TLS.
+     */
     private Optional<String> metricsElsewhere(PeerAccess peers) {
         return peers.tls().plainTextTaken()
                         || access.tls().isEmpty()
                         || configuration.address().equals(LOOPBACK)
                 ? Optional.empty()
                 : Optional.of(
-                        "other machines get the metrics by TLS only: https://%s:%d/metrics, with a client certificate or a token"
+                        "remote clients must fetch the metrics over TLS: https://%s:%d/metrics, with a client certificate or a token"
                                 .formatted(
                                         configuration.address(),
                                         configuration.ports().json()));
@@ -125,7 +128,7 @@ final class HttpPorts implements AutoCloseable {
         return state.ready() ? Optional.empty() : Optional.of(state.notReadyReason());
     }
 
-    /** Returns where each port listens. */
+    /** Returns the listening addresses of each port. */
     @Override
     public String toString() {
         return "json=%s http=%s"

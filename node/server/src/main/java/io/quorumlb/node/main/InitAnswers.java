@@ -16,7 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What was said to {@code lbnode init}, by flags or at a terminal, checked word by word. */
+/** The validated inputs of {@code lbnode init}, from flags or prompts. */
 final class InitAnswers {
     private static final Path USUAL_ACCESS = Path.of("/etc/quorumlb/access");
 
@@ -34,9 +34,9 @@ final class InitAnswers {
     }
 
     /**
-     * Takes an answer.
+     * Validates and stores one value.
      *
-     * @throws IllegalArgumentException naming the value, what it must be, and what helps
+     * @throws IllegalArgumentException if the value is invalid; names the expected form
      */
     void take(InitFlag flag, String text) {
         switch (flag) {
@@ -64,7 +64,8 @@ final class InitAnswers {
         List<String> parts = pair(text, InitFlag.SEGMENT);
         String name = Forms.name(parts.getFirst());
         if (name.equals(LinksReader.UPLINK)) {
-            throw new IllegalArgumentException("'uplink' is the network towards clients; give this one another name");
+            throw new IllegalArgumentException(
+                    "'uplink' is reserved for the network towards clients; choose another segment name");
         }
         links.put(name, link(parts.getLast()));
     }
@@ -80,7 +81,8 @@ final class InitAnswers {
         for (String entry : text.split(",", -1)) {
             IpAddress router = entry.contains(":") ? Forms.hostAddress6(entry) : Forms.hostAddress(entry);
             if (routers.put(router.family(), router) != null) {
-                throw new IllegalArgumentException("'%s': one router for each version of IP expected".formatted(text));
+                throw new IllegalArgumentException(
+                        "'%s': expected at most one router per address family".formatted(text));
             }
         }
         return routers;
@@ -89,12 +91,12 @@ final class InitAnswers {
     private static List<String> pair(String text, InitFlag flag) {
         int sign = text.indexOf('=');
         if (sign < 1 || sign == text.length() - 1) {
-            throw new IllegalArgumentException("'%s' is not %s".formatted(text, flag.form()));
+            throw new IllegalArgumentException("'%s' does not match %s".formatted(text, flag.form()));
         }
         return List.of(text.substring(0, sign), text.substring(sign + 1));
     }
 
-    /** Returns what the machine itself would answer; empty if it does not know. */
+    /** Returns the default that the host suggests; empty if there is none. */
     Optional<String> proposal(InitFlag flag) {
         return switch (flag) {
             case NODE -> Optional.of(machine.hostName()).filter(name -> !name.isEmpty());
@@ -108,24 +110,23 @@ final class InitAnswers {
         };
     }
 
-    /** Returns what the machine says beside a question; may be empty. */
+    /** Returns a hint to show with the prompt; may be empty. */
     String hint(InitFlag flag) {
         return switch (flag) {
-            case NODES ->
-                machine.address().map("this machine has %s"::formatted).orElse("");
+            case NODES -> machine.address().map("this host has %s"::formatted).orElse("");
             case UPLINK, SEGMENT -> {
                 List<String> taken =
                         links.values().stream().map(NodeFile.Link::physical).toList();
                 String free = machine.free().stream()
                         .filter(name -> !taken.contains(name))
                         .collect(Collectors.joining(", "));
-                yield free.isEmpty() ? "" : "without an address: " + free;
+                yield free.isEmpty() ? "" : "interfaces without an address: " + free;
             }
             case NODE, CLUSTER, NEXT_HOP, ACCESS -> "";
         };
     }
 
-    /** Returns what has to be said still. */
+    /** Returns the flags that have no value yet. */
     List<InitFlag> missing() {
         List<InitFlag> missing = new ArrayList<>();
         for (InitFlag flag : InitFlag.values()) {
@@ -136,12 +137,12 @@ final class InitAnswers {
         return missing;
     }
 
-    /** Returns the configuration; everything was answered. */
+    /** Returns the configuration file. All values must be set. */
     NodeFile file() {
         return new NodeFile(self.orElseThrow(), cluster, nodes, links, nextHops, access);
     }
 
-    /** Returns the addresses by which the node is called. */
+    /** Returns this node's address; empty if it is not known. */
     String address() {
         return self.map(nodes::get).map(Ipv4Address::toString).orElse("");
     }

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** {@code lbnode init}: writes a node's first configuration. */
+/** Implements {@code lbnode init}, which writes a node's first configuration. */
 final class InitCommand {
     /** How it is called. */
     static final String USAGE = """
@@ -40,9 +40,9 @@ final class InitCommand {
     private final Optional<BufferedReader> terminal;
 
     /**
-     * Makes the command.
+     * Creates the command.
      *
-     * @param terminal where somebody answers; empty if nobody does
+     * @param terminal the operator's input; empty if there is no terminal
      */
     InitCommand(MachineFacts machine, PrintStream out, Optional<BufferedReader> terminal) {
         this.machine = machine;
@@ -53,8 +53,8 @@ final class InitCommand {
     /**
      * Writes the file.
      *
-     * @throws IllegalArgumentException naming each flag that is missing or wrong
-     * @throws IOException if the file is there, or cannot be written
+     * @throws IllegalArgumentException if flags are missing or invalid; names each
+     * @throws IOException if the file exists or cannot be written
      */
     void run(List<String> arguments) throws IOException {
         var answers = new InitAnswers(machine);
@@ -64,13 +64,13 @@ final class InitCommand {
     }
 
     /**
-     * A configuration that is good and not written yet.
+     * A valid configuration that has not been written yet.
      *
-     * @param file where it belongs
+     * @param file the destination
      */
     record Draft(Path file, String text, NodeConfiguration configuration) {}
 
-    /** Makes a configuration and writes nothing. */
+    /** Builds and validates a configuration without writing it. */
     Draft draft(List<String> arguments) throws IOException {
         return draft(arguments, new InitAnswers(machine));
     }
@@ -78,7 +78,7 @@ final class InitCommand {
     private Draft draft(List<String> arguments, InitAnswers answers) throws IOException {
         Path file = read(arguments, answers);
         if (isUsed(file)) {
-            throw new IOException("%s is there already and stays as it is: name another file".formatted(file));
+            throw new IOException("%s already exists and was not changed: choose another file".formatted(file));
         }
         if (terminal.isPresent()) {
             ask(answers, terminal.get());
@@ -93,14 +93,14 @@ final class InitCommand {
         }
     }
 
-    /** Writes it; what comes next is the caller's to say. */
+    /** Writes the file. The caller prints the next steps. */
     void write(Draft draft) throws IOException {
         write(draft.file(), draft.text());
         NodeConfiguration configuration = draft.configuration();
         out.printf("%s: node %s of cluster %s%n", draft.file(), configuration.self(), configuration.clusterId());
     }
 
-    /** The package's example names no node: nobody has made anything of it. */
+    /** Returns true if the file exists and is not the package's unedited example, which has no node ID. */
     private static boolean isUsed(Path file) throws IOException {
         return Files.exists(file, LinkOption.NOFOLLOW_LINKS)
                 && !(Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
@@ -149,7 +149,7 @@ final class InitCommand {
         }
     }
 
-    /** Takes what the machine says, and names all that it does not say. */
+    /** Applies the host's defaults and reports every flag that has none. */
     private static void propose(InitAnswers answers) {
         List<String> problems = new ArrayList<>();
         for (InitFlag flag : answers.missing()) {
@@ -158,7 +158,8 @@ final class InitCommand {
             try {
                 proposal.ifPresent(text -> answers.take(flag, text));
             } catch (IllegalArgumentException e) {
-                problems.add("%s is missing; this machine says: %s".formatted(flag.flag(), e.getMessage()));
+                problems.add(
+                        "%s is missing, and this host's default is invalid: %s".formatted(flag.flag(), e.getMessage()));
             }
             if (proposal.isEmpty()) {
                 problems.add("%s %s is missing: %s%s"
@@ -175,7 +176,7 @@ final class InitCommand {
     private void ask(InitAnswers answers, BufferedReader from) throws IOException {
         for (InitFlag flag : answers.missing()) {
             while (!answered(flag, answers, from)) {
-                // The reason was said.
+                // The error has been printed; prompt again.
             }
             if (flag == InitFlag.SEGMENT) {
                 askForMore(answers, from);
@@ -185,7 +186,7 @@ final class InitCommand {
 
     private void askForMore(InitAnswers answers, BufferedReader from) throws IOException {
         while (true) {
-            out.printf("Another one, or nothing%n  %s: ", InitFlag.SEGMENT.form());
+            out.printf("Another segment, or Enter to continue%n  %s: ", InitFlag.SEGMENT.form());
             out.flush();
             String line = from.readLine();
             if (line == null || line.isBlank()) {
@@ -211,7 +212,7 @@ final class InitCommand {
         out.flush();
         String line = from.readLine();
         if (line == null) {
-            throw new IOException("nothing was written: the answers have ended");
+            throw new IOException("nothing was written: unexpected end of input");
         }
         String answer = line.isBlank() ? proposal.orElse("") : line.strip();
         try {
@@ -224,12 +225,12 @@ final class InitCommand {
     }
 
     private static void write(Path file, String text) throws IOException {
-        Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file is in a folder");
+        Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file has a parent directory");
         DurableFiles.createDirectories(folder);
         Path whole = Files.createTempFile(folder, ".node", ".new");
         try {
             Files.writeString(whole, text, StandardCharsets.UTF_8);
-            // There is no secret in it, and the controller is another user than root.
+            // The file holds no secret, and the controller does not run as root.
             Files.setPosixFilePermissions(whole, PosixFilePermissions.fromString("rw-r--r--"));
             DurableFiles.force(whole);
             if (isUsed(file)) {
@@ -237,7 +238,7 @@ final class InitCommand {
             }
             DurableFiles.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileAlreadyExistsException _) {
-            throw new IOException("%s is there already and stays as it is".formatted(file));
+            throw new IOException("%s already exists and was not changed".formatted(file));
         } finally {
             Files.deleteIfExists(whole);
         }
@@ -247,7 +248,7 @@ final class InitCommand {
         NodeFile written = answers.file();
         if (!Files.exists(written.access().resolve("node.crt"))) {
             out.printf(
-                    "  next: its certificate, by 'lbctl ca issue %s --for node --address %s'; node.crt, node.key and ca.crt belong into %s%n",
+                    "  next: issue a certificate with 'lbctl ca issue %s --for node --address %s' and copy node.crt, node.key and ca.crt to %s%n",
                     written.self(), answers.address(), written.access());
         }
         out.printf("  then: lbnode --check %1$s, lbnode setup %1$s, and start the node%n", file);

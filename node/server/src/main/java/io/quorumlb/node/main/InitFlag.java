@@ -3,21 +3,18 @@ package io.quorumlb.node.main;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What {@code lbnode init} has to know, and asks for at a terminal. */
+/** The inputs of {@code lbnode init}, each with its flag and its prompt. */
 enum InitFlag {
-    NODE("--node", "ID", "Id of this node"),
-    CLUSTER("--cluster", "NAME", "Name of the cluster, the same on all nodes"),
-    NODES("--nodes", "ID=ADDRESS,...", "All nodes with the addresses by which they reach each other"),
-    UPLINK(
-            "--uplink",
-            "INTERFACE=ADDRESS/LENGTH,...",
-            "Interface towards clients, with this node's own addresses there"),
+    NODE("--node", "ID", "ID of this node"),
+    CLUSTER("--cluster", "NAME", "Cluster name, the same on all nodes"),
+    NODES("--nodes", "ID=ADDRESS,...", "All nodes, with the addresses at which they reach each other"),
+    UPLINK("--uplink", "INTERFACE=ADDRESS/LENGTH,...", "Interface towards clients, with this node's local addresses"),
     SEGMENT(
             "--segment",
             "NAME=INTERFACE=ADDRESS/LENGTH,...",
-            "A network with members: its name, interface, and this node's own addresses there"),
+            "A network with members: name, interface and this node's local addresses"),
     NEXT_HOP("--next-hop", "ADDRESS,...", "Router towards clients"),
-    ACCESS("--access", "DIR", "Folder of node.crt, node.key and ca.crt");
+    ACCESS("--access", "DIR", "Directory of node.crt, node.key and ca.crt");
 
     private final String flag;
     private final String form;

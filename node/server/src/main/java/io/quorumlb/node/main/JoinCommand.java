@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** {@code lbnode join}: makes this machine a node of a cluster that waits for it. */
+/** Implements {@code lbnode join}, which configures this host as a node that was added with {@code lbctl node add}. */
 final class JoinCommand {
     /** How it is called. */
     static final String USAGE = """
@@ -31,7 +31,7 @@ final class JoinCommand {
     private static final Path USUAL_ACCESS = Path.of("/etc/quorumlb/access");
     private static final String GROUP = "quorumlb";
 
-    /** Beside files of a join that has not come to its end: the same line again writes them anew. */
+    /** Marks the files of an incomplete join, which a repeated command may overwrite. */
     private static final String UNFINISHED = "join-unfinished";
 
     private static final String OFFER = "join-offer";
@@ -41,9 +41,9 @@ final class JoinCommand {
     private final Path root;
 
     /**
-     * Makes the command.
+     * Creates the command.
      *
-     * @param root of the file system that the node's log is in
+     * @param root the file system root under which the Raft log is created
      */
     JoinCommand(InitCommand init, PrintStream out, Path root) {
         this.init = init;
@@ -52,10 +52,10 @@ final class JoinCommand {
     }
 
     /**
-     * Does it.
+     * Runs the command.
      *
-     * @throws IllegalArgumentException if the line is wrong
-     * @throws IOException if nothing is offered, or a file is there already or cannot be written
+     * @throws IllegalArgumentException if the arguments are invalid
+     * @throws IOException if there is no join offer, or a file exists or cannot be written
      */
     void run(List<String> arguments) throws IOException, InterruptedException {
         if (arguments.isEmpty()
@@ -99,12 +99,12 @@ final class JoinCommand {
             keep(access, "node.key", offer.getKey(), "rw-r-----");
             keep(access, "ca.crt", offer.getAuthority(), "rw-r--r--");
         }
-        // Last: a machine with this file is a node.
+        // Written last, because this file marks the join as complete.
         init.write(draft);
         Files.deleteIfExists(unfinished);
         Files.deleteIfExists(access.resolve(OFFER));
         out.printf(
-                "%s: node %s joins cluster %s%n  next: lbnode setup %s, and start the node%n",
+                "%s: node %s joins cluster %s%n  next: run lbnode setup %s, then start the node%n",
                 draft.file(), configuration.self(), configuration.clusterId(), draft.file());
     }
 
@@ -116,12 +116,15 @@ final class JoinCommand {
     private static void requireFree(Path file) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(
-                    "%s is there already and stays as it is: move it away, or name another folder with --access"
+                    "%s already exists and was not changed: move it away, or choose another directory with --access"
                             .formatted(file));
         }
     }
 
-    /** The controller is another user than root, and in this group where a package has made it. */
+    /**
+     * Writes a credential file. The controller does not run as root, so the file gets the group that the package
+     * creates.
+     */
     private static void keep(Path folder, String name, String text, String permissions) throws IOException {
         Path file = folder.resolve(name);
         Files.deleteIfExists(file);
@@ -133,7 +136,7 @@ final class JoinCommand {
                         folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(GROUP);
                 Files.getFileAttributeView(one, PosixFileAttributeView.class).setGroup(group);
             } catch (UserPrincipalNotFoundException _) {
-                // No package: whoever runs the controller sees to it.
+                // Not installed from a package: the operator sets the permissions.
             }
         }
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));

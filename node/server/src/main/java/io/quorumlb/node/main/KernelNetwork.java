@@ -35,11 +35,14 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The kernel's side of the node's own interfaces: addresses and neighbours. Safe from any thread. */
+/**
+ * Reads and updates the kernel's state for the node's internal ports: addresses, neighbours and multicast groups.
+ * Thread-safe.
+ */
 final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     private static final Logger LOG = LoggerFactory.getLogger(KernelNetwork.class);
     private static final int MAC_BYTES = 6;
-    /** A line for each address, with the name of the interface last; absent where the kernel speaks no IPv6. */
+    /** One line per address, ending with the interface name. Absent if the kernel has no IPv6. */
     private static final Path IPV6_ADDRESSES = Path.of("/proc/net/if_inet6");
 
     private final SortedSet<String> interfaces;
@@ -49,15 +52,15 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     private final AtomicReference<String> lastLoneliness = new AtomicReference<>("");
 
     /**
-     * Makes a reader.
+     * Creates a reader.
      *
-     * @param interfaces names of the node's interfaces; they need not exist yet
+     * @param interfaces the node's interface names; the interfaces need not exist yet
      */
     KernelNetwork(Collection<String> interfaces) {
         this.interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
     }
 
-    /** Returns what the kernel has now; empty if it cannot be read, which is logged once until it changes. */
+    /** Returns the kernel's current state; empty if it cannot be read. Each distinct error is logged once. */
     @Override
     public Optional<NetworkView> get() {
         try {
@@ -73,8 +76,8 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     private void noteReading(String problem) {
         note(
                 lastProblem,
-                "interfaces and neighbours can be read again",
-                "interfaces and neighbours cannot be read",
+                "reading interfaces and neighbours works again",
+                "cannot read interfaces and neighbours",
                 problem);
     }
 
@@ -93,10 +96,10 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     }
 
     /**
-     * Returns an interface with all its addresses; empty if there is none of the name.
+     * Returns an interface with all its addresses; empty if it does not exist.
      *
-     * <p>The JDK takes the addresses of IPv6 from a file of the kernel, and if it cannot open that says nothing but leaves them
-     * out: a process without a free file would take its interfaces for lacking them.
+     * <p>The JDK reads IPv6 addresses from procfs and silently omits them if it cannot open the file. Without the
+     * check, a process that is out of file descriptors would conclude that the addresses are gone.
      */
     private static Optional<NetworkInterface> link(String name) throws IOException {
         Optional<NetworkInterface> link = Optional.ofNullable(NetworkInterface.getByName(name));
@@ -110,22 +113,25 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
         if (link.inetAddresses().noneMatch(Inet6Address.class::isInstance) && Files.exists(IPV6_ADDRESSES)) {
             for (String line : Files.readAllLines(IPV6_ADDRESSES, StandardCharsets.US_ASCII)) {
                 if (line.endsWith(" " + link.getName())) {
-                    throw new IOException("the IPv6 addresses of %s were not read".formatted(link.getName()));
+                    throw new IOException("cannot read the IPv6 addresses of %s".formatted(link.getName()));
                 }
             }
         }
     }
 
-    /** Has the kernel send to where the switch sends; a refusal is logged once until it changes. */
+    /**
+     * Writes a neighbour entry so that the kernel uses the same MAC address as the switch. Each distinct error is
+     * logged once.
+     */
     void correct(NeighbourEntry entry) {
         try {
             Neighbours.write(entry);
-            note(lastRefusal, "neighbours can be corrected again", "neighbours cannot be corrected", "");
+            note(lastRefusal, "updating neighbour entries works again", "cannot update neighbour entries", "");
         } catch (LinuxException e) {
             note(
                     lastRefusal,
-                    "neighbours can be corrected again",
-                    "neighbours cannot be corrected",
+                    "updating neighbour entries works again",
+                    "cannot update neighbour entries",
                     String.valueOf(e.getMessage()));
         }
     }
@@ -146,7 +152,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
                 : Optional.empty();
     }
 
-    /** Returns the solicited-node groups among the interface's addresses; groups for other ends are somebody else's. */
+    /** Returns the interface's solicited-node multicast groups. Other groups belong to other programs. */
     private static SortedSet<Ipv6Address> groups(NetworkInterface link) {
         return link.inetAddresses()
                 .filter(InetAddress::isMulticastAddress)
@@ -157,7 +163,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Has the kernel be in exactly these solicited-node groups; a refusal is logged once until it changes. */
+    /** Joins exactly the given solicited-node groups and leaves the others. Each distinct error is logged once. */
     void join(NodeEffect.JoinGroups wanted) {
         String name = wanted.interfaceName();
         String problem = "";
@@ -175,7 +181,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
         } catch (IOException | LinuxException e) {
             problem = name + ": " + e.getMessage();
         }
-        note(lastLoneliness, "multicast groups can be joined", "multicast groups cannot be joined", problem);
+        note(lastLoneliness, "joining multicast groups works again", "cannot join multicast groups", problem);
     }
 
     private static IpAddress address(InetAddress address) {
@@ -185,9 +191,9 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
                 : new Ipv6Address(bytes.getLong(), bytes.getLong());
     }
 
-    /** Takes what keeps the node from asking its neighbours, empty if nothing does. */
+    /** Logs a change in the error that prevents ARP/ND requests; empty means no error. */
     void noteWatch(String problem) {
-        note(lastDeafness, "neighbours can be asked", "neighbours cannot be asked", problem);
+        note(lastDeafness, "sending ARP/ND requests works again", "cannot send ARP/ND requests", problem);
     }
 
     private static void note(AtomicReference<String> last, String good, String bad, String problem) {

@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Reads the section {@code links}, and the networks that are described there or, as without it, where they are used. What is
- * said there need not be said again: a network's port is its physical interface.
+ * Reads the {@code links} section and derives the uplink and segment attachments from it. A network that has a link
+ * needs no port or interface of its own: its port is the link's physical interface.
  */
 final class LinksReader {
-    /** The link towards clients; all others are segments. */
+    /** The name of the link towards clients. All other links are segments. */
     static final String UPLINK = "uplink";
 
     private final List<String> problems;
@@ -27,17 +27,17 @@ final class LinksReader {
     private final SortedMap<String, NetworkLink> links = new TreeMap<>();
 
     /**
-     * Makes a reader.
+     * Creates a reader.
      *
-     * @param problems takes one sentence per problem
-     * @param node names of the cluster and the node, from which MAC addresses are made
+     * @param problems receives one message per problem
+     * @param node the cluster and node IDs, from which MAC addresses are derived
      */
     LinksReader(List<String> problems, List<String> node) {
         this.problems = problems;
         this.node = node;
     }
 
-    /** Returns the links, that towards clients first; none without the section. */
+    /** Returns the links, the uplink first; empty without the section. */
     List<NetworkLink> read(Section root) {
         if (root.has("links")) {
             root.named("links")
@@ -74,7 +74,7 @@ final class LinksReader {
         }
     }
 
-    /** Returns where the node meets a network: as its link says, if it has one. */
+    /** Returns the node's attachment to a network, taken from its link if there is one. */
     Optional<Attachment> attachment(Section section, String name) {
         Optional<NetworkLink> link = Optional.ofNullable(links.get(name));
         Optional<String> port = field(section, "port", link.map(NetworkLink::physical), name + ".physical");
@@ -88,7 +88,7 @@ final class LinksReader {
             if (said.isPresent() && written.isPresent() && !said.equals(written)) {
                 section.problem(
                         field,
-                        "'%s' is not '%s', which links.%s says; leave it out here"
+                        "'%s' conflicts with '%s' in links.%s; remove it here"
                                 .formatted(written.get(), said.get(), where));
             }
             return written;
@@ -96,7 +96,7 @@ final class LinksReader {
         return said;
     }
 
-    /** Returns the node's place in every segment: those of the section {@code segments}, and all other links. */
+    /** Returns the attachments of all segments: those in {@code segments} and every link except the uplink. */
     SortedMap<String, Attachment> segments(Section root) {
         var segments = new TreeMap<String, Attachment>();
         links.forEach((name, link) -> {
@@ -110,7 +110,7 @@ final class LinksReader {
                 boolean towardsClients = name.equals(UPLINK) && links.containsKey(UPLINK);
                 if (towardsClients) {
                     problems.add(
-                            "segments.uplink: 'uplink' is the network towards clients in links; give the segment another name");
+                            "segments.uplink: links reserves 'uplink' for the network towards clients; choose another segment name");
                 }
                 attachment(section, name).ifPresent(attachment -> segments.put(name, attachment));
                 section.refuseOthers();
@@ -119,14 +119,14 @@ final class LinksReader {
         return segments;
     }
 
-    /** Notes a router that the uplink's own addresses cannot reach. */
+    /** Reports a next hop that is outside the uplink's networks. */
     void requireReach(Section uplink, SortedMap<IpFamily, IpAddress> nextHops) {
         Optional.ofNullable(links.get(UPLINK))
                 .ifPresent(link -> nextHops.forEach((family, router) -> {
                     if (router.routable() && link.addresses().stream().noneMatch(address -> address.reaches(router))) {
                         uplink.problem(
                                 family == IpFamily.IPV4 ? "nextHop" : "nextHop6",
-                                "%s is in no network of links.uplink.addresses %s; correct one of them"
+                                "%s is outside the networks of links.uplink.addresses %s; correct one of them"
                                         .formatted(router, link.addresses()));
                     }
                 }));

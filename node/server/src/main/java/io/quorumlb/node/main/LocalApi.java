@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The API on a unix socket: whoever may open it administers the node. Beside it a file names the other nodes, for {@code lbctl}
- * when this one is down. A node runs without it where it cannot be opened.
+ * Serves the API on a unix socket. Any user who can open the socket is an administrator. A file next to it lists the
+ * other nodes, so that {@code lbctl} can fail over when this node is down. If the socket cannot be opened, the node
+ * runs without it.
  */
 final class LocalApi implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalApi.class);
@@ -29,9 +30,9 @@ final class LocalApi implements AutoCloseable {
     }
 
     /**
-     * Opens the socket that the configuration names.
+     * Opens the configured socket.
      *
-     * @param scheme how other nodes' JSON ports are reached, http or https
+     * @param scheme the scheme of the other nodes' JSON ports, http or https
      */
     static LocalApi start(NodeConfiguration configuration, String scheme, Function<Request, Answer> answers) {
         return new LocalApi(configuration.socket().flatMap(socket -> open(configuration, socket, scheme, answers)));
@@ -42,11 +43,11 @@ final class LocalApi implements AutoCloseable {
         try {
             LocalEndpoint opened = LocalEndpoint.start(socket, GROUP, answers, HttpLimits.USUAL);
             Files.writeString(socket.resolveSibling(socket.getFileName() + OTHERS), others(configuration, scheme));
-            LOG.info("the API listens on {} for administrators of this machine", socket);
+            LOG.info("API listening on {} for local administrators", socket);
             return Optional.of(opened);
         } catch (IOException | UnsupportedOperationException e) {
             LOG.warn(
-                    "lbctl needs an endpoint on this machine, there is no socket for it: {}; 'socket' in the configuration names another, or says 'off'",
+                    "cannot open the API socket, so lbctl needs --endpoints on this host: {}; set 'socket' in the configuration to another path or to 'off'",
                     e.getMessage());
             return Optional.empty();
         }

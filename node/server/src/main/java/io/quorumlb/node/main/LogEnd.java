@@ -4,7 +4,7 @@ import io.quorumlb.consensus.log.LogFault;
 import java.io.IOException;
 import java.io.Serial;
 
-/** A node has ended, or cannot start, because of its log. */
+/** Signals that the node stopped or cannot start because of its Raft log. */
 final class LogEnd extends IOException {
     @Serial
     private static final long serialVersionUID = 1L;

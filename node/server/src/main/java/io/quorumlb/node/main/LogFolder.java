@@ -13,23 +13,23 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The folder that a node has its log in. A file in it tells it from any other, so that the cluster knows a node that comes back
- * without what it had.
+ * The identity of a node's Raft log directory. The ID is stored in the directory, so that the cluster can detect a node
+ * that returns without its log.
  *
- * @param id tells it from any other
- * @param start how its log began
+ * @param id unique to this directory
+ * @param start whether the log bootstrapped a cluster or joined one
  */
 record LogFolder(String id, LogStart start) {
     private static final String FILE = "folder";
     private static final String REMOVED = "removed";
 
-    /** Returns the folder as it is; empty if there is no log in it, or one of a node that was removed from its cluster. */
+    /** Reads the directory's identity; empty if it holds no log, or the log of a removed node. */
     static Optional<LogFolder> read(Path log) throws IOException {
         if (!hasLog(log) || left(log)) {
             return Optional.empty();
         }
         if (!Files.exists(log.resolve(FILE))) {
-            // A version without such a file began the log.
+            // An earlier release created this log without the identity file.
             return Optional.of(write(log, new LogFolder(UUID.randomUUID().toString(), LogStart.FOUND)));
         }
         return Optional.of(stored(log));
@@ -43,7 +43,7 @@ record LogFolder(String id, LogStart start) {
         } catch (IllegalArgumentException _) {
             throw new LogEnd(
                     LogFault.STORED,
-                    "%s does not say how the log began: make the node a new one with 'lbnode reset' and start it again; it says then how its cluster takes it in"
+                    "%s is damaged: run 'lbnode reset' and start the node; it then logs how to rejoin the cluster"
                             .formatted(file));
         }
     }
@@ -57,17 +57,17 @@ record LogFolder(String id, LogStart start) {
         }
     }
 
-    /** Returns a folder without a log of which it is known what it will have; empty if there is none such. */
+    /** Returns the identity of a directory that was prepared but holds no log yet; otherwise empty. */
     static Optional<LogFolder> prepared(Path log) throws IOException {
         return hasLog(log) || !Files.exists(log.resolve(FILE)) ? Optional.empty() : Optional.of(stored(log));
     }
 
-    /** Makes an empty folder, or takes the one that was prepared; a log that is there is moved aside, and nothing of it is lost. */
+    /** Creates an empty directory, or reuses a prepared one. An existing log is moved aside, not deleted. */
     static LogFolder begin(Path log, LogStart start) throws IOException {
         return begin(log, start, Enrollment.NONE);
     }
 
-    /** Begins a Raft log whose directory ID carries the given enrollment. */
+    /** Creates a Raft log directory whose ID carries the given enrollment. */
     static LogFolder begin(Path log, LogStart start, Enrollment enrollment) throws IOException {
         if (hasLog(log)) {
             Path aside = log.resolveSibling("%s-removed-%d".formatted(log.getFileName(), System.currentTimeMillis()));
@@ -80,12 +80,12 @@ record LogFolder(String id, LogStart start) {
         return write(log, new LogFolder(enrollment.stamp(id), start));
     }
 
-    /** Returns whether the log in the folder is that of a node that was removed. */
+    /** Returns true if the log belongs to a node that was removed from its cluster. */
     static boolean left(Path log) {
         return Files.exists(log.resolve(REMOVED));
     }
 
-    /** Notes that the node was removed from its cluster: its log must not be used again. */
+    /** Records that the node was removed from its cluster. Its log must not be used again. */
     static void leave(Path log) throws IOException {
         DurableFiles.replace(log.resolve(REMOVED), new byte[0]);
     }

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * Lets each class write so many lines a minute into the log, whatever others make it say; how many it left out is its next line.
- * logback.xml names it.
+ * Limits the log lines per logger and minute, so that remote input cannot flood the log. The first line of the next
+ * minute reports how many were suppressed. Referenced by logback.xml.
  */
 public final class LogQuota extends TurboFilter {
-    /** Most lines of one class in a minute. */
+    /** The most lines per logger and minute. */
     static final int LINES_MAX = 1_000;
 
     private static final long MINUTE_NANOS = 60_000_000_000L;
@@ -23,7 +23,7 @@ public final class LogQuota extends TurboFilter {
     private final LongSupplier nanoTime;
     private final Map<String, Minute> minutes = new ConcurrentHashMap<>();
 
-    /** What one class has written in its present minute. */
+    /** One logger's line count in the current minute. */
     private static final class Minute {
         private long since;
         private int lines;
@@ -33,7 +33,7 @@ public final class LogQuota extends TurboFilter {
         }
     }
 
-    /** Made by Logback. */
+    /** Called by Logback. */
     public LogQuota() {
         this(System::nanoTime);
     }
@@ -50,7 +50,7 @@ public final class LogQuota extends TurboFilter {
             @Nullable String format,
             Object @Nullable [] arguments,
             @Nullable Throwable cause) {
-        // Without a text somebody only asks whether the level is on.
+        // A call without a format only tests whether the level is enabled.
         if (format == null || !level.isGreaterOrEqual(logger.getEffectiveLevel())) {
             return FilterReply.NEUTRAL;
         }
@@ -68,7 +68,7 @@ public final class LogQuota extends TurboFilter {
             room = minute.lines <= LINES_MAX;
         }
         if (left > 0) {
-            logger.warn("{} lines were left out here: at most {} a minute are written", left, LINES_MAX);
+            logger.warn("suppressed {} log lines: the limit is {} a minute", left, LINES_MAX);
         }
         return room ? FilterReply.NEUTRAL : FilterReply.DENY;
     }

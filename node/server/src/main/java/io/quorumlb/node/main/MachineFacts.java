@@ -20,11 +20,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a machine says of itself, as far as it helps to configure a node.
+ * The host properties from which {@code lbnode init} derives its defaults.
  *
- * @param hostName first part of its name, in lower case; may be empty
+ * @param hostName the first label of the host name, in lower case; may be empty
  * @param interfaces addresses by interface, without loopback and link-local addresses
- * @param routes of the kernel; empty if they cannot be read
+ * @param routes the kernel's routes; empty if they cannot be read
  */
 record MachineFacts(String hostName, SortedMap<String, List<InterfacePrefix>> interfaces, List<Route> routes) {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
@@ -34,7 +34,7 @@ record MachineFacts(String hostName, SortedMap<String, List<InterfacePrefix>> in
         routes = List.copyOf(routes);
     }
 
-    /** Asks this machine; what it does not say is left out. */
+    /** Reads the properties of this host, omitting those that are unavailable. */
     static MachineFacts read() {
         SortedMap<String, List<InterfacePrefix>> interfaces = new TreeMap<>();
         try {
@@ -42,7 +42,7 @@ record MachineFacts(String hostName, SortedMap<String, List<InterfacePrefix>> in
                     .filter(one -> !isLoopback(one))
                     .forEach(one -> interfaces.put(one.getName(), addresses(one)));
         } catch (SocketException _) {
-            // Whoever is asked then knows them.
+            // The operator has to name the interfaces then.
         }
         return new MachineFacts(readHostName(), interfaces, readRoutes());
     }
@@ -51,7 +51,7 @@ record MachineFacts(String hostName, SortedMap<String, List<InterfacePrefix>> in
         try {
             return one.isLoopback();
         } catch (SocketException _) {
-            // It has gone meanwhile.
+            // The interface has disappeared.
             return true;
         }
     }
@@ -84,7 +84,7 @@ record MachineFacts(String hostName, SortedMap<String, List<InterfacePrefix>> in
         }
     }
 
-    /** Returns the interfaces without an address, which the switch may have. */
+    /** Returns the interfaces without an address, which are candidates for the bridge. */
     List<String> free() {
         return interfaces.entrySet().stream()
                 .filter(one -> one.getValue().isEmpty())
@@ -92,7 +92,7 @@ record MachineFacts(String hostName, SortedMap<String, List<InterfacePrefix>> in
                 .toList();
     }
 
-    /** Returns the IPv4 address by which others reach the machine: that of the interface with the default route, or else the only one. */
+    /** Returns the host's primary IPv4 address: that of the interface with the default route, or else the first one. */
     Optional<IpAddress> address() {
         List<String> byDefault = routes.stream()
                 .filter(route -> route.destination().length() == 0)
@@ -106,7 +106,7 @@ record MachineFacts(String hostName, SortedMap<String, List<InterfacePrefix>> in
                 .findFirst();
     }
 
-    /** Returns a router that the machine uses in the network of one of these addresses. */
+    /** Returns a gateway of the host that is in the network of one of the addresses. */
     Optional<IpAddress> router(Iterable<InterfacePrefix> own) {
         for (InterfacePrefix address : own) {
             Optional<IpAddress> router = routes.stream()

@@ -16,26 +16,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** The program {@code lbnode}. */
+/** The entry point of {@code lbnode}. */
 final class Main {
     private static final int DONE = 0;
     private static final int CANNOT_RUN = 1;
     private static final int WRONG_USAGE = 64;
-    /** To start the node again does not help: what it has stored cannot be read. */
+    /** The stored data is unreadable; a restart does not help. */
     private static final int LOG_UNREADABLE = 65;
-    /** Started again it waits until its disk can be written. */
+    /** After a restart the node waits until its disk is writable. */
     private static final int DISK_UNWRITABLE = 74;
 
     private static final String LOG = "--log";
 
     private Main() {}
 
-    /** What runs a node. */
+    /** Runs a node. */
     interface Runner {
         /**
          * Runs the node until it is stopped.
          *
-         * @throws IOException if it cannot start; the message is one sentence for people
+         * @throws IOException if the node cannot start; the message is meant for the operator
          */
         void run(NodeConfiguration configuration) throws IOException, InterruptedException;
     }
@@ -47,8 +47,8 @@ final class Main {
                 System.out,
                 System.err,
                 configuration ->
-                        // Wall time grows from start to start; peers tell a node whose clock was set back, and it goes
-                        // above.
+                        // Wall-clock time grows between starts. If the clock was set back, peers report the higher
+                        // incarnation and the node moves above it.
                         Node.run(configuration, Instant.now().toEpochMilli()));
         System.out.flush();
         System.exit(exit);
@@ -89,7 +89,7 @@ final class Main {
         }
     }
 
-    /** Returns the version that the build wrote into the jar; empty where the classes are in none. */
+    /** Returns the version from the jar's manifest; empty when not run from a jar. */
     static Optional<String> version() {
         return Optional.ofNullable(Main.class.getPackage().getImplementationVersion());
     }
@@ -99,11 +99,11 @@ final class Main {
         List<String> problems = NamedFiles.problems(configuration, Instant.now());
         if (!problems.isEmpty()) {
             err.printf(
-                    "lbnode: %s is good, but on this machine node %s cannot start with it:%n  %s%n",
+                    "lbnode: %s is valid, but node %s cannot start on this host:%n  %s%n",
                     file, configuration.self(), String.join("\n  ", problems));
             return CANNOT_RUN;
         }
-        out.printf("%s is good: node %s of cluster %s%n", file, configuration.self(), configuration.clusterId());
+        out.printf("%s is valid: node %s of cluster %s%n", file, configuration.self(), configuration.clusterId());
         return DONE;
     }
 
@@ -238,8 +238,8 @@ final class Main {
             Thread.currentThread().interrupt();
             err.printf("lbnode: node %s was interrupted%n", configuration.self());
         } catch (RuntimeException e) {
-            log.error("node stops at a defect", e);
-            err.printf("lbnode: node %s stops at a defect, its log says more: %s%n", configuration.self(), e);
+            log.error("node stopped after an internal error", e);
+            err.printf("lbnode: node %s stopped after an internal error, see its log: %s%n", configuration.self(), e);
         }
         return CANNOT_RUN;
     }

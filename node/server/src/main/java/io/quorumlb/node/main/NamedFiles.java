@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a good configuration names on this machine: files that have to be there, and folders that the node writes to. */
+/** Checks the paths in a valid configuration: the files that must exist and the directories that the node writes to. */
 final class NamedFiles {
     private final List<String> problems = new ArrayList<>();
 
     private NamedFiles() {}
 
-    /** Returns what would keep the node from starting, a sentence each that begins with the field. */
+    /** Returns the problems that would prevent a start. Each message begins with the field name. */
     static List<String> problems(NodeConfiguration configuration, Instant now) {
         var files = new NamedFiles();
         files.problems.addAll(CredentialCheck.problems(configuration.access(), now));
@@ -38,7 +38,7 @@ final class NamedFiles {
         return List.copyOf(files.problems);
     }
 
-    /** A folder that is missing is made, if that is possible where it belongs. */
+    /** Checks the nearest existing ancestor, because the node creates missing directories. */
     private void requireWritable(String field, Optional<Path> folder) {
         Optional<Path> there = folder;
         while (there.isPresent() && Files.notExists(there.get())) {
@@ -46,10 +46,10 @@ final class NamedFiles {
         }
         there.ifPresent(found -> {
             if (!Files.isDirectory(found)) {
-                problems.add("%s: %s is no folder; name another".formatted(field, found));
+                problems.add("%s: %s is not a directory".formatted(field, found));
             } else if (!Files.isWritable(found)) {
                 problems.add(
-                        "%s: user %s may not write to %s; check as the user that the node runs as, or give it the folder"
+                        "%s: user %s cannot write to %s; run the check as the node's user, or grant that user write access"
                                 .formatted(field, System.getProperty("user.name"), found));
             }
         });

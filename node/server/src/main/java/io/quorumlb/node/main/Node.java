@@ -93,11 +93,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One node: puts the parts together and runs the loop on the calling thread. Long, as it is the one place that knows them all. */
+/** Wires the components of a node and runs its loop on the calling thread. */
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger("node");
     private static final Duration DATABASE_SILENCE_MAX = Duration.ofSeconds(10);
-    /** Takes the last word to the others. */
+    /** Time to gossip the failure to the other nodes before stopping. */
     private static final Duration FAREWELL = Duration.ofMillis(500);
 
     private final NodeConfiguration configuration;
@@ -123,12 +123,13 @@ final class Node {
     }
 
     /**
-     * Runs a node until its log fails. One whose disk cannot be written, or that its cluster has not taken in, waits.
+     * Runs a node until its Raft log fails. Waits at startup while the disk is unwritable or the cluster has not
+     * admitted the node.
      *
-     * @param configuration checked
+     * @param configuration a validated configuration
      * @param incarnation higher than at any earlier start of this node
-     * @throws LogEnd if it is the log
-     * @throws IOException saying in one sentence what keeps it from starting, or what ended it
+     * @throws LogEnd if the Raft log is the cause
+     * @throws IOException if the node cannot start or has to stop for another reason
      */
     static void run(NodeConfiguration configuration, long incarnation) throws IOException, InterruptedException {
         NodeConfiguration founded;
@@ -139,7 +140,7 @@ final class Node {
             RestoredIdentity.await(founded, founded.settings(incarnation), startWait);
             folder = Admission.await(founded, founded.settings(incarnation), startWait);
         }
-        // Who was taken into a cluster has learned which one it is.
+        // Read again: a node that has just joined has learned the cluster's identity.
         Founding founding = founding(configuration);
         NodeSettings settings =
                 founded.settings(incarnation).withIdentity(founding.identity()).withDisk(folder.id());
@@ -302,7 +303,7 @@ final class Node {
                 var service = SystemdNotifier.of(System.getenv())) {
             performing.set(Optional.of(performer));
             LOG.info("node runs api={}:{} {}", configuration.address(), api.apiPort(), http);
-            // Opening the log took its time; for the loop that must not look like a pause.
+            // Opening the Raft log is slow, and the loop must not mistake that for a pause.
             watch.publish(NodeState.initial(settings, now()));
             service.ready();
             Consumer<Duration> stepped = took -> {
@@ -343,7 +344,7 @@ final class Node {
         List<Attachment> attachments = Stream.concat(
                         Stream.of(settings.uplink()), settings.segments().values().stream())
                 .toList();
-        // An operator waits: a switch that needs longer is as good as silent.
+        // An operator is waiting for the response, so a slower switch counts as unreachable.
         var bridge = new OvsBridge(
                 configuration.ovs().rundir(),
                 configuration.ovs().bridge(),
@@ -399,7 +400,7 @@ final class Node {
                 log,
                 datapath,
                 () -> {
-                    // BIRD first: it may be slow, and the kernel's neighbours must be fresh.
+                    // BIRD first: it may be slow, and the kernel's neighbour entries must be fresh.
                     var routes = exports.read();
                     return kernel.get().map(view -> view.withRoutes(routes));
                 },
@@ -413,25 +414,25 @@ final class Node {
                 _ -> connect(links, peers));
     }
 
-    /** The state may be a step ahead of what was asked for: it is the better word. */
+    /** Connects to the membership in the current state, which may be newer than that of the effect. */
     private void connect(PeerLinks links, PeerAccess peers) {
         Roster roster = watch.current().settings().roster();
         peers.follow(configuration.logPorts(roster));
         links.follow(configuration.peerPorts(roster));
     }
 
-    /** Ends the node; started again it waits until it is taken in anew. */
+    /** Stops a node that was removed. After a restart it waits to be added again. */
     private void removed(String reason) {
         try {
             LogFolder.leave(configuration.raft().directory());
         } catch (IOException e) {
-            LOG.warn("that this node was removed cannot be noted: started again, it will have to find it out anew", e);
+            LOG.warn("cannot record that this node was removed; it will have to detect that again after a restart", e);
         }
         end.set(Optional.of(new LogEnd(LogFault.OTHER, reason)));
         loopThread.interrupt();
     }
 
-    /** A node whose log is closed only looks alive. It tells the others why, and ends. */
+    /** Gossips the failure and stops the node, which would otherwise look alive with a closed Raft log. */
     private void failed(LogFault fault, String reason) {
         inbox.deliver(new NodeEvent.LogFailed(reason));
         end.set(Optional.of(new LogEnd(fault, reason)));
@@ -445,7 +446,7 @@ final class Node {
         try {
             return new Attempt.Made<>(Neighbours.has(address));
         } catch (LinuxException e) {
-            return new Attempt.NotMade<>("the kernel's neighbours cannot be read: " + e.getMessage());
+            return new Attempt.NotMade<>("cannot read the kernel's neighbour table: " + e.getMessage());
         }
     }
 

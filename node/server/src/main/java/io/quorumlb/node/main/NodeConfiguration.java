@@ -33,25 +33,26 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What an operator tells one node, checked; see {@link ConfigurationFile} for its written form.
+ * A node's validated configuration. {@link ConfigurationFile} reads it from node.yaml.
  *
- * @param self this node, one of the cluster's
+ * @param self this node's ID, one of {@code nodes}
  * @param clusterId the same on all nodes
- * @param nodes control address of every node of the cluster
+ * @param nodes the control address of every node
  * @param ports TCP ports, the same on all nodes
- * @param data directory of the replicated log
- * @param ovs the switch
- * @param dataplane how the switch is meant to be made
- * @param uplink network towards clients
- * @param segments attachment to each segment, by the segment's name
- * @param links networks that {@code lbnode setup} makes and the node keeps so; none if somebody else does
- * @param announce the announcing daemon
- * @param election how long a follower waits for its leader
- * @param access how clients may reach the API
- * @param peers what nodes know each other by; empty for plain text
- * @param hostNames names by which clients call this node, beside localhost and addresses
- * @param vipPrefixes networks that VIPs come from; empty if they may come from anywhere
- * @param socket unix socket of the API for administrators of this machine; empty for none
+ * @param data the data directory, which holds the Raft log
+ * @param ovs the Open vSwitch bridge
+ * @param dataplane the expected datapath and port types
+ * @param uplink the network towards clients
+ * @param segments the attachment to each segment, by segment name
+ * @param links the networks that {@code lbnode setup} creates and the node reconciles; empty if they are managed
+ *     externally
+ * @param announce the routing daemon
+ * @param election the election timeout
+ * @param access client authentication and TLS
+ * @param peers TLS between nodes; empty for plain text
+ * @param hostNames names that clients may use for this node, besides localhost and addresses
+ * @param vipPrefixes networks that VIPs must belong to; empty if unrestricted
+ * @param socket the unix socket for local administrators; empty for none
  */
 record NodeConfiguration(
         NodeId self,
@@ -71,7 +72,7 @@ record NodeConfiguration(
         SortedSet<String> hostNames,
         List<IpPrefix> vipPrefixes,
         Optional<Path> socket) {
-    /** Where {@code lbctl} looks for it. */
+    /** The default socket path, which {@code lbctl} also uses. */
     static final Path SOCKET = Path.of("/run/quorumlb/api.sock");
 
     NodeConfiguration {
@@ -82,25 +83,25 @@ record NodeConfiguration(
         vipPrefixes = List.copyOf(vipPrefixes);
     }
 
-    /** TCP ports, 1..65535, pairwise different. */
+    /** TCP ports, 1..65535, all different. */
     record Ports(int raft, int peer, int api, int json, int http) {
         static final Ports DEFAULT = new Ports(7401, 7402, 7400, 7403, 7480);
     }
 
     /**
-     * The switch.
+     * The Open vSwitch bridge.
      *
-     * @param bridge name of the bridge
-     * @param rundir directory of Open vSwitch's sockets
+     * @param bridge the bridge name
+     * @param rundir the directory of the Open vSwitch sockets
      */
     record Ovs(String bridge, Path rundir) {}
 
-    /** What forwards packets, and how it takes them from the networks; whoever makes the bridge makes it so, and the node compares. */
+    /** The datapath and port types. Setup creates the bridge with them; a running node only reports differences. */
     record Dataplane(DatapathType datapathType, PortType portType, ConntrackZones conntrackZones) {
         static final Dataplane DEFAULT =
                 new Dataplane(DatapathType.NETDEV, PortType.AF_PACKET, new ConntrackZones.ByPoolId());
 
-        /** Returns true if the switch's process itself takes frames from packet sockets. */
+        /** Returns true if ovs-vswitchd receives frames through packet sockets. */
         boolean takesByPacketSocket() {
             return datapathType == DatapathType.NETDEV && portType == PortType.AF_PACKET;
         }
@@ -109,8 +110,8 @@ record NodeConfiguration(
     /**
      * The network towards clients.
      *
-     * @param attachment the switch's ports there
-     * @param nextHops router that takes the replies of a version of IP; at least one
+     * @param attachment the bridge ports in that network
+     * @param nextHops the router for replies, per address family; at least one
      */
     record Uplink(Attachment attachment, SortedMap<IpFamily, IpAddress> nextHops) {
         Uplink {
@@ -119,11 +120,11 @@ record NodeConfiguration(
     }
 
     /**
-     * The announcing daemon.
+     * The routing daemon.
      *
      * @param birdSocket BIRD's control socket
-     * @param vips file with the routes of a version of IP, included by BIRD's configuration
-     * @param lease file by which the watchdog sees that the controller confirms the announcement
+     * @param vips the route file per address family, included by BIRD's configuration
+     * @param lease the file that the controller renews and the watchdog checks
      */
     record Announce(Path birdSocket, SortedMap<IpFamily, Path> vips, Path lease) {
         Announce {
@@ -131,12 +132,12 @@ record NodeConfiguration(
         }
     }
 
-    /** A follower waits for its leader for a time between min and max, drawn anew each time. */
+    /** The election timeout, drawn at random between min and max each time. */
     record Election(Duration min, Duration max) {
         static final Election DEFAULT = new Election(Duration.ofMillis(500), Duration.ofMillis(1000));
     }
 
-    /** Returns the switch's ports towards networks. */
+    /** Returns the bridge's physical ports. */
     SortedSet<String> networkPorts() {
         SortedSet<String> ports = new TreeSet<>();
         ports.add(uplink.attachment().port());
@@ -144,24 +145,24 @@ record NodeConfiguration(
         return ports;
     }
 
-    /** Returns those of them that the machine's own network stack hears as well: the kernel's datapath leaves it nothing. */
+    /** Returns the physical ports whose frames also reach the host's network stack: none with the kernel datapath. */
     SortedSet<String> heardPorts() {
         return dataplane.datapathType() == DatapathType.NETDEV ? networkPorts() : new TreeSet<>();
     }
 
     /** Returns this node's address in the control network. */
     Ipv4Address address() {
-        return Objects.requireNonNull(nodes.get(self), "the loader has checked that the node is listed");
+        return Objects.requireNonNull(nodes.get(self), "the loader checks that the node is listed");
     }
 
-    /** Returns what the machine's network is to be made of. */
+    /** Returns the desired host network. */
     NetworkSettings network() {
         return new NetworkSettings(
                 ovs.bridge(), ovs.rundir(), dataplane.datapathType(), dataplane.portType(), links, address());
     }
 
     /**
-     * Returns what the core needs to know of this.
+     * Returns the settings of the node core.
      *
      * @param incarnation higher than at any earlier start of this node
      */
@@ -180,7 +181,7 @@ record NodeConfiguration(
                 .withConntrackZones(dataplane.conntrackZones());
     }
 
-    /** Returns the same for a node whose cluster began with some of the nodes only: the others have to join it. */
+    /** Returns a copy that lists only the nodes that bootstrapped the cluster. The others have to join it. */
     NodeConfiguration foundedBy(Founding founding) {
         if (founding.nodes().isEmpty()) {
             return this;
@@ -207,12 +208,12 @@ record NodeConfiguration(
                 socket);
     }
 
-    /** Returns the folder of the replicated log. */
+    /** Returns the Raft log directory. */
     Path log() {
         return data.resolve("raft");
     }
 
-    /** Returns where the peer ports of the cluster's nodes are. */
+    /** Returns the peer port address of each node. */
     SortedMap<NodeId, InetSocketAddress> peerPorts(Roster roster) {
         SortedMap<NodeId, InetSocketAddress> addresses = new TreeMap<>();
         roster.addresses()
@@ -221,19 +222,19 @@ record NodeConfiguration(
         return addresses;
     }
 
-    /** Returns where the logs of the cluster's nodes listen, {@code host:port}. */
+    /** Returns the Raft address of each node, as {@code host:port}. */
     SortedMap<NodeId, String> logPorts(Roster roster) {
         SortedMap<NodeId, String> addresses = new TreeMap<>();
         roster.addresses().forEach((node, address) -> addresses.put(node, address + ":" + ports.raft()));
         return addresses;
     }
 
-    /** Returns what the log of a cluster needs to know of this that began with nothing. */
+    /** Returns the Raft settings of a cluster that was neither restored nor recovered. */
     RaftSettings raft() {
         return raft(Founding.FIRST);
     }
 
-    /** Returns what the replicated log needs to know of this. */
+    /** Returns the Raft settings. */
     RaftSettings raft(Founding founding) {
         return new RaftSettings(
                 self,

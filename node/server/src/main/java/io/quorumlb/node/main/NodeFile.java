@@ -18,12 +18,12 @@ import java.util.SortedSet;
 import java.util.stream.Collectors;
 
 /**
- * The text of a new node's configuration, with what each field means. Fields that may be left out are there as comments.
+ * Renders a new node.yaml with a comment on each field. Optional fields appear commented out.
  *
- * @param nodes control address of every node
- * @param links networks by their names, {@code uplink} among them
- * @param nextHops routers towards clients, one or two
- * @param access folder of the node's certificate
+ * @param nodes the control address of every node
+ * @param links the networks by name, including {@code uplink}
+ * @param nextHops the routers towards clients, one or two
+ * @param access the directory of the node's certificate
  */
 record NodeFile(
         NodeId self,
@@ -35,7 +35,7 @@ record NodeFile(
     private static final int COMMENT_COLUMN = 52;
     private static final String USUAL_ACCESS = "/etc/quorumlb/access";
 
-    /** What links say, and so nobody else has to. */
+    /** Fields that are omitted because {@code links} implies them. */
     private static final Set<ConfigurationField> SAID_BY_LINKS = EnumSet.of(
             ConfigurationField.UPLINK_PORT,
             ConfigurationField.UPLINK_INTERFACE,
@@ -49,14 +49,11 @@ record NodeFile(
         }
     }
 
-    /** Returns the file. */
+    /** Returns the file's content. */
     String text() {
         Map<ConfigurationField, String> values = values();
-        var text = new StringBuilder("""
-                # What this machine is in its cluster. 'lbnode --check FILE' says whether it can be used; restart the node after a change.
-                # Lines that begin with # show what a field is without them, or an example.
-
-                """);
+        var text = new StringBuilder(
+                "# Node configuration. Validate it with 'lbnode --check FILE' and restart the node after a change.\n# Commented-out fields show their default, or an example.\n");
         String section = "";
         for (ConfigurationField field : ConfigurationField.values()) {
             if (SAID_BY_LINKS.contains(field)) {
@@ -95,7 +92,7 @@ record NodeFile(
         return values;
     }
 
-    /** A section of which nothing is said is a comment as a whole. */
+    /** Returns true if the section has a value. Other sections are commented out entirely. */
     private static boolean said(String section, Map<ConfigurationField, String> values) {
         return values.keySet().stream().anyMatch(field -> field.section().equals(section));
     }
@@ -120,7 +117,7 @@ record NodeFile(
     }
 
     private String nodesText() {
-        return explained("  nodes:", "id, and %s".formatted(ConfigurationField.NODES_ADDRESS.meaning()))
+        return explained("  nodes:", "ID and %s".formatted(ConfigurationField.NODES_ADDRESS.meaning()))
                 + nodes.entrySet().stream()
                         .map(node -> "    - {id: %s, address: %s}\n".formatted(node.getKey(), node.getValue()))
                         .collect(Collectors.joining());
@@ -132,7 +129,7 @@ record NodeFile(
 
     private String linksText() {
         var text = new StringBuilder(explained(
-                "links:", "networks that 'lbnode setup' makes: uplink leads to clients, the others to members"));
+                "links:", "networks that 'lbnode setup' creates: uplink leads to clients, the others to members"));
         links.entrySet().stream()
                 .sorted(Comparator.comparing(link -> !link.getKey().equals(LinksReader.UPLINK)))
                 .forEach(link -> text.append("  %s:\n".formatted(link.getKey()))

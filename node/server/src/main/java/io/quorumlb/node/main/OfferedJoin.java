@@ -25,8 +25,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Gets what a cluster offers a new machine. That machine knows no certificate yet, and needs none: what it gets is locked by the token,
- * and who does not have that can neither read nor make it.
+ * Fetches a join offer from a node. The new host has no CA certificate yet and does not verify the server: the token
+ * encrypts and authenticates the offer, so it cannot be read or forged without the token.
  */
 final class OfferedJoin {
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -36,18 +36,18 @@ final class OfferedJoin {
     private OfferedJoin() {}
 
     /**
-     * Returns what is offered.
+     * Returns the decrypted offer.
      *
-     * @param place address of a node, with a port or without
-     * @param copy keeps the encrypted offer, which is served only once, so that a failed join can be repeated
-     * @throws IOException saying what to do
+     * @param place a node's address, with an optional port
+     * @param copy stores the encrypted offer, which is served only once, so that a failed join can be retried
+     * @throws IOException with the next step in its message
      */
     static JoinOffer fetch(String place, JoinToken token, Path copy) throws IOException, InterruptedException {
         if (Files.exists(copy)) {
             try {
                 return JoinOffer.parseFrom(token.unlock(Files.readAllBytes(copy)));
             } catch (IllegalArgumentException _) {
-                // It belongs to another token.
+                // The stored offer belongs to another token.
             }
         }
         String node = place.replaceFirst("^https?://", "").replaceFirst("/join$", "");
@@ -64,7 +64,7 @@ final class OfferedJoin {
         try {
             return JoinOffer.parseFrom(token.unlock(locked));
         } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
-            throw new IOException("%s: %s; run 'lbctl node add' once more".formatted(host, e.getMessage()), e);
+            throw new IOException("%s: %s; run 'lbctl node add' again".formatted(host, e.getMessage()), e);
         }
     }
 
@@ -74,14 +74,14 @@ final class OfferedJoin {
         try {
             uri = URI.create("%s://%s/join/%s".formatted(scheme, host, token.name()));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("'%s' is not the address of a node".formatted(host), e);
+            throw new IllegalArgumentException("'%s' is not a node address".formatted(host), e);
         }
         try {
             HttpResponse<byte[]> answer = client.send(
                     HttpRequest.newBuilder(uri).timeout(LIMIT).build(), HttpResponse.BodyHandlers.ofByteArray());
             if (answer.statusCode() != OK) {
                 throw new IOException(
-                        "%s does not know this token, or no more: it can be used once, within 15 minutes, and as long as that node runs; 'lbctl node add' makes another one"
+                        "%s rejected the token: a token is valid once, for 15 minutes, and until that node restarts; run 'lbctl node add' for a new one"
                                 .formatted(host));
             }
             return answer.body();
@@ -92,7 +92,7 @@ final class OfferedJoin {
             return get(client, "http", host, token);
         } catch (ConnectException | HttpTimeoutException e) {
             throw new IOException(
-                    "%s does not answer: is that the address of a node, and can this machine reach its port?"
+                    "%s does not respond: check that it is a node's address and that this host can reach the port"
                             .formatted(host),
                     e);
         }
@@ -104,7 +104,7 @@ final class OfferedJoin {
             context.init(null, new TrustManager[] {new Anybody()}, new SecureRandom());
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has TLS", e);
+            throw new IllegalStateException("every Java platform supports TLS", e);
         }
     }
 

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps receive offloads off on the ports that the switch reads through packet sockets: bulk TCP stalls with them. Drivers and
- * network daemons turn them on whenever they configure an interface, so the ports are polled.
+ * Keeps receive offloads (GRO, LRO) off on ports that the switch reads through packet sockets, where they stall bulk
+ * TCP. Drivers and network daemons re-enable them whenever they configure an interface, so the ports are polled.
  */
 final class PortOffloads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortOffloads.class);
@@ -34,10 +34,10 @@ final class PortOffloads implements AutoCloseable {
     private final Thread thread;
 
     /**
-     * Prepares to look.
+     * Creates the poller without starting it.
      *
-     * @param ports the switch's ports towards networks
-     * @param form asks the switch how its bridge is made; throws if it does not answer
+     * @param ports the bridge's physical ports
+     * @param form reads the bridge's datapath and port types; throws if the switch does not respond
      */
     PortOffloads(Collection<String> ports, Callable<DatapathForm> form) {
         this.ports = List.copyOf(ports);
@@ -45,7 +45,7 @@ final class PortOffloads implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("port-offloads").unstarted(this::run);
     }
 
-    /** Looks every two seconds from now on. */
+    /** Starts polling every two seconds. */
     PortOffloads start() {
         thread.start();
         return this;
@@ -58,7 +58,7 @@ final class PortOffloads implements AutoCloseable {
         }
     }
 
-    /** Turns the offloads off where they do harm. Queries the switch only if a port has one that may be changeable. */
+    /** Turns harmful offloads off. Queries the switch only if a port has an offload that may be changeable. */
     void look() {
         List<String> merging = ports.stream().filter(this::needsAttempt).toList();
         if (merging.isEmpty()) {
@@ -68,7 +68,7 @@ final class PortOffloads implements AutoCloseable {
         try {
             found = form.call();
         } catch (Exception unreachable) {
-            // The loop says that the switch does not answer; it may come later.
+            // The node loop reports an unreachable switch. It may still come up.
             LOG.debug("{}", unreachable.getMessage());
             return;
         }
@@ -85,7 +85,7 @@ final class PortOffloads implements AutoCloseable {
             }
             return active.containsValue(Offload.State.ON) || !troubles.containsKey(port);
         } catch (LinuxException _) {
-            // A port that is not there yet, or no network interface at all.
+            // The port does not exist yet, or is not a network interface.
             return false;
         }
     }
@@ -117,7 +117,7 @@ final class PortOffloads implements AutoCloseable {
 
     private void warnOnce(String port, String reason) {
         if (!reason.equals(troubles.put(port, reason))) {
-            LOG.warn("event=receive-offload-on port {}: receive offloads cannot be turned off: {}", port, reason);
+            LOG.warn("event=receive-offload-on port {}: cannot turn receive offloads off: {}", port, reason);
         }
     }
 

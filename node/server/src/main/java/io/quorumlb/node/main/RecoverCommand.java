@@ -26,7 +26,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** {@code lbnode recover}: makes a new cluster of one node whose majority is lost for good. */
+/**
+ * Implements {@code lbnode recover}, which turns one survivor into a new single-node cluster after a permanent loss of
+ * quorum.
+ */
 final class RecoverCommand {
     static final String USAGE = """
         usage: lbnode recover [FILE]
@@ -53,11 +56,11 @@ final class RecoverCommand {
     }
 
     /**
-     * Does it.
+     * Runs the command.
      *
-     * @throws IllegalArgumentException if the words are wrong
-     * @throws ConfigurationException if the node's configuration is wrong
-     * @throws IOException if it cannot be done, or was not confirmed: the node is as it was
+     * @throws IllegalArgumentException if the arguments are invalid
+     * @throws ConfigurationException if the node's configuration is invalid
+     * @throws IOException if the recovery fails or is not confirmed; the node is unchanged
      */
     void run(List<String> arguments) throws IOException, ConfigurationException {
         CommandOptions options = CommandOptions.parse(arguments, List.of(SHOW + "!", CLUSTER, LOST));
@@ -67,7 +70,7 @@ final class RecoverCommand {
         RaftSettings settings = configuration.raft(founding);
         StoppedLog.Last last = StoppedLog.read(settings)
                 .orElseThrow(() -> new IOException(
-                        "node %s has no log of cluster '%s' in %s: recover on another node that is left, or restore a backup"
+                        "node %s has no Raft log of cluster '%s' in %s: recover on another surviving node, or restore a backup"
                                 .formatted(configuration.self(), configuration.clusterId(), configuration.log())));
         show(configuration, last);
         if (options.value(SHOW).isPresent()) {
@@ -81,44 +84,44 @@ final class RecoverCommand {
         others.remove(configuration.self());
         requireLost(configuration, others);
         out.printf(
-                "%nIt goes on alone, as a new cluster with this state. What %s have committed that this node has not"
-                        + " heard of is lost.%nThey can never come back with the logs that they have: they join anew.%n%n",
+                "%nThis node will form a new cluster with this state. Changes that %s committed and this node has not"
+                        + " received are lost.%nThose nodes cannot return with their Raft logs; they must join again.%n%n",
                 names(others.keySet()));
         confirmation.require(
-                "This makes a new cluster of '%s'.".formatted(configuration.clusterId()),
+                "This replaces cluster '%s' with a new one.".formatted(configuration.clusterId()),
                 new TreeSet<>(List.of(configuration.clusterId())),
                 CLUSTER,
                 options.value(CLUSTER));
-        confirmation.require("These nodes are lost for good.", names(others.keySet()), LOST, options.value(LOST));
+        confirmation.require("These nodes are permanently lost.", names(others.keySet()), LOST, options.value(LOST));
         Founding.recover(
                 configuration.log(),
                 backup(configuration, last),
                 new ClusterNode(configuration.self(), configuration.address(), VotingRole.VOTER, ""),
                 settings.groupId());
         out.printf(
-                "%nNode %s is a cluster of its own from its next start on; its old log is kept beside %s."
-                        + "%nnext: start it, for example with 'systemctl start quorumlb-node', and look with 'lbctl status'"
-                        + "%nthen for each other node: 'lbctl node add NODE --address ADDRESS' here, 'lbnode reset' there, and start it%n",
+                "%nNode %s will start as a single-node cluster; its old Raft log is kept next to %s."
+                        + "%nnext: start it, for example with 'systemctl start quorumlb-node', and check 'lbctl status'"
+                        + "%nthen for each other node: run 'lbctl node add NODE --address ADDRESS' here, run 'lbnode reset' there, and start it%n",
                 configuration.self(), configuration.log());
     }
 
     private void show(NodeConfiguration configuration, StoppedLog.Last last) {
         out.printf(
-                "Node %s of cluster %s: its log ends with entry %d of term %d.%n  %s%n",
+                "Node %s of cluster %s: its Raft log ends with entry %d of term %d.%n  %s%n",
                 configuration.self(), configuration.clusterId(), last.index(), last.term(), StateText.of(last.last()));
         if (last.unconfirmed() > 0) {
             out.printf(
-                    "  the last %d changes it had not yet heard to be committed; somebody may have been told that they"
-                            + " are, so they count%n",
+                    "  the last %d changes are not known to be committed; they are kept, because clients may have"
+                            + " received an acknowledgement%n",
                     last.unconfirmed());
         }
     }
 
-    /** With a majority there is nothing to recover, and two clusters would serve the same addresses. */
+    /** Requires the other nodes to be down: a quorum needs no recovery, and two clusters would serve the same VIPs. */
     private static void requireLost(NodeConfiguration configuration, SortedMap<NodeId, IpAddress> others)
             throws IOException {
         if (others.isEmpty()) {
-            throw new IOException("node %s is its whole cluster already: start it".formatted(configuration.self()));
+            throw new IOException("node %s is already a single-node cluster: start it".formatted(configuration.self()));
         }
         SortedSet<NodeId> alive = others.entrySet().stream()
                 .filter(node -> answers(node.getValue(), configuration.ports().raft()))
@@ -126,12 +129,12 @@ final class RecoverCommand {
                 .collect(Collectors.toCollection(TreeSet::new));
         if ((alive.size() + 1) * 2 > others.size() + 1) {
             throw new IOException(
-                    "nothing was changed: these nodes run still: %s. With node %s that is a majority of %d: start this node again, and nothing is lost"
+                    "nothing was changed: these nodes are still running: %s. Together with node %s they are a majority of %d: start this node, and no data is lost"
                             .formatted(String.join(", ", names(alive)), configuration.self(), others.size() + 1));
         }
         if (!alive.isEmpty()) {
             throw new IOException(
-                    "nothing was changed: these nodes run still, and would serve the same addresses beside the new cluster: %s. Stop them, and compare what they have: 'lbnode recover --show'"
+                    "nothing was changed: these nodes are still running and would serve the same VIPs as the new cluster: %s. Stop them, and compare their Raft logs with 'lbnode recover --show'"
                             .formatted(String.join(", ", names(alive))));
         }
     }

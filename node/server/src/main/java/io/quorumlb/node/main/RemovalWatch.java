@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Finds out that the node was removed from its cluster, or taken in anew, while it was away: it has no entry that says so, nobody lets
- * it lead, and it would go on by what it knew for ever.
+ * Detects that the node was removed or replaced while it was down. Its own Raft log has no such entry and it cannot win
+ * an election, so it would otherwise keep running on stale state.
  */
 final class RemovalWatch implements AutoCloseable {
     private static final int PERIOD_SECONDS = 5;
@@ -27,9 +27,9 @@ final class RemovalWatch implements AutoCloseable {
     private final Thread thread;
 
     /**
-     * Starts to watch.
+     * Starts the detector.
      *
-     * @param removed is told once, with the reason
+     * @param removed called once, with the reason
      */
     RemovalWatch(NodeConfiguration configuration, StateWatch watch, PeerAccess peers, Consumer<String> removed) {
         this.configuration = configuration;
@@ -66,10 +66,9 @@ final class RemovalWatch implements AutoCloseable {
                         state.settings(),
                         configuration.peerPorts(state.settings().roster()),
                         peers::toward)
-                // One that was recovered or restored has not removed this node: an operator decides which log is left
-                // behind.
+                // A recovered or restored cluster has not removed this node: the operator decides which log to abandon.
                 .filter(known -> known.identity().equals(state.settings().identity()))
-                // Where a whole site has started again, the others may still have what was long ago.
+                // After a restart of all nodes, peers that have not caught up may report an old membership.
                 .filter(Membership.Known::caughtUp)
                 .map(Membership.Known::nodes);
         return nodes.flatMap(known ->
@@ -77,21 +76,20 @@ final class RemovalWatch implements AutoCloseable {
     }
 
     /**
-     * Returns why a node must not go on with the log that it has; empty if it may.
+     * Returns the reason why the node must discard its Raft log; empty if it may keep it.
      *
-     * @param nodes who belongs to the cluster
-     * @param disk tells the folder of the node's log from any other
+     * @param nodes the cluster's membership
+     * @param disk the ID of the node's Raft log directory
      */
     static Optional<String> objection(SortedMap<NodeId, ClusterNode> nodes, NodeId self, String disk) {
         ClusterNode known = nodes.get(self);
         if (known == null) {
-            return Optional.of(
-                    "the cluster, which has the nodes %s, has removed node %s".formatted(nodes.keySet(), self));
+            return Optional.of("the cluster (nodes %s) has removed node %s".formatted(nodes.keySet(), self));
         }
         return known.accepts(disk)
                 ? Optional.empty()
-                : Optional.of("node %s was replaced: it sets its Raft log aside and joins again with a new one"
-                        .formatted(self));
+                : Optional.of(
+                        "node %s was replaced: it moves its Raft log aside and rejoins with a new one".formatted(self));
     }
 
     /**
@@ -105,7 +103,7 @@ final class RemovalWatch implements AutoCloseable {
         }
         return nodes.containsKey(state.settings().self())
                 ? objection(nodes, state.settings().self(), state.settings().disk())
-                : Optional.of("it was removed from the cluster");
+                : Optional.of("this node was removed from the cluster");
     }
 
     @Override

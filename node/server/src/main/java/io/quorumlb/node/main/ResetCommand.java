@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** {@code lbnode reset}: makes a node a new one, and keeps what it had. */
+/** Implements {@code lbnode reset}, which moves a node's Raft log aside so that the node starts empty. */
 final class ResetCommand {
     static final String USAGE = """
             usage: lbnode reset [FILE]
@@ -28,29 +28,29 @@ final class ResetCommand {
     }
 
     /**
-     * Does it.
+     * Runs the command.
      *
-     * @throws IllegalArgumentException if the words are wrong
-     * @throws ConfigurationException if the node's configuration is wrong
-     * @throws IOException if it cannot be done, or was not confirmed: the node is as it was
+     * @throws IllegalArgumentException if the arguments are invalid
+     * @throws ConfigurationException if the node's configuration is invalid
+     * @throws IOException if the reset fails or is not confirmed; the node is unchanged
      */
     void run(List<String> arguments) throws IOException, ConfigurationException {
         CommandOptions options = CommandOptions.parse(arguments, List.of(NODE));
         NodeConfiguration configuration = ConfigurationFile.load(options.configuration(0));
         StoppedLog.requireStopped(configuration.log());
         if (!StoppedLog.isThere(configuration.log())) {
-            out.printf("Node %s has no log: it begins anew as it is.%n", configuration.self());
+            out.printf("Node %s has no Raft log; there is nothing to reset.%n", configuration.self());
             return;
         }
         confirmation.require(
-                "Node %s of cluster %s forgets all that its cluster has committed, and gets it from others or from a backup."
+                "Node %s of cluster %s will discard its committed state and must get it from the other nodes or from a backup."
                         .formatted(configuration.self(), configuration.clusterId()),
                 new TreeSet<>(List.of(configuration.self().value())),
                 NODE,
                 options.value(NODE));
         Optional<Path> aside = StoppedLog.setAside(configuration.log());
         out.printf(
-                "Node %s begins anew at its next start. Its log is kept in %s.%nTo have it back in its cluster, start it and type 'lbctl node replace %s' on another node.%n",
+                "Node %s will start empty. Its old Raft log is kept in %s.%nTo rejoin the cluster, start the node and run 'lbctl node replace %s' on another node.%n",
                 configuration.self(), aside.map(Path::toString).orElse(""), configuration.self());
     }
 }

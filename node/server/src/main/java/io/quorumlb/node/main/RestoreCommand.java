@@ -19,7 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** {@code lbnode restore}: has a new node begin with a backup. */
+/** Implements {@code lbnode restore}, which seeds a new node from a backup. */
 final class RestoreCommand {
     static final String USAGE = """
             usage: lbnode restore BACKUP [FILE]
@@ -40,11 +40,11 @@ final class RestoreCommand {
     }
 
     /**
-     * Does it.
+     * Runs the command.
      *
-     * @throws IllegalArgumentException if the words are wrong
-     * @throws ConfigurationException if the node's configuration is wrong
-     * @throws IOException if it cannot be done: the node is as it was
+     * @throws IllegalArgumentException if the arguments are invalid
+     * @throws ConfigurationException if the node's configuration is invalid
+     * @throws IOException if the restore fails; the node is unchanged
      */
     void run(List<String> arguments) throws IOException, ConfigurationException {
         CommandOptions options = CommandOptions.parse(arguments, List.of(PASSPHRASE, IDENTITY));
@@ -66,7 +66,7 @@ final class RestoreCommand {
         requireIdentity(backup.header(), configuration, options.value(IDENTITY));
         if (StoppedLog.isThere(configuration.log())) {
             throw new IOException(
-                    "node %s has a log already, in %s, and goes on with it. If that cluster is to go: stop the node, 'lbnode reset' moves its log aside, then restore again"
+                    "node %s already has a Raft log in %s. To replace that cluster: stop the node, run 'lbnode reset' to move the log aside, then restore again"
                             .formatted(configuration.self(), configuration.log()));
         }
         Founding.restore(configuration.log(), backup);
@@ -89,43 +89,46 @@ final class RestoreCommand {
         return Optional.of(new Passphrase(text));
     }
 
-    /** The addresses in a backup are those of its cluster: a copy beside it would serve the same VIPs. */
+    /**
+     * Requires confirmation to restore under another cluster ID, because the copy would serve the same VIPs as the
+     * original.
+     */
     private static void requireIdentity(BackupHeader header, NodeConfiguration configuration, Optional<String> meant)
             throws IOException {
         String own = configuration.clusterId();
         if (meant.isPresent() && !meant.get().strip().equalsIgnoreCase(own)) {
             throw new IOException(
-                    "%s %s is not the id of this node's cluster, which is '%s': see cluster.id in its configuration"
+                    "%s %s does not match this node's cluster ID '%s': see cluster.id in its configuration"
                             .formatted(IDENTITY, meant.get(), own));
         }
         if (meant.isEmpty() && !header.cluster().equals(own)) {
             throw new IOException(
-                    "the backup is of cluster '%s', this node belongs to '%s'. To make a new cluster of it, which has the same VIPs, add %s %s"
+                    "the backup is from cluster '%s', but this node belongs to '%s'. To create a new cluster with the same VIPs, add %s %s"
                             .formatted(header.cluster(), own, IDENTITY, own));
         }
     }
 
     private void say(NodeConfiguration configuration, BackupHeader header, ClusterState state, Path file) {
         out.printf(
-                "Node %s begins with the state of cluster %s of %s, entry %d: %s.%n",
+                "Node %s will start with the state of cluster %s from %s, entry %d: %s.%n",
                 configuration.self(), header.cluster(), header.time(), header.entry(), StateText.of(state));
         header.leftOut()
-                .forEach(secret ->
-                        out.printf("  left out of the backup, to be set again once the cluster runs: %s%n", secret));
+                .forEach(secret -> out.printf("  not in the backup, set it again once the cluster runs: %s%n", secret));
         SortedSet<NodeId> strangers = state.model().segments().values().stream()
                 .flatMap(segment -> segment.homes().stream())
                 .filter(node -> !configuration.nodes().containsKey(node))
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!strangers.isEmpty()) {
             out.printf(
-                    "  segments have gateways of nodes that this cluster does not have: %s; 'lbctl segment set' gives them to its nodes%n",
+                    "  segments have gateways for nodes that are not in this cluster: %s; reassign them with 'lbctl segment set'%n",
                     strangers);
         }
         SortedSet<NodeId> others = new TreeSet<>(configuration.nodes().keySet());
         others.remove(configuration.self());
         if (!others.isEmpty()) {
-            out.printf("next: the same on %s, with this very file (%s)%n", others, file.getFileName());
+            out.printf("next: restore the same file on %s (%s)%n", others, file.getFileName());
         }
-        out.println("then: start them, for example with 'systemctl start quorumlb-node', and look with 'lbctl status'");
+        out.println(
+                "then: start the nodes, for example with 'systemctl start quorumlb-node', and check 'lbctl status'");
     }
 }

@@ -12,10 +12,7 @@ import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/**
- * One mapping of a configuration file. What is wrong with a field is noted among the problems of the whole file, and
- * the field reads as empty.
- */
+/** One mapping of a configuration file. An invalid field is added to the file's problems and reads as empty. */
 final class Section {
     private final String path;
     private final JsonNode node;
@@ -23,11 +20,11 @@ final class Section {
     private final TreeSet<String> known = new TreeSet<>();
 
     /**
-     * Opens a section.
+     * Creates a section.
      *
-     * @param path where it is in the file, for example {@code cluster.nodes[1]}; empty for the whole file
-     * @param node any node; what is not a mapping is a problem, and reads as an empty one
-     * @param problems takes one sentence per problem
+     * @param path its path in the file, for example {@code cluster.nodes[1]}; empty for the root
+     * @param node the mapping; any other node reads as an empty mapping
+     * @param problems receives one message per problem
      */
     Section(String path, JsonNode node, List<String> problems) {
         this.path = path;
@@ -40,41 +37,41 @@ final class Section {
         return path.isEmpty() ? field : path + "." + field;
     }
 
-    /** Notes what is wrong with the field. */
+    /** Records a problem with the field. */
     void problem(String field, String what) {
         problems.add("%s: %s".formatted(path(field), what));
     }
 
-    /** Returns true if the field is there and not null. */
+    /** Returns true if the field is present and not null. */
     boolean has(String field) {
         known.add(field);
         return !absent(get(field));
     }
 
-    /** Returns true if the field is there and one value, not a section or a list. */
+    /** Returns true if the field is present and a scalar. */
     boolean hasValue(String field) {
         return has(field) && get(field).isValueNode();
     }
 
-    /** Returns the section under the field; a missing one is a problem. */
+    /** Returns the section under the field, and records a problem if it is missing. */
     Section section(String field) {
         JsonNode child = get(field);
         if (absent(child)) {
-            problem(field, "is missing; write a section with its fields");
+            problem(field, "is missing; add the section with its fields");
             return new Section(path(field), JsonNodeFactory.instance.objectNode(), new ArrayList<>());
         }
         if (!child.isObject()) {
-            problem(field, "must be a section of 'name: value' fields, is %s".formatted(shown(child)));
+            problem(field, "must be a section of 'name: value' fields, but is %s".formatted(shown(child)));
             return new Section(path(field), JsonNodeFactory.instance.objectNode(), new ArrayList<>());
         }
         return new Section(path(field), child, problems);
     }
 
-    /** Returns the sections of the list under the field; a missing or empty list is a problem. */
+    /** Returns the sections in the list under the field, and records a problem if the list is missing or empty. */
     List<Section> sections(String field) {
         JsonNode child = get(field);
         if (!child.isArray() || child.isEmpty()) {
-            problem(field, "must be a list with at least one entry, is %s".formatted(shown(child)));
+            problem(field, "must be a list with at least one entry, but is %s".formatted(shown(child)));
             return List.of();
         }
         var sections = new ArrayList<Section>();
@@ -83,18 +80,18 @@ final class Section {
             if (child.get(i).isObject()) {
                 sections.add(new Section(path(entry), child.get(i), problems));
             } else {
-                problem(entry, "must be a section of 'name: value' fields, is %s".formatted(shown(child.get(i))));
+                problem(entry, "must be a section of 'name: value' fields, but is %s".formatted(shown(child.get(i))));
             }
         }
         return sections;
     }
 
-    /** Returns the sections under the field by their names, which are the operator's; none is a problem. */
+    /** Returns the sections under the field by their operator-chosen names, and records a problem if there are none. */
     SortedMap<String, Section> named(String field) {
         Section parent = section(field);
         var sections = new TreeMap<String, Section>();
         if (parent.node.isEmpty()) {
-            parent.problems.add("%s: has no entry; at least one is needed".formatted(parent.path));
+            parent.problems.add("%s: is empty; at least one entry is required".formatted(parent.path));
         }
         parent.node.propertyNames().forEach(name -> sections.put(name, parent.section(name)));
         return Collections.unmodifiableSortedMap(sections);
@@ -103,7 +100,7 @@ final class Section {
     /**
      * Returns the field's value.
      *
-     * @param form turns the written text into the value; an IllegalArgumentException says what is wrong with it
+     * @param form parses the text; the message of an IllegalArgumentException becomes the problem
      */
     <T> Optional<T> value(String field, Function<String, T> form) {
         JsonNode child = get(field);
@@ -112,7 +109,7 @@ final class Section {
             return Optional.empty();
         }
         if (!child.isValueNode()) {
-            problem(field, "must be one value, is %s".formatted(shown(child)));
+            problem(field, "must be a single value, but is %s".formatted(shown(child)));
             return Optional.empty();
         }
         try {
@@ -123,12 +120,12 @@ final class Section {
         }
     }
 
-    /** As {@link #value}, but a missing field has the default value. */
+    /** Like {@link #value}, but returns the default for a missing field. */
     <T> Optional<T> value(String field, Function<String, T> form, T otherwise) {
         return has(field) ? value(field, form) : Optional.of(otherwise);
     }
 
-    /** As {@link #value} of one text with all values, which may also be written as a list. */
+    /** Like {@link #value}, but also accepts a YAML list, whose entries are joined with spaces. */
     <T> Optional<T> values(String field, Function<String, T> form) {
         JsonNode child = get(field);
         if (!child.isArray()) {
@@ -140,7 +137,7 @@ final class Section {
                 .value(field, form);
     }
 
-    /** Notes every field that nobody asked for. */
+    /** Records a problem for every field that was not read. */
     void refuseOthers() {
         for (String name : node.propertyNames()) {
             if (!known.contains(name)) {
@@ -152,7 +149,7 @@ final class Section {
     private String near(String name) {
         return Nearest.of(name, known)
                 .map("did you mean '%s'?"::formatted)
-                .orElse("known here: " + String.join(", ", known));
+                .orElse("known fields: " + String.join(", ", known));
     }
 
     private JsonNode get(String field) {

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** {@code lbnode setup}: says what is being done, does it, and says what comes next. */
+/** Implements {@code lbnode setup}, which creates, checks or removes the host network. */
 final class SetupCommand {
     private static final Duration RUNNING_NODE_LIMIT = Duration.ofSeconds(1);
 
@@ -24,15 +24,16 @@ final class SetupCommand {
     }
 
     /**
-     * Does what is ordered.
+     * Runs the command.
      *
-     * @return false if there is something left to do
-     * @throws IOException if it cannot be done, saying why and what helps
+     * @return false if a check found pending steps
+     * @throws IOException if a step fails; the message gives the cause and the remedy
      */
     boolean run(SetupOrder order) throws IOException {
         if (configuration.links().isEmpty() && order != SetupOrder.UNDO) {
             out.printf(
-                    "%s has no section 'links': the network of node %s is left to you.%n", file, configuration.self());
+                    "%s has no 'links' section: the network of node %s is managed externally.%n",
+                    file, configuration.self());
             return true;
         }
         var setup = new NetworkSetup(configuration.network(), out);
@@ -41,27 +42,27 @@ final class SetupCommand {
                 int done = setup.make();
                 out.println(
                         done == 0
-                                ? "All of it was there already; nothing was changed."
+                                ? "The network is already set up; nothing was changed."
                                 : "The network of node %s is ready.".formatted(configuration.self()));
             }
             case CHECK -> {
                 int left = setup.check();
                 out.println(
                         left == 0
-                                ? "All of it is there."
-                                : "%d to do; 'lbnode setup %s' does it.".formatted(left, file));
+                                ? "The network is set up."
+                                : "%d pending; to apply: lbnode setup %s".formatted(left, file));
                 return left == 0;
             }
             case UNDO -> {
                 requireStopped();
                 int done = setup.undo();
-                out.println(done == 0 ? "There was nothing to take back." : "What setup had made is taken back.");
+                out.println(done == 0 ? "There was nothing to undo." : "Reverted the network setup.");
             }
         }
         return true;
     }
 
-    /** A node that runs would put right what is taken back. */
+    /** Requires a stopped node, because a running one would repair whatever is removed. */
     private void requireStopped() throws IOException {
         int port = configuration.ports().api();
         try (var socket = new Socket()) {
@@ -72,7 +73,7 @@ final class SetupCommand {
             return;
         }
         throw new IOException(
-                "node %s runs (port %d answers) and needs its network: stop it first, for example with 'systemctl stop quorumlb-node'"
+                "node %s is running (port %d is open) and needs its network: stop it first, for example with 'systemctl stop quorumlb-node'"
                         .formatted(configuration.self(), port));
     }
 }

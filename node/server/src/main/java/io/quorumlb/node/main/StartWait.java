@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits with a node that cannot start yet, and says for what: once in its log, to systemd, and to who asks whether it is ready. To end
- * and be started again every second would take the processor from the switch.
+ * Holds a node that cannot start yet and reports the reason in the log (once), to systemd and on the readiness
+ * endpoint. Exiting and restarting every second instead would take CPU time from the switch.
  */
 final class StartWait implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("node");
@@ -28,7 +28,7 @@ final class StartWait implements AutoCloseable {
         this.configuration = configuration;
     }
 
-    /** Waits until the log could be written. */
+    /** Waits until the Raft log directory is writable. */
     void forDisk() throws InterruptedException {
         for (Optional<String> trouble = trouble(); trouble.isPresent(); trouble = trouble()) {
             pause("for its disk: " + trouble.get());
@@ -40,14 +40,14 @@ final class StartWait implements AutoCloseable {
     }
 
     /**
-     * Waits for a moment.
+     * Reports the reason and sleeps for one retry interval.
      *
-     * @param why goes on after "waits"
+     * @param why continues the word "waiting"
      */
     void pause(String why) throws InterruptedException {
         if (!why.equals(reason)) {
             reason = why;
-            LOG.warn("node {} waits {}", configuration.self(), why);
+            LOG.warn("node {} is waiting {}", configuration.self(), why);
         }
         if (pages.isEmpty()) {
             pages = open();
@@ -64,10 +64,10 @@ final class StartWait implements AutoCloseable {
                     configuration.ports().http(),
                     new Pages(
                             () -> "",
-                            Optional.of("there are no metrics before the node has started"),
-                            () -> Optional.of("waits " + reason))));
+                            Optional.of("metrics are unavailable until the node has started"),
+                            () -> Optional.of("waiting " + reason))));
         } catch (IOException e) {
-            LOG.debug("nobody can ask whether the node is ready", e);
+            LOG.debug("cannot open the readiness endpoint", e);
             return Optional.empty();
         }
     }

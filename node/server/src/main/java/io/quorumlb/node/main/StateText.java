@@ -2,7 +2,7 @@ package io.quorumlb.node.main;
 
 import io.quorumlb.consensus.machine.ClusterState;
 
-/** Says what is in a state, so that people know it again. */
+/** Summarises a cluster state so that an operator can recognise it. */
 final class StateText {
     private StateText() {}
 

@@ -10,14 +10,11 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tells systemd, if that has started the node, that it is ready, that its loop goes on, and whether it takes traffic. For one
- * thread.
- */
+/** Sends readiness, watchdog heartbeats and status to systemd, if systemd started the node. Not thread-safe. */
 final class SystemdNotifier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
     private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
-    /** Beats in the time after which systemd takes the node for hung. */
+    /** Heartbeats per systemd watchdog timeout. */
     private static final int BEATS = 4;
 
     private final Optional<NotificationSocket> socket;
@@ -33,9 +30,9 @@ final class SystemdNotifier implements AutoCloseable {
     }
 
     /**
-     * Finds who started the node.
+     * Creates a notifier, which does nothing outside systemd.
      *
-     * @param environment of the process: NOTIFY_SOCKET, and WATCHDOG_USEC where beats are wanted
+     * @param environment the process environment: NOTIFY_SOCKET, and WATCHDOG_USEC if heartbeats are required
      */
     static SystemdNotifier of(Map<String, String> environment) {
         String name = environment.getOrDefault("NOTIFY_SOCKET", "");
@@ -45,7 +42,7 @@ final class SystemdNotifier implements AutoCloseable {
         try {
             return new SystemdNotifier(Optional.of(NotificationSocket.open(name)), beatNanos(environment));
         } catch (LinuxException | IllegalArgumentException e) {
-            LOG.warn("NOTIFY_SOCKET cannot be used, systemd will not hear that this node is ready", e);
+            LOG.warn("cannot open NOTIFY_SOCKET; systemd will not be notified that this node is ready", e);
             return new SystemdNotifier(Optional.empty(), Long.MAX_VALUE);
         }
     }
@@ -55,17 +52,17 @@ final class SystemdNotifier implements AutoCloseable {
         return micros.matches("[1-9][0-9]{0,14}") ? Long.parseLong(micros) * 1000 / BEATS : Long.MAX_VALUE;
     }
 
-    /** The node's ports are open and its loop begins. */
+    /** Reports that the node's ports are open and its loop is starting. */
     void ready() {
         send("READY=1");
     }
 
-    /** The node lives, and has to wait before it can open its ports. */
+    /** Reports that the node is alive but cannot open its ports yet. */
     void waits(String why) {
-        send("READY=1\nWATCHDOG=1\nSTATUS=waits %s\n".formatted(why.replace('\n', ' ')));
+        send("READY=1\nWATCHDOG=1\nSTATUS=waiting %s\n".formatted(why.replace('\n', ' ')));
     }
 
-    /** The loop has made a step, which left this state. */
+    /** Sends a heartbeat and the status, if due, after a step of the loop. */
     void stepped(MonotonicTime now, NodeState state) {
         if (socket.isEmpty() || now.nanos() - lookedNanos < LOOK_NANOS) {
             return;
@@ -76,7 +73,7 @@ final class SystemdNotifier implements AutoCloseable {
             beatenNanos = now.nanos();
             message.append("WATCHDOG=1\n");
         }
-        String status = state.ready() ? "takes traffic" : "takes no traffic: " + state.notReadyReason();
+        String status = state.ready() ? "forwarding" : "not forwarding: " + state.notReadyReason();
         if (!status.equals(said)) {
             said = status;
             message.append("STATUS=").append(status.replace('\n', ' ')).append('\n');
@@ -95,7 +92,7 @@ final class SystemdNotifier implements AutoCloseable {
             refused = false;
         } catch (LinuxException e) {
             if (!refused) {
-                LOG.warn("systemd cannot be told how this node is: {}", e.getMessage());
+                LOG.warn("cannot notify systemd: {}", e.getMessage());
             }
             refused = true;
         }
@@ -107,7 +104,7 @@ final class SystemdNotifier implements AutoCloseable {
             try {
                 open.close();
             } catch (LinuxException e) {
-                LOG.warn("the socket to systemd cannot be closed: {}", e.getMessage());
+                LOG.warn("cannot close the systemd notification socket: {}", e.getMessage());
             }
         });
     }

@@ -57,7 +57,7 @@ final class EffectFailures {
     }
 
     private static Optional<NodeEvent> result(NodeEffect effect, String error) {
-        String ofSwitch = "defect of the switch adapter: " + error;
+        String ofSwitch = "internal error in the switch adapter: " + error;
         return Optional.ofNullable(
                 switch (effect) {
                     case NodeEffect.Probe(var target) ->

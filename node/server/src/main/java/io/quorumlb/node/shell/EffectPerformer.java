@@ -73,26 +73,26 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     private final Consumer<NodeEvent> answers;
     private final EffectFailures failures;
 
-    /** The core emits it only when the nodes change, so a failed one is repeated here. */
+    /** The core emits this effect only when the membership changes, so a failed one is retried here. */
     private final AtomicReference<NodeEffect.@Nullable ConnectNodes> unconnected = new AtomicReference<>();
 
     private Optional<Announcement> nextAnnouncement = Optional.empty();
     private boolean announcing;
 
     /**
-     * The outside world.
+     * The adapters that perform I/O.
      *
-     * @param prober makes one probe, blocking
-     * @param pathLook looks whether another node's data path answers, blocking
-     * @param gossip sends a message to a peer, never blocking
-     * @param log the replicated log
+     * @param prober runs one health probe; blocks
+     * @param pathLook probes another node's data path; blocks
+     * @param gossip sends a message to a peer; never blocks
+     * @param log the Raft log
      * @param datapath the switch
-     * @param network reads interfaces and neighbours, blocking; empty if they could not be read
-     * @param questions asks the network where addresses are, never blocking for long; returns what could not be sent
-     * @param corrections makes the kernel have a neighbour, blocking
-     * @param groups makes the kernel be in multicast groups, blocking
-     * @param announcer switches the routes, blocking
-     * @param nodes makes links to the nodes with these addresses, and ends others; must not block
+     * @param network reads interfaces and neighbours; blocks; empty if they cannot be read
+     * @param questions sends ARP/ND requests and returns those that it could not send; blocks only briefly
+     * @param corrections writes a kernel neighbour entry; blocks
+     * @param groups sets the kernel's multicast groups; blocks
+     * @param announcer announces and withdraws routes; blocks
+     * @param nodes connects to the nodes at these addresses and disconnects from others; must not block
      */
     public record Ports(
             Function<ProbeTarget, Attempt<ProbeResult>> prober,
@@ -108,10 +108,10 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             Consumer<SortedMap<NodeId, IpAddress>> nodes) {}
 
     /**
-     * Makes a performer.
+     * Creates a performer.
      *
-     * @param ports the outside world
-     * @param answers takes the events that answer effects
+     * @param ports the adapters
+     * @param answers receives the result events
      */
     public EffectPerformer(Ports ports, Consumer<NodeEvent> answers) {
         this.ports = ports;
@@ -119,17 +119,17 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         this.failures = new EffectFailures(answers);
     }
 
-    /** Returns how many probes were not made because too many were under way. */
+    /** Returns the number of probes skipped because too many were in flight. */
     public long probesRefused() {
         return probesRefused.get();
     }
 
-    /** Returns how many announcements of gateways the switch did not take. */
+    /** Returns the number of gateway announcements that the switch did not accept. */
     public long framesFailed() {
         return framesFailed.get();
     }
 
-    /** Returns how often each kind of event was said, by code. */
+    /** Returns the number of logged events by code. */
     public SortedMap<String, Long> events() {
         SortedMap<String, Long> all = new TreeMap<>(events);
         // Present from the start, so that an alert on its increase sees the first failure.
@@ -179,7 +179,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                         ports.log().readBarrier(),
                         caughtUp -> answers.accept(new NodeEvent.BarrierFinished(caughtUp)));
             case NodeEffect.HandOver(var to, String _) -> {
-                // Who leads afterwards comes from the log; without a change the core asks again.
+                // The Raft log reports the new leader. If nothing changes, the core retries.
                 await(effect, ports.log().handOver(to), _ -> {});
             }
             case NodeEffect.ReadSwitch _ -> spawn(effect, this::readSwitch);
@@ -229,7 +229,9 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         unconnected.set(null);
     }
 
-    /** After a restart the core reckons from the last entry that carried a time: this machine's clock knows better. */
+    /**
+     * Adds the wall clock, which is more accurate than the core's estimate from the last timed entry after a restart.
+     */
     private static Command timed(Command command) {
         return command instanceof Command.PassTime pass ? pass.atLeast(System.currentTimeMillis()) : command;
     }
@@ -270,7 +272,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         };
     }
 
-    /** One call of the switch. */
+    /** One call to the switch. */
     @FunctionalInterface
     private interface SwitchCall {
         NodeEvent make(Datapath datapath) throws DatapathException;
@@ -310,7 +312,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         }
     }
 
-    /** The core sends again several times: a frame that is lost here is one of them. */
+    /** The core repeats these frames several times, so a lost one needs no retry. */
     private void sendFrames(NodeEffect.SendFrames send) {
         try {
             for (AddressFrame frame : send.frames()) {
@@ -322,12 +324,12 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         }
     }
 
-    /** What is silent for half a minute is told again without this. */
+    /** Best effort: state that has been quiet for 30 s is sent again anyway. */
     private void tellAgain() {
         try {
             ports.datapath().tellAgain();
         } catch (DatapathException e) {
-            LOG.debug("the other nodes are not told again: {}", e.getMessage());
+            LOG.debug("cannot resend to the other nodes: {}", e.getMessage());
         }
     }
 
@@ -351,7 +353,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         });
     }
 
-    /** The core asks again: while one reading is under way another would only pile up. */
+    /** Skips the read if one is in progress. The core requests it periodically. */
     private void readNetwork(NodeEffect effect) {
         if (readingNetwork.compareAndSet(false, true)) {
             spawn(effect, () -> {
@@ -371,7 +373,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         }
     }
 
-    /** A correction that is not made now is asked for again. */
+    /** Skips the update at the limit. The core requests it again. */
     private void correct(NodeEffect.CorrectNeighbour correction) {
         if (corrections.tryAcquire()) {
             spawn(correction, () -> {
@@ -386,7 +388,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
 
     private record Announcement(NodeEffect effect, Supplier<AnnounceResult> call) {}
 
-    /** One call to the announcer at a time; of those that come meanwhile only the latest is made. */
+    /** Serialises calls to the announcer. Of the calls that arrive meanwhile, only the latest is made. */
     private synchronized void announce(NodeEffect effect, Supplier<AnnounceResult> call) {
         nextAnnouncement = Optional.of(new Announcement(effect, call));
         if (!announcing) {
@@ -408,7 +410,8 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         try {
             return announcement.call().get();
         } catch (RuntimeException | Error e) {
-            return new AnnounceResult(false, "defect of the announcer: " + failures.record(announcement.effect(), e));
+            return new AnnounceResult(
+                    false, "internal error in the announcer: " + failures.record(announcement.effect(), e));
         }
     }
 
@@ -419,7 +422,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         return call;
     }
 
-    /** Interrupts what is under way. */
+    /** Interrupts the effects in progress. */
     @Override
     public void close() {
         threads.shutdownNow();

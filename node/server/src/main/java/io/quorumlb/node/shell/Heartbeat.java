@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Tells whether the process stood still: a thread that has nothing to do but note the time misses it only if nothing ran, be
- * it that the process was stopped, its machine slept or the heap was swept. A loop that is busy looks the same from outside,
- * but its process goes on hearing the world.
+ * Detects process pauses. A thread that only records the time misses its interval only if nothing ran: the process was
+ * stopped, the host was suspended, or the GC paused it. A busy loop is not a pause, because the process keeps receiving
+ * input.
  */
 final class Heartbeat {
     private static final Duration BEAT = Duration.ofMillis(50);
@@ -16,16 +16,16 @@ final class Heartbeat {
     private long longest;
 
     /**
-     * Makes one that does not beat yet.
+     * Creates a detector without starting it.
      *
-     * @param nanos time that goes on while the process stands still, in nanoseconds from any beginning
+     * @param nanos a clock that keeps running during a pause, in nanoseconds
      */
     Heartbeat(LongSupplier nanos) {
         this.nanos = nanos;
         this.last = nanos.getAsLong();
     }
 
-    /** Begins to beat; returns the thread that does, until it is interrupted. */
+    /** Starts the detector. Returns its thread, which runs until it is interrupted. */
     Thread start() {
         beat();
         return Thread.ofPlatform().daemon().name("heartbeat").start(() -> {
@@ -46,9 +46,9 @@ final class Heartbeat {
         last = now;
     }
 
-    /** Returns the longest time without a beat since this was asked last, also one that has not ended yet. */
+    /** Returns the longest gap between ticks since the last call, including one that is still open. */
     synchronized Duration longestGap() {
-        // Who asks is alive, too: a gap is told once.
+        // The call counts as a tick, so that each gap is reported once.
         beat();
         Duration gap = Duration.ofNanos(longest);
         longest = 0;

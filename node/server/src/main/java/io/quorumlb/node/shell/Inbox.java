@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What waits for the loop, in order of arrival. Safe for any number of threads that deliver.
+ * The loop's event queue, in order of arrival. Any thread may deliver.
  *
- * <p>Events that answer an effect are bounded by the effects themselves. What comes from other nodes is bounded here:
- * beyond {@link #GOSSIP_WAITING_MAX} messages of one node it is refused and counted; later ones make up for it. The same holds for
- * what is heard of neighbours.
+ * <p>Result events are bounded by the effects in flight. Gossip is bounded here: beyond {@link #GOSSIP_WAITING_MAX}
+ * messages from one node it is dropped and counted, and later messages repair the loss. Neighbour updates are bounded
+ * in the same way.
  */
 public final class Inbox {
     private static final int GOSSIP_WAITING_MAX = 64;
@@ -29,10 +29,10 @@ public final class Inbox {
     private final AtomicInteger neighboursWaiting = new AtomicInteger();
     private final AtomicLong refused = new AtomicLong();
 
-    /** Makes an empty inbox. */
+    /** Creates an empty inbox. */
     public Inbox() {}
 
-    /** Hands in an event; never blocks. */
+    /** Adds an event; never blocks. */
     public void deliver(NodeEvent event) {
         boolean full = switch (event) {
             case NodeEvent.GossipReceived(NodeId from, var _) -> full(waiting(from), GOSSIP_WAITING_MAX);
@@ -58,12 +58,12 @@ public final class Inbox {
         return true;
     }
 
-    /** Returns how many messages from other nodes and of neighbours were refused because too many waited. */
+    /** Returns the number of gossip messages and neighbour updates dropped because the queue was full. */
     public long refused() {
         return refused.get();
     }
 
-    /** Moves what waits into the list: at least a tick, which comes when nothing else does for so long. */
+    /** Moves the queued events into the list. Adds a tick if none arrives within the given time. */
     void take(List<NodeEvent> into, Duration tick) throws InterruptedException {
         NodeEvent first = events.poll(tick.toNanos(), TimeUnit.NANOSECONDS);
         into.add(first == null ? new NodeEvent.Tick() : first);

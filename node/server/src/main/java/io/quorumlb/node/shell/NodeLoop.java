@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The one loop of a node: takes what has happened, steps the core, publishes the state and hands out the effects. */
+/** A node's event loop: takes events, steps the core, publishes the state and dispatches the effects. */
 public final class NodeLoop {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
     private static final Duration TICK = Duration.ofMillis(20);
@@ -29,13 +29,14 @@ public final class NodeLoop {
     private final Heartbeat heartbeat;
 
     /**
-     * Makes a loop that has not started.
+     * Creates a loop without starting it.
      *
-     * @param inbox what has happened
-     * @param watch holds the initial state; gets each later one
+     * @param inbox the source of events
+     * @param watch holds the initial state and receives each later one
      * @param performer performs effects; must not block
-     * @param stepTimes hears how long each step took
-     * @param nanoTime the clock of the state's times, in nanoseconds; it must go on while process or machine stand still
+     * @param stepTimes receives the duration of each step
+     * @param nanoTime the state's clock, in nanoseconds; must keep running while the process is paused or the host is
+     *     suspended
      */
     public NodeLoop(
             Inbox inbox,
@@ -51,7 +52,7 @@ public final class NodeLoop {
         this.heartbeat = new Heartbeat(nanoTime);
     }
 
-    /** Runs until the thread is interrupted. A broken invariant of the core ends it with that exception. */
+    /** Runs until the thread is interrupted, or the core throws on a broken invariant. */
     public void run() throws InterruptedException {
         Thread beats = heartbeat.start();
         try {

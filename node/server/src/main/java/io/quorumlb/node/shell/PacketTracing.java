@@ -10,7 +10,10 @@ import io.quorumlb.ovs.pipeline.SwitchIntent;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
-/** Traces packets through this node's switch, a few at a time: each costs the switch's main thread. Any thread. */
+/**
+ * Traces packets through this node's switch. Limits concurrent traces, because each occupies the switch's main thread.
+ * Thread-safe.
+ */
 public final class PacketTracing {
     private static final int AT_ONCE_MAX = 2;
 
@@ -18,30 +21,30 @@ public final class PacketTracing {
     private final Question question;
     private final Semaphore free = new Semaphore(AT_ONCE_MAX);
 
-    /** Asks the switch. */
+    /** Runs a trace on the switch. */
     @FunctionalInterface
     public interface Question {
         /**
-         * Returns the way of a packet.
+         * Returns a packet's path.
          *
-         * @throws DatapathException if the switch could not be asked
+         * @throws DatapathException if the switch does not respond
          */
         PacketPath ask(SwitchIntent intent, Tuple tuple) throws DatapathException;
     }
 
-    /** Asks by {@code question} what the node's latest state is compared with. */
+    /** Creates a service that compares the switch's trace with the path predicted from the node's latest state. */
     public PacketTracing(StateWatch watch, Question question) {
         this.watch = watch;
         this.question = question;
     }
 
-    /** Returns what this node would do with the packet; never throws, what is in the way is in the answer. */
+    /** Returns the predicted and the traced path of the packet. Never throws; the result carries any error. */
     public NodeTrace trace(Tuple tuple) {
         NodeState state = watch.current();
         Optional<SwitchIntent> intent = state.intent();
         if (intent.isEmpty()) {
             return new NodeTrace(
-                    state.settings().self(), 0, Optional.empty(), Optional.empty(), "the switch is not read yet");
+                    state.settings().self(), 0, Optional.empty(), Optional.empty(), "the switch has not been read yet");
         }
         PacketPath predicted = PacketPath.predicted(intent.get(), tuple);
         long generation = intent.get().pools().stream()
@@ -55,7 +58,7 @@ public final class PacketTracing {
                     generation,
                     Optional.of(predicted),
                     Optional.empty(),
-                    "%d traces are under way, the most this node makes at once".formatted(AT_ONCE_MAX));
+                    "%d traces are in progress, which is this node's limit".formatted(AT_ONCE_MAX));
         }
         try {
             PacketPath found = question.ask(intent.get(), tuple);

@@ -1,4 +1,4 @@
-/** Runs the core: one loop that owns the state, and the performers of its effects. */
+/** The shell around the core: the loop that owns the state, and the performer of its effects. */
 @NullMarked
 package io.quorumlb.node.shell;
 

@@ -14,24 +14,24 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The latest changes of the committed state, by the index of the log entry that made them: the log's thread writes, any number of
- * readers follow at their own pace and keep nobody waiting.
+ * The recent changes of the committed state, by Raft log index. The log's thread writes; any number of readers follow
+ * at their own pace without delaying it.
  *
- * <p>Bounded: the oldest go first. What this node has not applied entry by entry, because it started or was sent a snapshot, is not
- * in it.
+ * <p>The journal is bounded and evicts the oldest entries. It lacks changes that the node loaded from a snapshot
+ * instead of applying them entry by entry.
  */
 public final class ChangeJournal {
     private static final int ENTRIES_MAX = 4096;
     private static final int CHANGES_MAX = 65_536;
 
     /**
-     * What one log entry changed.
+     * The changes of one log entry.
      *
-     * @param index of the entry
-     * @param revision of the configuration after it
+     * @param index the entry's index
+     * @param revision the configuration revision after the entry
      * @param changes at least one
-     * @param appliedMillis when this node applied it, by its wall clock, in milliseconds since 1970
-     * @param write its audit record; empty if the cluster decided it
+     * @param appliedMillis the time when this node applied the entry, in milliseconds since 1970
+     * @param write its audit record; empty if the cluster made the change itself
      */
     public record Entry(
             long index, long revision, List<ClusterChange> changes, long appliedMillis, Optional<WriteRecord> write) {
@@ -42,13 +42,13 @@ public final class ChangeJournal {
     }
 
     /**
-     * What comes after an index.
+     * The entries after an index.
      *
-     * @param entries in the order of the log
-     * @param index of the last entry that is taken into account, whether it changed something or not
-     * @param revision of the configuration after that
-     * @param complete false if there was more, which is no longer kept
-     * @param since index before the oldest entry that is kept
+     * @param entries in log order
+     * @param index the last index covered, whether or not that entry changed anything
+     * @param revision the configuration revision at that index
+     * @param complete false if some of the requested entries have been evicted
+     * @param since the index before the oldest retained entry
      */
     public record Page(List<Entry> entries, long index, long revision, boolean complete, long since) {
         /** Copies the list. */
@@ -65,10 +65,10 @@ public final class ChangeJournal {
     private long since;
     private int changes;
 
-    /** Makes an empty journal. */
+    /** Creates an empty journal. */
     public ChangeJournal() {}
 
-    /** Takes in the state after a log entry. */
+    /** Records the state after a log entry. */
     public void advanced(long at, ClusterState state) {
         lock.lock();
         try {
@@ -78,7 +78,7 @@ public final class ChangeJournal {
                     keep(new Entry(at, state.revision(), found, System.currentTimeMillis(), newWrite(last, state)));
                 }
             } else {
-                // A snapshot: what lies between is not known one by one.
+                // A snapshot: the individual changes are unknown.
                 entries.clear();
                 changes = 0;
                 since = at;
@@ -108,7 +108,7 @@ public final class ChangeJournal {
         }
     }
 
-    /** Returns the index of the last entry that was taken in. */
+    /** Returns the index of the last recorded entry. */
     public long index() {
         lock.lock();
         try {
@@ -119,10 +119,10 @@ public final class ChangeJournal {
     }
 
     /**
-     * Returns what comes after an index, as soon as there is something or at the end of the time.
+     * Returns the entries after an index, waiting until there is one or the time is up.
      *
-     * @param after index up to which the reader knows everything
-     * @param limit longest wait
+     * @param after the last index that the reader has seen
+     * @param limit the longest wait
      */
     public Page after(long after, Duration limit) throws InterruptedException {
         long left = limit.toNanos();

@@ -7,25 +7,25 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * The node's latest state: one thread publishes, any number look and wait. Those who wait may miss states between two
- * that they see, never the last one.
+ * Holds the node's latest state. One thread publishes; any number read or wait. A waiter may miss intermediate states,
+ * but never the latest.
  */
 public final class StateWatch {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition published = lock.newCondition();
     private volatile NodeState current;
 
-    /** Holds the state until the first is published. */
+    /** Creates a holder with an initial state. */
     public StateWatch(NodeState initial) {
         this.current = initial;
     }
 
-    /** Returns the state that was published last. */
+    /** Returns the latest published state. */
     public NodeState current() {
         return current;
     }
 
-    /** Replaces the state; waits for nobody's predicate. */
+    /** Replaces the state. Waiters' predicates do not run on this thread. */
     public void publish(NodeState next) {
         lock.lock();
         try {
@@ -37,10 +37,10 @@ public final class StateWatch {
     }
 
     /**
-     * Waits until a published state, the present one first, is as wanted; false if none was within the limit.
+     * Waits until the current or a later state meets the condition. Returns false on timeout.
      *
-     * @param wanted called on the waiting thread for each state that it sees
-     * @param limit zero or less only looks
+     * @param wanted evaluated on the waiting thread for each state that it sees
+     * @param limit the timeout; zero or less checks only the current state
      */
     public boolean await(Predicate<NodeState> wanted, Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
@@ -54,10 +54,8 @@ public final class StateWatch {
         return true;
     }
 
-    /** Waits until another state than the seen one is there; false at the end of the time. */
-    @SuppressWarnings(
-            "ReferenceEquality") // The same object is the same state, as a state is immutable; comparing two costs
-    // time.
+    /** Waits for a state other than the given one. Returns false on timeout. */
+    @SuppressWarnings("ReferenceEquality") // States are immutable, and equals() is expensive.
     private boolean awaitOther(NodeState seen, long end) throws InterruptedException {
         lock.lockInterruptibly();
         try {

@@ -1,4 +1,4 @@
-/** The node's latest state, handed from the loop to those who answer questions. */
+/** Publishes the node's latest state and recent changes from the loop to the API. */
 @NullMarked
 package io.quorumlb.node.state;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What becomes of files that change under a node. */
+/** Tests the reloading of certificate and token files. */
 class AccessFilesTest {
     @TempDir
     private static Path made;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Who may call what, on both ports and on the socket of the machine. */
+/** Tests authentication and authorisation on the gRPC port, the HTTP port and the unix socket. */
 @Tag("slow")
 class AccessTest {
     @TempDir

@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A client asks for eight megabytes again and again, and takes nothing. */
+/** Tests a client that repeatedly requests 8 MB and never reads the responses. */
 class AnswersNotTakenTest {
     private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
     private static final ExportResponse LONG = ExportResponse.newBuilder()

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is recorded of calls that were done or failed, and who may read it and take it back. */
+/** Tests the audit of successful and failed calls, and the roles that may read and undo them. */
 @Tag("slow")
 class AuditRecordsTest {
     @TempDir

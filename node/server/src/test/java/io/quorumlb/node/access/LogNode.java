@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** The real log of one node of a cluster on loopback, with its certificate. */
+/** The real Raft log of one node of a loopback cluster, with its certificate. */
 final class LogNode implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Three real logs that speak TLS with each other, or begin to. */
+/** Tests three real Raft logs that use TLS or migrate to it. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class LogOverTlsTest {

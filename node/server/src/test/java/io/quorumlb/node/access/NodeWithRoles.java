@@ -34,8 +34,8 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * A node that serves TLS, for the viewer vera, the operator otto and the admin anna with their certificates, and for the viewer
- * {@code dashboard} with the token {@link #TOKEN}.
+ * A node that serves TLS, with client certificates for the viewer vera, the operator otto and the admin anna, and the
+ * token {@link #TOKEN} for the viewer {@code dashboard}.
  */
 final class NodeWithRoles implements AutoCloseable {
     static final String TOKEN = "look";

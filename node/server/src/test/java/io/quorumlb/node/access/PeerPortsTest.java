@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who is let in at the two ports that are for nodes only: that of Ratis' log and that of gossip. */
+/** Tests authentication on the Raft port and the peer port. */
 @Tag("slow")
 class PeerPortsTest {
     private static final NodeId N1 = new NodeId("n1");

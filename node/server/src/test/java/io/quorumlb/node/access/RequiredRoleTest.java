@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The proto file says which role each call takes. */
+/** Checks the roles that the proto files declare for each call. */
 class RequiredRoleTest {
     private static final Pattern READ = Pattern.compile("(List|Get|Export|Watch|WaitFor|Explain|Diff|Diagnose).*");
 

@@ -7,7 +7,7 @@ import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Role;
 import org.junit.jupiter.api.Test;
 
-/** A hundred of something. */
+/** Tests the quotas on a resource of 100 units. */
 class SharesTest {
     private final Shares shares = new Shares(100);
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** An authority that signs certificates; its own is {@code NAME.crt} in its directory. */
+/** A CA for tests. Its own certificate is {@code NAME.crt} in its directory. */
 public final class TestCa {
     private static final Duration VALID = Duration.ofDays(30);
 

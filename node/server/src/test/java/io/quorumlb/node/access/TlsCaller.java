@@ -20,7 +20,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Calls a port of a node and trusts whoever answers. */
+/** A TLS client that trusts any server. */
 final class TlsCaller {
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the port of HTTP speaks TLS, with whom it does not, and how its certificate is renewed. */
+/** Tests TLS on the HTTP port: accepted and rejected clients, and certificate renewal. */
 @Tag("slow")
 class TlsPortTest {
     @TempDir

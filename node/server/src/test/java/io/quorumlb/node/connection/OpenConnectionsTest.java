@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Real connections to a port that holds six, four of one address. */
+/** Tests real connections to a port with a limit of six, four per address. */
 class OpenConnectionsTest {
     private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
 

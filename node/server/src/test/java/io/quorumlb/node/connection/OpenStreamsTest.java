@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Calls of a port that begin and do not go on. */
+/** Tests calls that start and then stall. */
 class OpenStreamsTest {
     private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
     private static final int MIB = 1 << 20;

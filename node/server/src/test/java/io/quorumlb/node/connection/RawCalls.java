@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** A client that speaks HTTP/2 frame by frame, so that it can begin what a real one would finish. */
+/** A client that writes HTTP/2 frames directly, so that it can leave calls incomplete. */
 public final class RawCalls implements AutoCloseable {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
     private static final int DATA = 0;

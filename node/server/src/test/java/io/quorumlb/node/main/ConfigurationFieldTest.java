@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The reader, the description and the manual know the same fields. */
+/** Checks that the reader, the field descriptions and the reference cover the same fields. */
 class ConfigurationFieldTest {
     private static final Path MANUAL = Repository.path("docs", "configuration.md");
     private static final String STRANGER = "qqqqqqqqqqqq";

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is done to the folders of nodes that do not run; their logs are real ones, on addresses of the loopback interface. */
+/** Tests restore, recover and reset on real Raft logs, with nodes on loopback addresses. */
 @Tag("slow")
 class FolderCommandsTest {
     @TempDir

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The section {@code links}: a network is described once. */
+/** Tests that the {@code links} section implies the uplink and segment attachments. */
 class LinksReaderTest {
     private static final String GOOD = """
             node: n1

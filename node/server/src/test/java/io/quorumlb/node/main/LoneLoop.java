@@ -38,7 +38,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** A node that is a cluster of its own: real in all but its log, which is in memory, and its routes, which are none. */
+/** A single-node cluster with real components, except for an in-memory Raft log and no routes. */
 final class LoneLoop implements AutoCloseable {
     static final IpAddress ROUTER = IpAddress.parse("198.18.10.1");
     static final IpAddress ROUTER6 = IpAddress.parse("fd51:10::1");

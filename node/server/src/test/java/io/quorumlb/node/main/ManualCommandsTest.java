@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The commands that the manuals have operators type on a node are commands, and the package's example is a configuration. */
+/** Checks that the lbnode commands in the docs parse, and that the package's example configuration is valid. */
 class ManualCommandsTest {
     private static final Path MANUALS = Repository.path("docs");
     private static final List<String> PAGES =

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Addresses that move, on a real switch and real networks, seen in the switch's own flows. */
+/** Moves addresses between hosts on real networks and checks the flows of a real switch. */
 @Tag("slow")
 @Timeout(180)
 class NeighbourMoveTest {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Real interfaces; how the bridge is made is told by the test. */
+/** Tests real interfaces; the test supplies the bridge's datapath and port types. */
 class PortOffloadsTest {
     private static final String PORT = "qlb-merge0";
     private static final String OTHER = "qlb-merge1";

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Configuration files of released versions are read, and mean what they meant. */
+/** Checks that the configuration files of released versions keep their meaning. */
 class ReleasedConfigurationTest {
     private static final Path FORMAT_1 = Path.of("src", "test", "resources", "released", "format-1");
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code lbnode setup} on a machine of its own: a network namespace with cables and a real Open vSwitch. */
+/** Tests {@code lbnode setup} in a network namespace with veth links and a real Open vSwitch. */
 @Tag("slow")
 class SetupCommandTest {
     private static final String CONFIGURATION = """

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A real Open vSwitch of its own with the userspace datapath, between two networks of network namespaces: a segment with the
- * hosts {@code h1} and {@code h2}, and an uplink with the router {@code r1} and another router {@code r2}. Needs the right
- * to administer the network; nothing leaves these namespaces.
+ * A private Open vSwitch with the userspace datapath between two networks of namespaces: a segment with the hosts
+ * {@code h1} and {@code h2}, and an uplink with the routers {@code r1} and {@code r2}. Requires CAP_NET_ADMIN; no
+ * traffic leaves these namespaces.
  */
 final class TwoNetworks implements AutoCloseable {
     static final String SEGMENT = "qlbns";

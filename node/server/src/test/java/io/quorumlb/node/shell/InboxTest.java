@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What waits while the loop is busy. */
+/** Tests the inbox's limits while the loop is busy. */
 class InboxTest {
     private static final GossipMessage NOTHING = new GossipMessage(List.of(), List.of(), List.of(), List.of());
 

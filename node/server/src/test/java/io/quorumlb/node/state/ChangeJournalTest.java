@@ -15,7 +15,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The journal of what the cluster commits. */
 class ChangeJournalTest {
     private static final Duration NO_WAIT = Duration.ZERO;
     private static final Duration LONG = Duration.ofSeconds(20);

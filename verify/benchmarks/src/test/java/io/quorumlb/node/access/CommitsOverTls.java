@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Measures what TLS costs a commit: a plain cluster and one that requires TLS, three logs each, run in one process and commit in
- * turns, so that whatever else the machine does falls on both.
+ * Measures the cost of TLS per commit. A plain-text and a TLS cluster of three Raft logs each run in one process and
+ * commit alternately, so that background load affects both alike.
  */
 public final class CommitsOverTls implements AutoCloseable {
     private static final int WARM_UP = 500;
