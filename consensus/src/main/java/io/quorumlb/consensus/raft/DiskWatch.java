@@ -12,13 +12,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches the disk of a log. It writes a few bytes now and then, so that a disk which can no longer be written is found before
- * something is to be committed, and looks how long that and the log's own writes take.
+ * Monitors the disk of the Raft log. It writes a few bytes periodically, to detect an unwritable disk before the next
+ * commit, and measures the latency of that write and of the log's own writes.
  */
 final class DiskWatch implements AutoCloseable {
     static final Duration SLOW = Duration.ofSeconds(1);
     static final Duration STUCK = Duration.ofSeconds(2);
-    /** A disk that is slow now and then is told of once. */
+    /** The time for which a disk stays marked as slow, so that intermittent slowness is reported once. */
     static final Duration CALM = Duration.ofMinutes(1);
 
     private static final int PERIOD_SECONDS = 10;
@@ -28,9 +28,12 @@ final class DiskWatch implements AutoCloseable {
     private final Path log;
     private final EventStream events;
     private final Thread writer;
-    /** Since when the writer waits for the disk. */
+    /** The start of the periodic write in progress. */
     private volatile OptionalLong writingSince = OptionalLong.empty();
-    /** Since when the log waits for the disk; this and the rest are for the thread that looks. */
+    /**
+     * The time since which the Raft log has waited for the disk. This and the following fields belong to the checking
+     * thread.
+     */
     private OptionalLong loggingSince = OptionalLong.empty();
 
     private long storedBefore;
@@ -38,11 +41,11 @@ final class DiskWatch implements AutoCloseable {
     private long slowAt;
 
     /**
-     * Makes a watch that has not started.
+     * Creates the monitor without starting it.
      *
-     * @param directory of the server
-     * @param log the folder in it that has the log's files
-     * @param events hears of each other pace, and that the disk cannot be written
+     * @param directory the server's storage directory
+     * @param log the subdirectory with the log files
+     * @param events receives changes of disk speed and write failures
      */
     DiskWatch(Path directory, Path log, EventStream events) {
         this.directory = directory;
@@ -72,7 +75,10 @@ final class DiskWatch implements AutoCloseable {
         }
     }
 
-    /** On a full disk the log goes on as long as it has room in its own files. */
+    /**
+     * Returns the write error, if any. A full disk is not an error: the log continues while its preallocated files have
+     * space.
+     */
     private Optional<String> tryToWrite() {
         try {
             MetaFiles.keep(log);
@@ -84,11 +90,11 @@ final class DiskWatch implements AutoCloseable {
     }
 
     /**
-     * Looks how the disk is doing; for one thread.
+     * Checks the disk latency. Must be called from a single thread.
      *
-     * @param nanos the time, of {@link System#nanoTime}
-     * @param stored last entry of the log that is on the disk
-     * @param last last entry of the log
+     * @param nanos the current {@link System#nanoTime}
+     * @param stored the index of the last entry on disk
+     * @param last the index of the last entry in the log
      */
     void look(long nanos, long stored, long last) {
         if (last <= stored) {

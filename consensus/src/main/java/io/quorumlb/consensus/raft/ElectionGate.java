@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a demoted node from starting elections. Used from one thread.
+ * Prevents a demoted node from starting elections. Not thread-safe.
  *
- * <p>Ratis turns a listener into a follower, but never the reverse. A follower that the configuration lists as a listener starts an
- * election when the leader is silent, finds that it has no vote, and shuts its server down. With elections paused it only waits for
- * the next leader, as a listener does.
+ * <p>Ratis turns a listener into a follower, but never the reverse. A follower that the configuration lists as a
+ * listener starts an election when the leader is silent, finds that it has no vote, and shuts its server down. With
+ * elections paused it only waits for the next leader, as a listener does.
  */
 final class ElectionGate {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionGate.class);

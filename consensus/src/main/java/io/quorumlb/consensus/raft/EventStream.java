@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Hands events to their consumer, one at a time, until it is closed. */
+/** Delivers events to a consumer, one at a time, until it is closed. */
 final class EventStream {
     private final Consumer<LogEvent> consumer;
     private boolean open = true;
@@ -22,7 +22,7 @@ final class EventStream {
         }
     }
 
-    /** Publishes the first failure; what follows from it is not worth a word. */
+    /** Publishes the first failure only; later ones are its consequences. */
     synchronized void fail(LogFault fault, String reason) {
         if (!failed) {
             failed = true;
@@ -30,7 +30,7 @@ final class EventStream {
         }
     }
 
-    /** Publishes that the server has stopped: because of its disk, if that cannot be written. */
+    /** Publishes that the server has stopped, as a disk fault if the directory is not writable. */
     void stopped(Path directory, String otherwise) {
         if (isLive()) {
             Optional<String> disk = LogDisk.trouble(directory);
@@ -42,7 +42,7 @@ final class EventStream {
         return open && !failed;
     }
 
-    /** After this returns the consumer is not called again. */
+    /** Closes the stream. The consumer is not called after this method returns. */
     synchronized void close() {
         open = false;
     }

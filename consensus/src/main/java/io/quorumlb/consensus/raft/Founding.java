@@ -26,14 +26,15 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Which cluster of its name a log belongs to. One that was restored from a backup or recovered from a single node is another one
- * than before: logs of before must not mix with it. It begins with the state that was restored.
+ * The identity and initial membership of the cluster that a Raft log belongs to. A cluster restored from a backup or
+ * recovered from a single node gets a new identity, so that earlier logs cannot mix with it. Its log starts from the
+ * restored state.
  *
- * @param identity tells it from others of its name; empty for one that began with nothing
- * @param nodes who it began with; none if that is whom the nodes' configuration names
+ * @param identity distinguishes the cluster from others with the same name; empty if it was bootstrapped without state
+ * @param nodes the initial nodes; empty if they are the nodes in node.yaml
  */
 public record Founding(String identity, SortedSet<NodeId> nodes) {
-    /** Of a cluster that began with nothing. */
+    /** The bootstrap of a cluster that started without state. */
     public static final Founding FIRST = new Founding("", new TreeSet<>());
 
     private static final int IDENTITY_DIGITS = 16;
@@ -49,10 +50,10 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
     }
 
     /**
-     * Reads what a node's folder says, and ends a recovery that was interrupted.
+     * Reads a node's identity file and completes an interrupted recovery.
      *
-     * @param directory of the log
-     * @throws IOException if it cannot be read; the message is a sentence
+     * @param directory the Raft log directory
+     * @throws IOException if the file cannot be read; the message is for operators
      */
     public static Founding read(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
@@ -62,7 +63,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
         } catch (NoSuchFileException _) {
             return FIRST;
         } catch (IOException e) {
-            throw new IOException("%s cannot be read: %s".formatted(file, e), e);
+            throw new IOException("cannot read %s: %s".formatted(file, e), e);
         }
         Optional<String> replaced = value(lines, REPLACED);
         if (replaced.isPresent()) {
@@ -75,7 +76,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
         return new Founding(
                 value(lines, IDENTITY)
                         .orElseThrow(() -> new IOException(
-                                "%s does not say which cluster this log belongs to: restore the file, or make the node a new one with 'lbnode reset'"
+                                "%s does not contain the cluster identity of this Raft log: restore the file, or reset the node with 'lbnode reset'"
                                         .formatted(file))),
                 nodes);
     }
@@ -88,11 +89,11 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
     }
 
     /**
-     * Has a node begin a new log with what a backup holds, at its next start. The identity is provisional until
-     * {@link #completeRestore}.
+     * Prepares a node to start a new Raft log from a backup at its next start. The identity is provisional until {@link
+     * #completeRestore}.
      *
-     * @param directory of the log; made if it does not exist
-     * @throws IOException if it cannot be written, or this version does not know the state; then the node starts as before
+     * @param directory the Raft log directory; created if necessary
+     * @throws IOException if writing fails or this version cannot read the state; the node then starts as before
      */
     public static void restore(Path directory, BackupFile backup) throws IOException {
         ClusterState _ = state(backup);
@@ -101,7 +102,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
         new Founding(identity, new TreeSet<>()).begin(directory, backup, List.of(), Optional.of(PENDING));
     }
 
-    /** Returns the provisional identity, which depends on the backup alone, if a restored node has not started yet. */
+    /** Returns the provisional identity, which depends only on the backup, if a restored node has not started yet. */
     public static Optional<String> pendingRestore(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
@@ -109,7 +110,10 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
         return lines.contains(PENDING) && !StoppedLog.isThere(directory) ? value(lines, IDENTITY) : Optional.empty();
     }
 
-    /** Replaces the provisional identity by the one that the restored nodes have agreed on. A crash leaves the restore pending or complete. */
+    /**
+     * Replaces the provisional identity with the one that the restored nodes agreed on. A crash leaves the restore
+     * either pending or complete.
+     */
     public static void completeRestore(Path directory, String identity) throws IOException {
         String provisional = read(directory).identity();
         BackupFile backup = beginning(directory, provisional)
@@ -122,13 +126,14 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
     }
 
     /**
-     * Has a node go on alone, as a new cluster, at its next start. Its log is moved beside its folder.
+     * Prepares a node to continue as a new single-node cluster at its next start. The old Raft log is moved next to the
+     * directory.
      *
-     * @param directory of the log
-     * @param last the state that it goes on from
-     * @param survivor the node
-     * @param replaced its present group
-     * @throws IOException if it cannot be written; then the node starts as before
+     * @param directory the Raft log directory
+     * @param last the state to continue from
+     * @param survivor this node
+     * @param replaced the ID of the current Raft group
+     * @throws IOException if writing fails; the node then starts as before
      */
     public static void recover(Path directory, BackupFile last, ClusterNode survivor, UUID replaced)
             throws IOException {
@@ -141,10 +146,10 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
     }
 
     /**
-     * Notes which cluster a new node was taken into.
+     * Records the identity of the cluster that a new node has joined.
      *
-     * @param directory of the log, which is empty
-     * @throws IOException if it cannot be written
+     * @param directory the Raft log directory, which is empty
+     * @throws IOException if writing fails
      */
     public static void join(Path directory, String identity) throws IOException {
         if (!identity.isEmpty()) {
@@ -157,7 +162,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
         ClusterSnapshot.Builder snapshot =
                 ClusterSnapshot.parseFrom(state.state()).toBuilder().clearNodes();
         if (snapshot.getFeatureLevel() > 0) {
-            // Below that level it is said here only.
+            // At feature level 0 only the identity file lists the nodes.
             members.forEach(node -> snapshot.addNodes(io.quorumlb.proto.v1.ClusterNode.newBuilder()
                     .setId(node.id().value())
                     .setAddress(node.address().toString())
@@ -174,7 +179,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
                     .append('\n');
         }
         extraLine.ifPresent(line -> text.append(line).append('\n'));
-        // With this file the node is of the new cluster.
+        // This write is the commit point: afterwards the node belongs to the new cluster.
         write(directory.resolve(FILE), text.toString().getBytes(StandardCharsets.UTF_8));
         Founding _ = read(directory);
     }
@@ -186,7 +191,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
         if (data != null
                 && data.getParent() != null
                 && Files.getAttribute(written, "unix:uid").equals(0)) {
-            // Root writes it, the node's own user reads it. No other user may change an owner.
+            // Root writes the file, but the node's user must read it. Only root may change an owner.
             Files.setOwner(written, Files.getOwner(data.getParent(), LinkOption.NOFOLLOW_LINKS));
             Files.setOwner(data, Files.getOwner(data.getParent(), LinkOption.NOFOLLOW_LINKS));
         }
@@ -197,7 +202,7 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
         return directory.resolve("beginning-" + identity);
     }
 
-    /** Returns what a log of that cluster begins with; empty if that is nothing. */
+    /** Returns the initial state of the cluster with this identity; empty if it started without state. */
     static Optional<BackupFile> beginning(Path directory, String identity) throws IOException {
         Path file = beginningFile(directory, identity);
         if (identity.isEmpty() || !Files.exists(file)) {
@@ -206,26 +211,26 @@ public record Founding(String identity, SortedSet<NodeId> nodes) {
         try {
             return Optional.of(BackupFile.read(Files.readAllBytes(file), Optional.empty()));
         } catch (IOException e) {
-            throw new IOException("%s, which the log is to begin with, %s".formatted(file, e.getMessage()), e);
+            throw new IOException("%s, the initial state of the Raft log, %s".formatted(file, e.getMessage()), e);
         }
     }
 
     /**
-     * Returns the state that a backup holds.
+     * Returns the state in a backup.
      *
-     * @throws IOException if this version does not know it; the message goes on after the name of the file
+     * @throws IOException if this version cannot read it; the message is a predicate that follows the file name
      */
     public static ClusterState state(BackupFile backup) throws IOException {
         if (backup.header().featureLevel() > FeatureLevel.known()) {
             throw new IOException(
-                    "is of a newer version: it needs feature level %d, this version knows %d; use the version that wrote it, or a later one"
+                    "was written by a newer version: it needs feature level %d, but this version supports %d; use the version that wrote it, or a later one"
                             .formatted(backup.header().featureLevel(), FeatureLevel.known()));
         }
         try {
             return SnapshotCodec.fromWire(ClusterSnapshot.parseFrom(backup.state()));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new IOException(
-                    "holds what this version cannot read: %s; use the version that wrote it, or a later one"
+                    "contains data that this version cannot read: %s; use the version that wrote it, or a later one"
                             .formatted(e.getMessage()),
                     e);
         }

@@ -9,10 +9,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 
 /**
- * Tells who leads.
+ * Publishes leadership changes.
  *
- * <p>Ratis calls when a leader is found, is ready or steps down, but not when a follower gives its leader up: a regular
- * {@link #check} finds that, and anything a race between Ratis' threads has left wrong.
+ * <p>Ratis notifies when a leader is found, becomes ready or steps down, but not when a follower loses its leader. A
+ * periodic {@link #check} detects that, and corrects the result of any race between Ratis' threads.
  */
 final class LeadershipWatch {
     private final NodeId self;
@@ -22,9 +22,9 @@ final class LeadershipWatch {
     private Leadership last = new Leadership.Searching(0);
 
     /**
-     * Makes the watch.
+     * Creates the tracker.
      *
-     * @param silenceMax a leader that says nothing for so long is none; who votes gives it up sooner
+     * @param silenceMax the time after which a silent leader counts as lost; a voter gives up on it sooner
      */
     LeadershipWatch(NodeId self, EventStream events, Duration silenceMax) {
         this.self = self;
@@ -32,23 +32,23 @@ final class LeadershipWatch {
         this.silenceMillisMax = silenceMax.toMillis();
     }
 
-    /** A leader is known for the term; this node itself leads only once it is {@link #ready}. */
+    /** Records the leader of a term. This node counts as leader only once it is {@link #ready}. */
     synchronized void found(RaftPeerId leader, long term) {
         NodeId node = PeerIds.node(leader);
         publish(node.equals(self) ? new Leadership.Searching(term) : new Leadership.Following(term, node));
     }
 
-    /** This node leads and has committed an entry of the term. */
+    /** Records that this node is the leader and has committed an entry in the term. */
     synchronized void ready(long term) {
         publish(new Leadership.Leading(term));
     }
 
-    /** This node leads no longer. */
+    /** Records that this node is no longer the leader. */
     synchronized void lost(long term) {
         publish(new Leadership.Searching(term));
     }
 
-    /** Compares what was told with what the server says. */
+    /** Reconciles the published leadership with the server's current state. */
     synchronized void check(DivisionInfo server) {
         long term = server.getCurrentTerm();
         RaftPeerId leader = server.getLeaderId();
@@ -67,7 +67,10 @@ final class LeadershipWatch {
         }
     }
 
-    /** Ratis never makes a listener give up its leader, nor a candidate whose elections are paused. */
+    /**
+     * Returns true if the leader is silent. Ratis never clears the leader of a listener, or of a candidate whose
+     * elections are paused.
+     */
     private boolean isSilent(DivisionInfo server) {
         RoleInfoProto role = server.getRoleInfoProto();
         return role.hasCandidateInfo()

@@ -15,19 +15,22 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The disk that a log is on: says in a sentence why it cannot be written, and what to do. */
+/** Checks that the disk of the Raft log is writable, and describes write failures with a remedy. */
 public final class LogDisk {
     private static final Logger LOG = LoggerFactory.getLogger(LogDisk.class);
 
-    /** A new file of the log, and what is written beside it. */
+    /** Enough for a new log segment and its metadata. */
     private static final int ROOM = 2 << 20;
 
-    /** With less than this it is tried whether there is room: file systems keep some for root, and users have quotas. */
+    /**
+     * Below this much free space a test write decides, because file systems reserve blocks for root and users have
+     * quotas.
+     */
     private static final long PLENTY = 64L << 20;
 
     private LogDisk() {}
 
-    /** Returns why a log could not be written into a directory, which is made if it does not exist; empty if it could. */
+    /** Returns why a Raft log cannot be written in a directory; empty if it can. Creates the directory if necessary. */
     public static Optional<String> trouble(Path directory) {
         try {
             DurableFiles.createDirectories(directory);
@@ -46,7 +49,10 @@ public final class LogDisk {
         }
     }
 
-    /** The log holds the secrets of probe headers. A directory that is writable but belongs to another user must not keep the node from starting. */
+    /**
+     * Restricts the directory to its owner, because the log holds the secrets of probe headers. A writable directory
+     * that belongs to another user must not prevent the node from starting.
+     */
     private static void restrict(Path directory) {
         try {
             DurableFiles.restrictToOwner(directory);
@@ -65,13 +71,13 @@ public final class LogDisk {
         }
     }
 
-    /** Returns what a failure to write means. */
+    /** Returns the operator message for a write failure. */
     static String sentence(Path directory, Throwable failure) {
-        return "the log in %s cannot be written (%s): %s"
+        return "cannot write the Raft log in %s (%s): %s"
                 .formatted(directory, reason(failure), remedy(directory, failure));
     }
 
-    /** Returns whether there was no room for what was to be written. */
+    /** Returns true if the write failed for lack of space. */
     static boolean isFull(Throwable failure) {
         String reason = reason(failure);
         return reason.contains("No space left") || reason.contains("quota exceeded");
@@ -83,11 +89,11 @@ public final class LogDisk {
                 .orElse(failure);
     }
 
-    /** Returns the kernel's word for it. */
+    /** Returns the kernel's error text. */
     private static String reason(Throwable failure) {
         return switch (root(failure)) {
             case AccessDeniedException _ -> "Permission denied";
-            case FileAlreadyExistsException other -> other.getFile() + " is no folder";
+            case FileAlreadyExistsException other -> other.getFile() + " is not a directory";
             case FileSystemException named when named.getReason() != null -> named.getReason();
             case Throwable other -> Optional.ofNullable(other.getMessage()).orElseGet(other::toString);
         };
@@ -95,14 +101,14 @@ public final class LogDisk {
 
     private static String remedy(Path directory, Throwable failure) {
         if (isFull(failure)) {
-            return "make room on its disk, and leave the log where it is. The node goes on by itself then";
+            return "free space on the disk, but do not move or delete the log. The node then resumes automatically";
         }
         if (root(failure) instanceof AccessDeniedException) {
-            return "give the folder to the user that the node runs as, for example with 'chown -R quorumlb: %s'. The node goes on by itself then"
+            return "make the node's user the owner of the directory, for example with 'chown -R quorumlb: %s'. The node then resumes automatically"
                     .formatted(directory);
         }
         return reason(failure).contains("ead-only")
-                ? "'dmesg' says why its file system is read-only. Repair it and mount it anew. The node goes on by itself then"
-                : "'dmesg' may say more. The node goes on by itself once it can write there; a broken disk is replaced, and the node goes on as one that has lost its disk";
+                ? "'dmesg' shows why the file system is read-only. Repair and remount it. The node then resumes automatically"
+                : "check 'dmesg'. The node resumes automatically once it can write; if the disk is broken, replace it and re-add the node as after a disk loss";
     }
 }

@@ -17,14 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks through the files of a log before Ratis opens it, and says in which one what is wrong.
+ * Verifies the segment files of a Raft log before Ratis opens it, and reports any damaged file.
  *
- * <p>An entry that the machine's power has cut short at the end of the log is cut off: a node tells others of an entry only when
- * all of it is on the disk, so nobody counts on this one. Ratis itself cuts it only where the file ends with it, and not where
- * the zeros follow that it has filled the file with.
+ * <p>A torn entry at the end of the log, left by a power failure, is truncated: a node acknowledges an entry only when
+ * all of it is on disk, so no peer relies on it. Ratis truncates such an entry only at the end of the file, not when
+ * preallocated zeros follow it.
  *
- * <p>All else that is damaged was there, and others may count on it. Ratis overlooks some of that: a file that was closed and has
- * become shorter is a shorter log to it, and its node has forgotten what it once agreed to.
+ * <p>Any other damage affects data that peers may rely on. Ratis misses some of it: it treats a closed segment that has
+ * shrunk as a shorter log, so the node would forget entries that it has acknowledged.
  */
 final class LogFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
@@ -33,17 +33,17 @@ final class LogFiles {
     private LogFiles() {}
 
     /**
-     * One file.
+     * One segment file.
      *
-     * @param first its first entry
-     * @param last its last one; empty while it is written to
+     * @param first the index of its first entry
+     * @param last the index of its last entry; empty while the segment is open
      */
     private record Segment(Path file, long first, OptionalLong last) {}
 
     /**
-     * Looks through the logs in a server's directory.
+     * Verifies and repairs the logs in a server's storage directory.
      *
-     * @throws DamagedLogException if something is damaged or missing
+     * @throws DamagedLogException if data is corrupt or missing
      */
     static void prepare(Path directory) throws IOException {
         try (DirectoryStream<Path> groups = Files.newDirectoryStream(directory, Files::isDirectory)) {
@@ -58,12 +58,12 @@ final class LogFiles {
         }
     }
 
-    /** Returns the first entry that the files of a log have; empty if there is no file. */
+    /** Returns the index of the first entry in a log's segments; empty if there is no segment. */
     static OptionalLong first(Path log) throws IOException {
         return segments(log).stream().mapToLong(Segment::first).findFirst();
     }
 
-    /** Returns the files of a log, the oldest first. */
+    /** Returns the segment files of a log, oldest first. */
     static List<Path> paths(Path log) throws IOException {
         return segments(log).stream().map(Segment::file).toList();
     }
@@ -92,11 +92,11 @@ final class LogFiles {
         OptionalLong expected = OptionalLong.empty();
         for (Segment segment : segments(log)) {
             if (expected.isPresent() && expected.getAsLong() > segment.first()) {
-                throw new DamagedLogException("%s begins with entry %d, which another file has too"
+                throw new DamagedLogException("%s begins with entry %d, which is also in another segment"
                         .formatted(segment.file(), segment.first()));
             }
             if (expected.isPresent() && expected.getAsLong() < segment.first()) {
-                throw new DamagedLogException("%s has no file with the entries %d to %d"
+                throw new DamagedLogException("%s has no segment with entries %d to %d"
                         .formatted(log, expected.getAsLong(), segment.first() - 1));
             }
             look(segment);
@@ -116,12 +116,12 @@ final class LogFiles {
             long missing = segment.last().getAsLong() + 1 - segment.first() - content.entries();
             if (missing != 0) {
                 throw new DamagedLogException(
-                        "%s has become shorter: its last %d entries are gone".formatted(file, missing));
+                        "%s is truncated: its last %d entries are missing".formatted(file, missing));
             }
         } else if (content.rest() == SegmentContent.Rest.UNFINISHED) {
             zero(file, content.end(), bytes.limit());
             LOG.warn(
-                    "{}: its last entry, at byte {}, was only half written when the power went, and is cut off: the others have it if it counts",
+                    "{}: truncated the last entry, at byte {}, which a power failure left incomplete; if it was committed, the other nodes have it",
                     file,
                     content.end());
         }

@@ -1,9 +1,9 @@
 package io.quorumlb.consensus.raft;
 
-/** How a log begins on a node that has none. */
+/** The way in which a node without a Raft log starts one. The constants are stored in the data directory by name. */
 public enum LogStart {
-    /** With all nodes of a new cluster: they vote from the beginning. */
+    /** Bootstraps a new cluster, in which all nodes vote from the start. */
     FOUND,
-    /** Empty, until a cluster that there is takes the node in. */
+    /** Starts empty and waits to be added to an existing cluster. */
     JOIN
 }

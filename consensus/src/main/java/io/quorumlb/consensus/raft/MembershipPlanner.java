@@ -31,7 +31,7 @@ record MembershipPlanner(String self, PeerRoles actual, PeerRoles desired, Set<S
     /** Removes a peer. */
     record Remove(String peer, PeerRoles next) implements Step {}
 
-    /** Transfers leadership, because Ratis lets a leader that has lost its vote go on leading. */
+    /** Transfers leadership, because Ratis lets a leader that has lost its vote keep leading. */
     record Resign(List<String> successors) implements Step {}
 
     /**

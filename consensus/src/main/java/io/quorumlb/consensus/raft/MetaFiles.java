@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two small files that Ratis has beside a log: the term with the node's vote in it, and who votes. Ratis 3.3 puts an empty file in
- * the place of either when it writes it while the disk is full, and does not start with that, or with other voters, once there is
- * room again.
+ * Protects the two metadata files of a Ratis log: the term and vote, and the voter configuration. If the disk is full,
+ * Ratis 3.3 replaces either with an empty file. It then fails to start, or starts with the wrong voters, even after
+ * space is freed.
  */
 final class MetaFiles {
     private static final Logger LOG = LoggerFactory.getLogger(MetaFiles.class);
@@ -23,20 +23,20 @@ final class MetaFiles {
     private static final String VOTERS = "raft-meta.conf";
     private static final String VOTERS_KEPT = "raft-meta.conf.kept";
 
-    /** More elections than there can have been between the last entry of the log and the last vote of the node. */
+    /** More elections than can have happened between the last log entry and the node's last vote. */
     private static final long TERMS_UNKNOWN = 1000;
 
     private MetaFiles() {}
 
-    /** Puts right what is empty. */
+    /** Restores metadata files that are empty. */
     static void mend(Path log) throws IOException {
         Path vote = log.resolve(VOTE);
         if (isEmpty(vote)) {
-            // The node must not vote twice in one term. In this one nobody has voted yet.
+            // The node must not vote twice in one term, so it skips to a term in which no node has voted yet.
             long term = lastTerm(log) + TERMS_UNKNOWN;
             DurableFiles.replace(vote, "term=%d%nvotedFor=%n".formatted(term).getBytes(StandardCharsets.UTF_8));
             LOG.warn(
-                    "{} was lost when the disk was full: the node goes on in term {}, which ends the present one",
+                    "{} was lost while the disk was full: the node continues in term {}, which ends the current term",
                     vote,
                     term);
         }
@@ -68,7 +68,10 @@ final class MetaFiles {
         return term;
     }
 
-    /** Keeps who votes under a second name, which takes no room. Ratis never changes a file, it replaces it. */
+    /**
+     * Backs up the voter configuration as a hard link, which needs no space. Ratis replaces files and never modifies
+     * them.
+     */
     static void keep(Path log) throws IOException {
         Path voters = log.resolve(VOTERS);
         Path kept = log.resolve(VOTERS_KEPT);

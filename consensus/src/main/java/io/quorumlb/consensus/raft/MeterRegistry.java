@@ -10,7 +10,7 @@ import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 
-/** The meters of one part of Ratis. */
+/** The metrics of one Ratis component. */
 final class MeterRegistry implements RatisMetricRegistry {
     private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -23,12 +23,12 @@ final class MeterRegistry implements RatisMetricRegistry {
         this.info = info;
     }
 
-    /** Returns true if these are a server's part of a group; Ratis names it so. */
+    /** Returns true if the metrics belong to the given server, whose ID Ratis uses as their prefix. */
     boolean isOf(String server) {
         return info.getPrefix().startsWith(server + "@");
     }
 
-    /** Adds {@code COMPONENT.METER} with its value; timers give {@code .count} and {@code .seconds}. */
+    /** Adds each metric to the map as {@code COMPONENT.METRIC}; a timer adds {@code .count} and {@code .seconds}. */
     void read(Map<String, Double> values) {
         String prefix = info.getMetricsComponentName() + ".";
         timers.forEach((name, timer) -> {

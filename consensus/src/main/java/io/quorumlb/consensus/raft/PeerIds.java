@@ -10,8 +10,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 /**
  * Maps nodes to Ratis peer IDs and back.
  *
- * <p>Ratis keeps the first address that it learns for a peer ID, and a leader never sends entries again that this ID has
- * acknowledged. A node with an {@link Enrollment} therefore has a peer ID that is derived from its data directory, such as
+ * <p>Ratis keeps the first address that it learns for a peer ID, and a leader never resends entries that this ID has
+ * acknowledged. A node with an {@link Enrollment} therefore has a peer ID derived from its data directory, such as
  * {@code n3_5f0c2a9d41be}. All other nodes use their node ID, which is the only form that feature level 1 understands.
  */
 final class PeerIds {

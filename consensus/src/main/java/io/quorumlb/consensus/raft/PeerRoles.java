@@ -40,7 +40,7 @@ record PeerRoles(SortedSet<String> voters, SortedSet<String> listeners) {
         return new PeerRoles(minus(voters, peer), plus(listeners, peer));
     }
 
-    /** Returns a message for each peer that votes either in this actual configuration or in the committed one, but not in both. */
+    /** Returns a message for each peer that is a voter in only one of this configuration and the committed one. */
     List<String> voterDifferences(PeerRoles committed) {
         List<String> differences = new ArrayList<>();
         committed.voters.stream()

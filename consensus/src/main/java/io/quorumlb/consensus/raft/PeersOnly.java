@@ -27,22 +27,22 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
- * Refuses all calls to the Raft port but those of Raft itself, by nodes that are who they say. Ratis offers its services for
- * clients and administrators there as well: by one such call a node's log and snapshots are deleted, or an entry is written that
- * stops every node.
+ * Rejects every call to the Raft port except Raft's own server protocol from authenticated nodes. Ratis also exposes
+ * its client and admin services on this port, and one such call could delete a node's log and snapshots or append an
+ * entry that stops every node.
  */
 final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
     private static final Status FOREIGN =
-            Status.PERMISSION_DENIED.withDescription("only Raft peers are served here: use the API of a node");
+            Status.PERMISSION_DENIED.withDescription("this port serves only Raft peers: use the node's API");
 
     /** Ratis does not check the addressee: a replacement would acknowledge entries and vote on behalf of its predecessor. */
     private static final Status OTHER_PEER =
-            Status.UNAVAILABLE.withDescription("another Raft peer runs at this address now");
+            Status.UNAVAILABLE.withDescription("a different Raft peer now runs at this address");
 
-    /** A peer has a few long calls, and short ones in elections. */
+    /** A peer has a few long-lived calls, plus short ones during elections. */
     private static final int CALLS_PER_CONNECTION_MAX = 128;
 
-    /** Who gives up so many calls only wants to keep the node busy. */
+    /** A client that resets this many streams is attempting a denial of service. */
     private static final int RESETS_MAX = 2_000;
 
     private static final int RESETS_SECONDS = 10;
@@ -56,11 +56,11 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
     private final LongAdder refused = new LongAdder();
 
     /**
-     * Makes the guard of one port.
+     * Creates the authenticator for one port.
      *
-     * @param settings of the cluster whose log is behind it
-     * @param tls how connections are secured; empty if all is plain text
-     * @param strangers is told of each refusal
+     * @param settings the settings of the Raft group behind the port
+     * @param tls the TLS configuration; empty for plain text only
+     * @param strangers receives each rejection
      */
     PeersOnly(RaftSettings settings, Optional<RaftTls> tls, Consumer<RefusedPeer> strangers) {
         this.cluster = settings.clusterId();
@@ -70,7 +70,7 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
         this.strangers = strangers;
     }
 
-    /** Returns how many calls and connections were refused. */
+    /** Returns the number of rejected calls and connections. */
     long refused() {
         return refused.sum();
     }
@@ -93,15 +93,15 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
                     call,
                     PeerRefusal.FOREIGN_CALL,
                     FOREIGN,
-                    "it calls %s".formatted(call.getMethodDescriptor().getFullMethodName()));
+                    "the caller invoked %s".formatted(call.getMethodDescriptor().getFullMethodName()));
             return new ServerCall.Listener<>() {};
         }
         return new OfPeer<>(certified(call), call, next.startCall(call, headers));
     }
 
     /**
-     * Returns the id of the node whose certificate the connection has shown, no letters if it is that of nobody; empty if it is plain
-     * text, which was taken on purpose.
+     * Returns the node ID in the connection's certificate, or "" if the certificate belongs to no node. Returns empty
+     * for a plain-text connection, which the port accepted on purpose.
      */
     private Optional<String> certified(ServerCall<?, ?> call) {
         return tls.flatMap(secured -> Optional.ofNullable(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
@@ -119,7 +119,10 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
         strangers.accept(stranger);
     }
 
-    /** Lets only those messages through that are of this cluster's log, and of the node whose certificate the connection has shown. */
+    /**
+     * Passes only messages that are for this cluster's Raft group and from the node named in the connection's
+     * certificate.
+     */
     private final class OfPeer<Q> extends SimpleForwardingServerCallListener<Q> {
         private final Optional<String> certified;
         private final ServerCall<Q, ?> call;
@@ -142,9 +145,10 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
             if (other.isPresent()) {
                 end(
                         PeerRefusal.IMPOSTOR,
-                        "it says it is node '%s', its certificate is that of %s"
+                        "the caller claims to be node '%s', but its certificate is for %s"
                                 .formatted(
-                                        sender, other.get().isEmpty() ? "nobody" : "node '%s'".formatted(other.get())));
+                                        sender,
+                                        other.get().isEmpty() ? "no known node" : "node '%s'".formatted(other.get())));
             } else if (request.hasRaftGroupId()
                     && !request.getRaftGroupId().getId().equals(group)) {
                 end(PeerRefusal.OTHER_CLUSTER, RefusedPeer.ofOtherLog(sender, cluster));
@@ -176,7 +180,7 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
                 case ReadIndexRequestProto index -> index.getServerRequest();
                 case StartLeaderElectionRequestProto election -> election.getServerRequest();
                 case InstallSnapshotRequestProto snapshot -> snapshot.getServerRequest();
-                // Has no sender, and is refused.
+                // An unknown message has no sender and is rejected.
                 default -> RaftRpcRequestProto.getDefaultInstance();
             };
         }

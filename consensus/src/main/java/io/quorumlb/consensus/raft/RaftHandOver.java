@@ -20,19 +20,19 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives this node's leadership to another voter, and says truly whether that one has it. */
+/** Transfers this node's leadership to another voter and reports whether that voter actually became leader. */
 final class RaftHandOver {
     private static final Logger LOG = LoggerFactory.getLogger(RaftHandOver.class);
 
-    /** While a transfer is under way nothing can be proposed. */
+    /** Short, because a transfer in progress blocks all proposals. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** How much longer its outcome is waited for; that holds up no proposal. */
+    /** The additional time to wait for the outcome; it does not block proposals. */
     private static final Duration LATE = Duration.ofSeconds(2);
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
 
-    /** What Ratis says of a transfer that it has given up properly. */
+    /** The marker in Ratis' error for a transfer that it aborted cleanly. */
     private static final String TRANSFER_TIMED_OUT = "TIMED_OUT";
 
     private final RaftSettings settings;
@@ -54,9 +54,12 @@ final class RaftHandOver {
         this.threads = threads;
     }
 
-    /** Completes with true once the heir leads, or any other voter if none is named; never fails exceptionally. */
+    /**
+     * Transfers leadership to the given voter, or to any other voter. Completes with true once that voter leads; never
+     * fails exceptionally.
+     */
     CompletableFuture<Boolean> to(Optional<NodeId> heir) {
-        // Without a name each is asked in turn: Ratis would make this node step down, and it may well be elected again.
+        // Without a target, try each voter in turn: Ratis would only step down, and this node might be re-elected.
         return toFirstOf(heir.map(List::of)
                 .orElseGet(() -> otherVoters().stream().map(PeerIds::node).toList()));
     }
@@ -79,8 +82,9 @@ final class RaftHandOver {
     }
 
     /**
-     * Returns true if one of them leads soon, although Ratis has given up: who was asked goes on with its election. On a busy machine that
-     * takes longer than the timeout, and the timer of a transfer that is long done ends the next one, too.
+     * Returns true if a candidate becomes leader shortly after Ratis has given up. The candidate continues its
+     * election, which on a busy host outlasts the timeout; the timer of an earlier, finished transfer can also abort
+     * the current one.
      */
     private boolean takesOverLate(List<RaftPeerId> candidates) {
         long start = System.nanoTime();
@@ -110,7 +114,7 @@ final class RaftHandOver {
                     .filter(peer -> !peer.equals(server.getId()))
                     .toList();
         } catch (IOException e) {
-            LOG.debug("no division, nobody to lead", e);
+            LOG.debug("no Raft division, so no transfer candidates", e);
             return List.of();
         }
     }
@@ -130,20 +134,20 @@ final class RaftHandOver {
     }
 
     /**
-     * Returns whether a transfer has succeeded. One that has failed at once and not by its timeout leaves Ratis' leader
-     * refusing every proposal for the rest of its term: it has to leave it then.
+     * Returns true if the transfer succeeded. After a failure other than a timeout, Ratis' leader rejects every
+     * proposal for the rest of its term, so this method steps down.
      */
     private boolean done(RaftClientReply reply) {
         boolean stuck =
                 !reply.isSuccess() && !String.valueOf(reply.getException()).contains(TRANSFER_TIMED_OUT) && leads();
         if (stuck) {
-            LOG.warn("leadership was not handed over, this node steps down: {}", String.valueOf(reply.getException()));
+            LOG.warn("leadership transfer failed, stepping down: {}", String.valueOf(reply.getException()));
             var _ = stepDown();
         }
         return reply.isSuccess();
     }
 
-    /** Ends this node's term; any voter may be elected next. Completes with true once it has; never fails exceptionally. */
+    /** Steps down, so that any voter can be elected next. Completes with true on success; never fails exceptionally. */
     CompletableFuture<Boolean> stepDown() {
         var request = new TransferLeadershipRequest(
                 submissions.client(),

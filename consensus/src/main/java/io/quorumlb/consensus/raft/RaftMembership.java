@@ -67,11 +67,11 @@ final class RaftMembership {
      * The committed nodes.
      *
      * @param droppedAt by peer ID, the index of the last entry that removed or replaced the peer
-     * @param changedAt when the members last changed, by {@link System#nanoTime}
+     * @param changedAt the {@link System#nanoTime} of the last membership change
      */
     private record Committed(ClusterNodes nodes, SortedMap<String, Long> droppedAt, long changedAt) {}
 
-    /** The failed attempts to add one peer, and when the next one is due by {@link System#nanoTime}. */
+    /** The number of failed attempts to add one peer, and the {@link System#nanoTime} at which the next one is due. */
     private record JoinRetry(int failures, long dueAt) {}
 
     /** The state of one term in which this node leads. */

@@ -14,14 +14,14 @@ import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.util.TimeDuration;
 
-/** Keeps what Ratis measures; Ratis finds it through {@link java.util.ServiceLoader}, one for the whole process. */
+/** Stores Ratis' metrics. Ratis loads one instance per process through {@link java.util.ServiceLoader}. */
 public final class RaftMetrics extends MetricRegistries {
     private final Map<MetricRegistryInfo, MeterRegistry> registries = new ConcurrentHashMap<>();
 
     /** Called by the service loader. */
     public RaftMetrics() {}
 
-    /** Returns the present value of every meter of a server by name; empty if Ratis uses another provider. */
+    /** Returns the current value of each of a server's metrics, by name; empty if Ratis uses another provider. */
     static SortedMap<String, Double> read(String server) {
         SortedMap<String, Double> values = new TreeMap<>();
         if (MetricRegistries.global() instanceof RaftMetrics metrics) {
@@ -62,7 +62,7 @@ public final class RaftMetrics extends MetricRegistries {
         return List.copyOf(registries.values());
     }
 
-    /** Does nothing: values are read, not reported. */
+    /** Does nothing, because the values are polled. */
     @Override
     public void addReporterRegistration(Consumer<RatisMetricRegistry> start, Consumer<RatisMetricRegistry> stop) {}
 

@@ -11,19 +11,19 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * How this node takes part in the replicated log.
+ * This node's Raft configuration.
  *
- * @param self this node, one of the peers
- * @param peers all nodes with the address their log listens at, {@code host:port}; who founds a cluster writes them into the
- *     log as its voters, later starts take them from there
- * @param clusterId name of the cluster; nodes of another cluster are refused
- * @param directory where log and snapshots are kept; made if it does not exist
- * @param identity tells the cluster from one of the same name that it was made from, see {@link Founding}; empty for one that began with
- *     nothing
- * @param electionMin shortest silence of a leader after which a follower asks for votes, 50 ms..1 min
- * @param electionMax longest such silence, {@code electionMin}..1 min
- * @param start how the log began, or begins
- * @param disk ID of the data directory, which determines the Ratis peer ID of an enrolled node; may be empty
+ * @param self this node; one of the peers
+ * @param peers the Raft address ({@code host:port}) of every node; written to the log as the voters at bootstrap, and
+ *     read from the log on later starts
+ * @param clusterId the cluster name; nodes of another cluster are rejected
+ * @param directory the directory for the log and snapshots; created if necessary
+ * @param identity distinguishes the cluster from the one that it was restored from, see {@link Founding}; empty if it
+ *     was bootstrapped without state
+ * @param electionMin the minimum election timeout, 50 ms..1 min
+ * @param electionMax the maximum election timeout, {@code electionMin}..1 min
+ * @param start whether the log was, or will be, started by bootstrap or by joining
+ * @param disk the ID of the data directory, which determines the Ratis peer ID of an enrolled node; may be empty
  */
 public record RaftSettings(
         NodeId self,
@@ -52,7 +52,7 @@ public record RaftSettings(
         if (electionMin.compareTo(ELECTION_MIN) < 0
                 || electionMin.compareTo(electionMax) > 0
                 || electionMax.compareTo(ELECTION_MAX) > 0) {
-            throw new IllegalArgumentException("election timeouts %d..%d ms: an interval within %d..%d ms expected"
+            throw new IllegalArgumentException("election timeouts %d..%d ms: expected a range within %d..%d ms"
                     .formatted(
                             electionMin.toMillis(),
                             electionMax.toMillis(),
@@ -79,7 +79,7 @@ public record RaftSettings(
         return new RaftSettings(self, peers, clusterId, directory, identity, electionMin, electionMax, start, other);
     }
 
-    /** Returns the same for a log that begins otherwise. */
+    /** Returns the same settings with another start mode. */
     public RaftSettings starting(LogStart other) {
         return new RaftSettings(self, peers, clusterId, directory, identity, electionMin, electionMax, other, disk);
     }
@@ -87,23 +87,23 @@ public record RaftSettings(
     private static void requireAddress(NodeId node, String address) {
         int port = port(address);
         if (host(address).isEmpty() || port < 1 || port > PORT_MAX) {
-            throw new IllegalArgumentException("address '%s' of node %s: host:port with a port in 1..%d expected"
+            throw new IllegalArgumentException("address '%s' of node %s: expected host:port with a port in 1..%d"
                     .formatted(address, node, PORT_MAX));
         }
     }
 
-    /** Returns the identity that all nodes of the cluster compute for the group. */
+    /** Returns the Raft group ID, which all nodes of the cluster derive identically. */
     public UUID groupId() {
         String name = identity.isEmpty() ? clusterId : clusterId + "\n" + identity;
         return UUID.nameUUIDFromBytes(("quorumlb " + name).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the host this node listens at. */
+    /** Returns the host on which this node listens. */
     String host() {
         return host(ownAddress());
     }
 
-    /** Returns the port this node listens at. */
+    /** Returns the port on which this node listens. */
     int port() {
         return port(ownAddress());
     }

@@ -2,7 +2,7 @@ package io.quorumlb.consensus.raft;
 
 import io.quorumlb.consensus.log.LogFault;
 
-/** The log could not be opened; the message names the directory or port and says what to do. */
+/** A failure to open the Raft log. The message names the directory or port and the next step. */
 public final class RaftStartException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class RaftStartException extends Exception {
         this.fault = fault;
     }
 
-    /** Returns what kind of reason it is. */
+    /** Returns the category of the failure. */
     public LogFault fault() {
         return fault;
     }

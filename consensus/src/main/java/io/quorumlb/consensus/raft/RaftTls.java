@@ -9,12 +9,13 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Mutual TLS between the logs of the nodes.
+ * Mutual TLS between the nodes' Raft ports.
  *
- * @param stage what is spoken and what is taken; not {@link PeerTls#OFF}
- * @param key hands out this node's certificate, as the one that calls and as the one that is called
- * @param trust knows the nodes' certificates. Of a node that is called the engine has the address, as the settings have it
- * @param name says whose certificate a connection has shown; empty if nobody's
+ * @param stage the TLS rollout stage, which decides the protocols used and accepted; not {@link PeerTls#OFF}
+ * @param key provides this node's certificate, as client and as server
+ * @param trust verifies the nodes' certificates; for an outgoing connection the engine's peer host is the address from
+ *     the settings
+ * @param name returns the node named in a connection's certificate; empty if it names no node
  */
 public record RaftTls(
         PeerTls stage,
@@ -24,7 +25,7 @@ public record RaftTls(
     /** Checks the stage. */
     public RaftTls {
         if (!stage.taken()) {
-            throw new IllegalArgumentException("without TLS there are no certificates");
+            throw new IllegalArgumentException("certificates require a TLS stage other than off");
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.quorumlb.consensus.raft;
 
 /**
- * Housekeeping of the log.
+ * Snapshot and segment settings of the Raft log.
  *
- * @param snapshotEntries entries after which a snapshot is taken, at least 1
- * @param segmentBytes size of one file of the log; whole files are purged once a snapshot contains them
+ * @param snapshotEntries the number of entries between snapshots, at least 1
+ * @param segmentBytes the size of a log segment; whole segments are purged once a snapshot covers them
  */
 record RaftTuning(long snapshotEntries, long segmentBytes) {
-    /** What a product node uses: at a few commits a second a snapshot every quarter of an hour or so. */
+    /** The production values: at a few commits per second, a snapshot about every 15 minutes. */
     static final RaftTuning PRODUCT = new RaftTuning(3000, 1 << 20);
 }

@@ -36,21 +36,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicated log as a Raft group of Apache Ratis. Who votes in it follows what is committed of the nodes.
+ * The replicated log, implemented as an Apache Ratis group. Its voters follow the committed membership.
  *
- * <p>Outcomes of {@link #propose}: a follower, a new leader that has not yet committed an entry of its own term, a
- * leader that is stepping down and one with 1024 proposals under way have written nothing and say {@code NotLeader}, with
- * the leader's id if it is another node that is known; ask again. A proposal that reached this node's log and got no
- * answer within 3 s, or whose leader lost the leadership, is {@code Unknown}.
+ * <p>{@link #propose} returns {@code NotLeader} if nothing was written and the caller should retry: on a follower, on a
+ * new leader that has not yet committed an entry in its term, on a leader that is stepping down, and on a leader with
+ * 1024 pending proposals. The outcome names the leader if another node is known to lead. It returns {@code Unknown} if
+ * the proposal reached the local log and then timed out after 3 s or lost its leader.
  *
- * <p>A {@link #readBarrier} asks the leader for its commit index, which a majority confirms, and waits
- * until this node has applied it, for at most 2 s.
+ * <p>{@link #readBarrier} gets the commit index from the leader, which confirms it with a quorum, and waits at most 2 s
+ * until this node has applied it.
  *
- * <p>A process that was frozen, however long, takes part again by itself when it wakes.
+ * <p>A paused process rejoins automatically when it resumes, however long the pause was.
  *
- * <p>A node whose directory was lost must not start under its old id: as long as the same leader lives, that leader
- * refuses to send it what it believes the node has, so it stays without state; and the node could vote twice in one term.
- * It has to be removed and taken in again.
+ * <p>A node that lost its directory must not restart under its old ID. The current leader would not resend entries that
+ * it believes the node has, so the node would stay without state, and the node could vote twice in one term. It must be
+ * removed and added again.
  */
 public final class RatisLog implements GenerationLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
@@ -71,7 +71,9 @@ public final class RatisLog implements GenerationLog {
     private final DiskWatch disk;
     private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-watch").factory());
-    /** Ratis may block a caller while an election holds its lock, and answers on threads it needs itself. */
+    /**
+     * Ratis may block a caller while an election holds its lock, and completes futures on threads that it needs itself.
+     */
     private final Executor threads =
             task -> Thread.ofVirtual().name("raft-request").start(task);
 
@@ -103,13 +105,13 @@ public final class RatisLog implements GenerationLog {
     }
 
     /**
-     * Opens the log and starts to take part. What a snapshot on disk holds is published before this returns; later
-     * entries follow once a leader says that they are committed.
+     * Opens the Raft log and joins the group. The state of an on-disk snapshot is published before this method returns;
+     * later entries follow once a leader reports them as committed.
      *
-     * @param tls how connections between the nodes are secured; empty for plain text
-     * @param strangers is told whom the port has refused; from many threads, must not block
-     * @param events gets every event, one at a time, from threads of the log; must neither block nor close the log
-     * @throws RaftStartException naming directory or port, and what to do; nothing is left running
+     * @param tls the TLS configuration between nodes; empty for plain text
+     * @param strangers receives each caller rejected at the Raft port; called from many threads, must not block
+     * @param events receives every event, one at a time, on Raft threads; must neither block nor close the log
+     * @throws RaftStartException naming the directory or port and the next step; nothing is left running
      */
     public static RatisLog open(
             RaftSettings settings, Optional<RaftTls> tls, Consumer<RefusedPeer> strangers, Consumer<LogEvent> events)
@@ -129,7 +131,7 @@ public final class RatisLog implements GenerationLog {
         long period = Math.max(1, settings.electionMin().toMillis() / CHECKS_PER_ELECTION);
         var _ = log.watch.scheduleWithFixedDelay(log::check, 0, period, TimeUnit.MILLISECONDS);
         LOG.info(
-                "log of cluster {} opened: node {} of {}, directory {}",
+                "opened the Raft log of cluster {}: node {} of {}, directory {}",
                 settings.clusterId(),
                 settings.self(),
                 settings.peers(),
@@ -141,8 +143,7 @@ public final class RatisLog implements GenerationLog {
         try {
             stateMachine.info().ifPresent(this::check);
         } catch (RuntimeException e) {
-            events.fail(
-                    LogFault.OTHER, "the watch of the Raft server has failed (%s): start the node again".formatted(e));
+            events.fail(LogFault.OTHER, "the Raft server monitor failed (%s): restart the node".formatted(e));
             throw e;
         }
     }
@@ -166,8 +167,7 @@ public final class RatisLog implements GenerationLog {
         } else {
             events.stopped(
                     settings.directory(),
-                    "the Raft server has stopped by itself: look for its last error in the log of the node, then"
-                            + " start the node again");
+                    "the Raft server stopped unexpectedly: find its last error in the node's log output, then restart the node");
         }
     }
 
@@ -190,7 +190,7 @@ public final class RatisLog implements GenerationLog {
             return CompletableFuture.completedFuture(new ProposeOutcome.TooNew(missing.getAsInt(), committed));
         }
         long call = submissions.begin();
-        // The planner has no clock, and all nodes are to tell the same time.
+        // The planner has no clock, so the leader sets the time that all nodes record.
         Command timed = command instanceof Command.CommitGeneration commit && committed > 0
                 ? commit.withAtMillis(System.currentTimeMillis())
                 : command;
@@ -238,7 +238,7 @@ public final class RatisLog implements GenerationLog {
         return membership.members();
     }
 
-    /** Returns what this server has done since its start, as Ratis has measured it. */
+    /** Returns this server's Ratis metrics since it started. */
     public LogFigures figures() {
         SortedMap<String, Double> values = RaftMetrics.read(server.getId().toString());
         return new LogFigures(

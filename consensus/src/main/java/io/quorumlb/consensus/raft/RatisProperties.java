@@ -10,18 +10,18 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Ratis' configuration. */
+/** Builds the Ratis configuration. */
 final class RatisProperties {
     private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf(8L << 20);
     private static final SizeInBytes SNAPSHOT_CHUNK = SizeInBytes.valueOf(1L << 20);
-    /** Takes an entry of the largest size, with what Ratis puts around it; the write buffer must be larger. */
+    /** Fits the largest entry plus Ratis' framing; the write buffer must be larger. */
     private static final SizeInBytes APPEND_BATCH = SizeInBytes.valueOf(EntryCodec.ENTRY_BYTES_MAX + (512L << 10));
 
     private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf(4L << 20);
     private static final int PURGE_GAP = 10;
     private static final int SNAPSHOTS_KEPT = 2;
     private static final int PENDING_MAX = 1024;
-    /** So many times longer does a peer wait for a leader before its first election than before others. */
+    /** The factor by which the first election timeout exceeds later ones. */
     private static final int FIRST_ELECTION = 4;
 
     private static final Duration NEVER = Duration.ofDays(30);
@@ -32,7 +32,7 @@ final class RatisProperties {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(
                 properties, List.of(settings.directory().toFile()));
-        // A frozen process must take part again when it wakes; by default the server closes itself after 60 s.
+        // A paused process must rejoin when it resumes; by default the server closes itself after a pause of 60 s.
         RaftServerConfigKeys.setCloseThreshold(properties, millis(NEVER));
         elections(properties, settings);
         reads(properties, readTimeout);
@@ -50,22 +50,21 @@ final class RatisProperties {
         TimeDuration max = millis(settings.electionMax());
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
-        // A node that starts has a leader nearly always, and must only let it find the way; elections cost it more than
-        // all else.
+        // A starting node almost always has a leader that only needs time to reconnect, and elections are the most
+        // expensive part of a start.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, min.multiply(FIRST_ELECTION));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, max.multiply(FIRST_ELECTION));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-        // After losing its majority a leader stays out of elections for this long (10 s by default): too long when the
-        // peers that return lack its entries. A leader that was frozen for longer steps down when it wakes.
+        // After losing its quorum a leader stays out of elections for this long. The default of 10 s is too long when
+        // the returning peers lack its entries. A leader that was paused for longer steps down when it resumes.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, millis(settings.electionMax().multipliedBy(2)));
     }
 
     private static void reads(RaftProperties properties, Duration timeout) {
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-        // A lease runs by the JVM's clock, which stands still while the machine sleeps: a leader that wakes would take
-        // it for
-        // good, and there is another by then.
+        // A lease uses the JVM's clock, which stops while the host is suspended. A resumed leader would trust its lease
+        // although another leader exists.
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
         RaftServerConfigKeys.Read.setTimeout(properties, millis(timeout));
     }
@@ -77,16 +76,16 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, WRITE_BUFFER);
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
-        // Ratis 3.3 takes a batch for a duplicate of a pending one by its first index alone, and acknowledges all of
-        // it.
+        // Ratis 3.3 treats a batch as a duplicate of a pending one if only its first index matches, and acknowledges
+        // all of it.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setPurgeGap(properties, PURGE_GAP);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, APPEND_BATCH);
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SNAPSHOT_CHUNK);
-        // Commits are few: send each at once instead of gathering for 10 ms.
+        // Commits are infrequent, so send each immediately instead of batching for 10 ms.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-        // By default a leader calls a peer that was away for half a minute every 5 s only: so long would it wait when
-        // it is back.
+        // By default a leader retries a peer that has been down for 30 s only every 5 s, which delays the peer's
+        // return.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 200ms,1000000000");
         RaftServerConfigKeys.Write.setElementLimit(properties, PENDING_MAX);
     }
@@ -96,7 +95,7 @@ final class RatisProperties {
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, tuning.snapshotEntries());
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, tuning.snapshotEntries());
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, SNAPSHOTS_KEPT);
-        // Stopping must be quick; the log recovers the rest.
+        // Shutdown must be fast; log replay recovers the rest.
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
     }
 

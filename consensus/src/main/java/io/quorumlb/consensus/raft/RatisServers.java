@@ -25,11 +25,11 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts Ratis servers, and says in one sentence why one does not start. */
+/** Starts and stops Ratis servers, and converts start failures into operator messages. */
 final class RatisServers {
     private static final Logger LOG = LoggerFactory.getLogger(RatisServers.class);
 
-    /** A server that shuts itself down at the same moment can wait for itself for ever. */
+    /** Closing can deadlock if the server is shutting itself down at the same time. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
     private static final int BACKLOG = 1;
@@ -39,7 +39,7 @@ final class RatisServers {
     /**
      * Starts a server.
      *
-     * @throws RaftStartException naming directory or port; nothing of the server is left running
+     * @throws RaftStartException naming the directory or port; nothing is left running
      */
     static RaftServer start(
             RaftSettings settings,
@@ -49,7 +49,7 @@ final class RatisServers {
             Optional<RaftTls> tls,
             PeersOnly guard)
             throws RaftStartException {
-        // Ratis does not clean up well after these two, so they are tried before it starts.
+        // Ratis does not clean up properly after these two failures, so check for them first.
         requireDirectory(settings);
         requirePort(settings);
         Parameters parameters = new Parameters();
@@ -81,7 +81,7 @@ final class RatisServers {
         }
     }
 
-    /** Returns how this node calls others; how it is called is up to {@link PeersOnly}. */
+    /** Returns the TLS configuration for outgoing connections; {@link PeersOnly} handles incoming ones. */
     private static GrpcTlsConfig calling(RaftTls tls) {
         return GrpcTlsConfig.newBuilder()
                 .setKeyManager(tls.key())
@@ -91,10 +91,10 @@ final class RatisServers {
                 .build();
     }
 
-    /** Returns the group as a new log has it. */
+    /** Returns the initial Raft group of a new log. */
     static RaftGroup group(RaftSettings settings) {
         if (settings.start() == LogStart.JOIN) {
-            // A server that is in no group at all answers no questions until it votes.
+            // A server without any group rejects all requests until it votes.
             return RaftGroup.valueOf(
                     groupId(settings),
                     RaftPeer.newBuilder()
@@ -119,12 +119,12 @@ final class RatisServers {
         return RaftGroupId.valueOf(settings.groupId());
     }
 
-    /** Closes a server; what it complains of is logged, for nobody can act on it. */
+    /** Closes a server. Errors are only logged, because no caller could handle them. */
     static void close(RaftServer server) {
         Thread closing = Thread.ofPlatform().name("raft-close").daemon().start(() -> closeNow(server));
         try {
             if (!closing.join(CLOSE_LIMIT)) {
-                LOG.warn("the Raft server does not close within {} s: goes on without it", CLOSE_LIMIT.toSeconds());
+                LOG.warn("the Raft server did not close within {} s; continuing anyway", CLOSE_LIMIT.toSeconds());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -149,7 +149,7 @@ final class RatisServers {
             StoppedLog.requireStopped(directory);
         } catch (IOException e) {
             throw new RaftStartException(
-                    LogFault.OTHER, "the log in %s is in use: %s".formatted(directory, e.getMessage()), e);
+                    LogFault.OTHER, "the Raft log in %s is in use: %s".formatted(directory, e.getMessage()), e);
         }
     }
 
@@ -164,8 +164,7 @@ final class RatisServers {
     private static RaftStartException portFailure(RaftSettings settings, Throwable cause) {
         return new RaftStartException(
                 LogFault.OTHER,
-                ("Raft cannot listen at %s:%d (%s): stop what uses the port, or configure an address of this machine"
-                                + " and a free port")
+                ("Raft cannot listen on %s:%d (%s): stop the process that uses the port, or configure an address of this host and a free port")
                         .formatted(settings.host(), settings.port(), cause.getMessage()),
                 cause);
     }
@@ -184,19 +183,18 @@ final class RatisServers {
         if (newer.isPresent()) {
             return new RaftStartException(
                     LogFault.OTHER,
-                    "the log in %s cannot be opened: %s; start a version that knows it"
+                    "cannot open the Raft log in %s: %s; start a version that supports it"
                             .formatted(settings.directory(), newer.get().getMessage()),
                     thrown);
         }
-        // It may have been well a moment ago.
+        // The disk may have failed since the first check.
         Optional<String> disk = LogDisk.trouble(settings.directory());
         if (disk.isPresent()) {
             return new RaftStartException(LogFault.DISK, disk.get(), thrown);
         }
         return new RaftStartException(
                 LogFault.STORED,
-                ("the log in %s cannot be read: %s. Type 'lbnode reset' here and start the node again, then"
-                                + " 'lbctl node replace %s' on another one: it gets all from the others")
+                ("cannot read the Raft log in %s: %s. Run 'lbnode reset' here and restart the node, then run 'lbctl node replace %s' on another node: the node then copies the state from the others")
                         .formatted(settings.directory(), causes.getLast().getMessage(), settings.self()),
                 thrown);
     }

@@ -40,7 +40,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies committed entries to the replicated state.
  *
- * <p>Ratis applies entries, takes snapshots and loads installed ones from one thread; the other calls come from any.
+ * <p>Ratis applies entries, takes snapshots and loads installed snapshots on one thread; the other callbacks can come
+ * from any thread.
  */
 final class RatisStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
@@ -53,9 +54,9 @@ final class RatisStateMachine extends BaseStateMachine {
     private final SnapshotStore snapshots;
     /** Set by {@link #initialize}, before Ratis starts its threads. */
     private volatile @Nullable StorageSync sync;
-    /** When the last snapshot could not be stored; for the thread that applies. */
+    /** The time of the last failed snapshot; used only by the apply thread. */
     private OptionalLong snapshotFailed = OptionalLong.empty();
-    /** Written by the thread that applies. */
+    /** Written only by the apply thread. */
     private volatile ClusterState state = ClusterState.empty();
 
     RatisStateMachine(
@@ -71,12 +72,12 @@ final class RatisStateMachine extends BaseStateMachine {
         this.membership = membership;
     }
 
-    /** Returns the feature level that is committed, as far as this node has applied it. */
+    /** Returns the feature level in the state that this node has applied. */
     int featureLevel() {
         return state.featureLevel();
     }
 
-    /** Returns the server's view of itself; empty until it runs. */
+    /** Returns the server's division info; empty until the server is running. */
     Optional<DivisionInfo> info() {
         RaftServer server = getServer().getNow(null);
         try {
@@ -155,7 +156,7 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Without room for a snapshot the log goes on, and keeps the entries: it is tried again a while later. */
+    /** Takes a snapshot. If there is no space, the log keeps its entries and the snapshot is retried later. */
     @Override
     public long takeSnapshot() {
         long now = System.nanoTime();
@@ -171,7 +172,9 @@ final class RatisStateMachine extends BaseStateMachine {
             return at.getIndex();
         } catch (IOException e) {
             if (snapshotFailed.isEmpty()) {
-                LOG.warn("no snapshot can be stored, so the log grows: {}", LogDisk.sentence(snapshots.directory(), e));
+                LOG.warn(
+                        "cannot store a snapshot, so the Raft log keeps growing: {}",
+                        LogDisk.sentence(snapshots.directory(), e));
             }
             snapshotFailed = OptionalLong.of(now);
             return RaftLog.INVALID_LOG_INDEX;
@@ -201,7 +204,7 @@ final class RatisStateMachine extends BaseStateMachine {
         } catch (UnreadableEntryException e) {
             events.fail(
                     LogFault.OTHER,
-                    "entry %d of the log cannot be applied: %s; start a version that knows it"
+                    "cannot apply Raft log entry %d: %s; start a version that supports it"
                             .formatted(entry.getIndex(), e.getMessage()));
             throw e;
         }
@@ -211,7 +214,7 @@ final class RatisStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(Message.valueOf(ByteString.copyFrom(outcome)));
     }
 
-    /** Called for entries of Ratis' own. */
+    /** Called for Ratis' internal entries. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         advanced(term, index);
@@ -223,7 +226,7 @@ final class RatisStateMachine extends BaseStateMachine {
         events.publish(new LogEvent.Advanced(index, state));
     }
 
-    /** Answers a read that only asks how far this node has come. */
+    /** Responds to a read barrier, which needs no data. */
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
@@ -267,6 +270,6 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean all) {
-        events.stopped(snapshots.directory(), "the Raft server has shut itself down: start the node again");
+        events.stopped(snapshots.directory(), "the Raft server shut itself down: restart the node");
     }
 }

@@ -7,26 +7,26 @@ import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * What a file of the log holds. Ratis writes a header, then for each entry its length, the entry and a checksum. It fills its
- * files with zeros in advance.
+ * The parsed layout of a Raft log segment. Ratis writes a header and then, for each entry, its length, the entry and a
+ * checksum. Segments are preallocated with zeros.
  *
- * @param entries how many are whole, from the first one on
- * @param last where the last of them begins
- * @param end where it ends
- * @param rest what follows there
+ * @param entries the number of consecutive complete entries
+ * @param last the offset of the last complete entry
+ * @param end the offset after that entry
+ * @param rest the kind of data at that offset
  */
 record SegmentContent(int entries, int last, int end, Rest rest) {
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final int CHECKSUM_BYTES = Integer.BYTES;
     private static final int LENGTH_BYTES_MAX = 5;
 
-    /** What follows the last whole entry. */
+    /** The data after the last complete entry. */
     enum Rest {
-        /** Nothing but zeros. */
+        /** Only zeros. */
         NOTHING,
-        /** The beginning of an entry, of which at least the last byte was never written. */
+        /** A torn entry: at least its last byte was never written. */
         UNFINISHED,
-        /** An entry that was written whole, and has changed since. */
+        /** An entry that was written completely and corrupted later. */
         DAMAGED
     }
 
@@ -56,7 +56,7 @@ record SegmentContent(int entries, int last, int end, Rest rest) {
         return new SegmentContent(entries, last, at, Rest.NOTHING);
     }
 
-    /** Returns the term of the last whole entry of these bytes, 0 if there is none. */
+    /** Returns the term of the last complete entry; 0 if there is none. */
     long lastTerm(ByteBuffer bytes) throws IOException {
         if (entries == 0) {
             return 0;
@@ -66,7 +66,7 @@ record SegmentContent(int entries, int last, int end, Rest rest) {
                 .getTerm();
     }
 
-    /** A length is written in groups of seven bits, the lowest first; the highest bit says that more follow. */
+    /** Returns the size of a varint: seven bits per byte, lowest first, with the high bit as continuation flag. */
     private static int lengthBytes(ByteBuffer bytes, int at) {
         int count = 1;
         while (count < LENGTH_BYTES_MAX && at + count < bytes.limit() && bytes.get(at + count - 1) < 0) {

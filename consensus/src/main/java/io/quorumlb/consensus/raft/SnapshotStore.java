@@ -21,18 +21,21 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.MD5FileUtil;
 
-/** Snapshots of the replicated state, one file each with its MD5 beside it. */
+/** Stores snapshots of the replicated state, each as one file plus an MD5 file. */
 final class SnapshotStore {
     /**
-     * The entry that every log begins with, the same on all nodes and part of the first snapshot; one that goes on from a backup begins
-     * with the last entry of that.
+     * The first entry of every log, identical on all nodes and covered by the initial snapshot. A log restored from a
+     * backup starts at the backup's last entry instead.
      *
-     * <p>Ratis 3.3 takes entry 0 of a follower for committed at the first heartbeat that names no entry before it, also if a
-     * candidate that then lost had written it: that node could never be brought up to date.
+     * <p>Ratis 3.3 treats a follower's entry 0 as committed on the first heartbeat that names no previous entry, even
+     * if a candidate that later lost wrote it. Such a node could never catch up.
      */
     private static final TermIndex BEGINNING = TermIndex.valueOf(0, 0);
 
-    /** Ratis 3.3 takes a log that ends in term 0 for empty, and its node no vote from a node that has committed an entry. */
+    /**
+     * Ratis 3.3 treats a log that ends in term 0 as empty, so its node gets no vote from a node that has committed an
+     * entry.
+     */
     private static final long TERM_OF_BACKUP = 1;
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
@@ -40,10 +43,10 @@ final class SnapshotStore {
     private final String identity;
 
     /**
-     * Makes the store of a log.
+     * Creates the store.
      *
-     * @param directory of the log
-     * @param identity of its cluster, see {@link Founding}
+     * @param directory the Raft log directory
+     * @param identity the cluster identity, see {@link Founding}
      */
     SnapshotStore(Path directory, String identity) {
         this.directory = directory;
@@ -53,8 +56,8 @@ final class SnapshotStore {
     /**
      * A snapshot.
      *
-     * @param at last entry that the state contains
-     * @param state after it
+     * @param at the last entry that the state includes
+     * @param state the state after that entry
      */
     record Snapshot(TermIndex at, ClusterState state) {}
 
@@ -62,12 +65,12 @@ final class SnapshotStore {
         return storage;
     }
 
-    /** Returns the directory of the log that it belongs to. */
+    /** Returns the Raft log directory. */
     Path directory() {
         return directory;
     }
 
-    /** Opens the directory of a server, which has a snapshot from now on: a log that is new gets its beginning. */
+    /** Opens a server's storage and, for a new log, saves the initial snapshot. */
     void init(RaftStorage raftStorage) throws IOException {
         open(raftStorage);
         if (storage.getLatestSnapshot() == null) {
@@ -76,9 +79,9 @@ final class SnapshotStore {
     }
 
     /**
-     * Opens it as it is.
+     * Opens the storage without modifying it.
      *
-     * @throws DamagedLogException if entries are gone between the newest snapshot and the log
+     * @throws DamagedLogException if entries are missing between the newest snapshot and the log
      */
     void open(RaftStorage raftStorage) throws IOException {
         storage.init(raftStorage);
@@ -90,14 +93,14 @@ final class SnapshotStore {
                 && newest == null
                 && raftStorage.getMetadataFile().getMetadata().getTerm() > 0;
         if (forgotten || first.orElse(0) > known + 1) {
-            throw new DamagedLogException("%s has no snapshot with what was before %s"
+            throw new DamagedLogException("%s has no snapshot of the state before %s"
                     .formatted(
                             log.resolveSibling("sm"),
                             first.isEmpty() ? "the last term" : "entry " + first.getAsLong()));
         }
     }
 
-    /** Returns what a log without a snapshot goes on from. */
+    /** Returns the state from which a log without snapshots starts. */
     Snapshot beginning() throws IOException {
         Optional<BackupFile> backup = Founding.beginning(directory, identity);
         return backup.isEmpty()
@@ -107,9 +110,9 @@ final class SnapshotStore {
     }
 
     /**
-     * Returns the newest snapshot, empty if there is none.
+     * Returns the newest snapshot; empty if there is none.
      *
-     * @throws IOException if it is damaged; the log before it is gone, so an older one would not do
+     * @throws IOException if it is corrupt; an older snapshot would not help, because the log between them is purged
      */
     Optional<Snapshot> load() throws IOException {
         SingleFileSnapshotInfo info = storage.loadLatestSnapshot();
@@ -120,25 +123,26 @@ final class SnapshotStore {
         byte[] bytes = Files.readAllBytes(file);
         MD5Hash expected = info.getFile().getFileDigest();
         if (expected == null || !expected.equals(digest(bytes))) {
-            throw new DamagedLogException("snapshot %s is damaged: its checksum is not the stored one".formatted(file));
+            throw new DamagedLogException("snapshot %s is damaged: checksum mismatch".formatted(file));
         }
         try {
             ClusterState state = SnapshotCodec.fromWire(ClusterSnapshot.parseFrom(bytes));
             return Optional.of(new Snapshot(info.getTermIndex(), state));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new IOException(
-                    "snapshot %s cannot be read: %s; start a version that knows it".formatted(file, e.getMessage()), e);
+                    "snapshot %s cannot be read: %s; start a version that supports it".formatted(file, e.getMessage()),
+                    e);
         }
     }
 
-    /** Writes a snapshot; a crash in between leaves the previous one in force. */
+    /** Writes a snapshot atomically; after a crash the previous one remains in effect. */
     void save(Snapshot snapshot) throws IOException {
         byte[] bytes = SnapshotCodec.toWire(snapshot.state()).toByteArray();
         File file =
                 storage.getSnapshotFile(snapshot.at().getTerm(), snapshot.at().getIndex());
         Path temporary = file.toPath().resolveSibling(file.getName() + ".tmp");
         DurableFiles.writeOwnerOnly(temporary, bytes);
-        // The checksum first: a snapshot that has its name has its checksum too.
+        // Write the checksum first, so that a snapshot under its final name always has one.
         MD5Hash digest = digest(bytes);
         MD5FileUtil.saveMD5File(file, digest);
         DurableFiles.move(temporary, file.toPath(), StandardCopyOption.ATOMIC_MOVE);

@@ -30,25 +30,26 @@ import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.util.SizeInBytes;
 
-/** The log of a node that does not run. */
+/** Offline access to the Raft log of a stopped node. */
 public final class StoppedLog {
     private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf(EntryCodec.ENTRY_BYTES_MAX);
 
     private StoppedLog() {}
 
     /**
-     * What a node's log leads to.
+     * The result of replaying a node's Raft log.
      *
-     * @param term of its last entry: of two nodes the one with the higher term has more, with equal terms the one with the higher index
-     * @param index of its last entry
-     * @param committed state that the node knows to be committed, and forwards by
-     * @param last state after the last entry. The entries between were stored by this node, and perhaps by a majority that could no
-     *     longer tell it so
-     * @param unconfirmed how many these are that change the state
+     * @param term the term of the last entry; the node with the higher term, then the higher index, has the more recent
+     *     log
+     * @param index the index of the last entry
+     * @param committed the state that the node knows to be committed and uses for forwarding
+     * @param last the state after the last entry; a quorum may have stored the additional entries without this node
+     *     learning of it
+     * @param unconfirmed the number of those additional entries that change the state
      */
     public record Last(long term, long index, ClusterState committed, ClusterState last, int unconfirmed) {}
 
-    /** Returns true if a node has a log in its folder, of whatever cluster. */
+    /** Returns true if the directory contains a Raft log of any cluster. */
     public static boolean isThere(Path directory) throws IOException {
         return !groups(directory).isEmpty();
     }
@@ -65,10 +66,10 @@ public final class StoppedLog {
     }
 
     /**
-     * Reads a log. A last entry that was only half written is cut off, as at a start; nothing else is changed.
+     * Replays a Raft log. A torn last entry is truncated, as at startup; nothing else is modified.
      *
-     * @return empty if the node has no log of that cluster
-     * @throws IOException if the node runs, or the log cannot be read; the message is a sentence
+     * @return empty if the node has no log of this cluster
+     * @throws IOException if the node is running or the log is unreadable; the message is for operators
      */
     public static Optional<Last> read(RaftSettings settings) throws IOException {
         Path group = settings.directory().resolve(settings.groupId().toString());
@@ -85,10 +86,10 @@ public final class StoppedLog {
     }
 
     /**
-     * Checks that no node uses a folder.
+     * Checks that no running node uses a directory.
      *
-     * @param directory of the log
-     * @throws IOException if one does; the message is a sentence
+     * @param directory the Raft log directory
+     * @throws IOException if a node is running; the message is for operators
      */
     public static void requireStopped(Path directory) throws IOException {
         for (Path group : groups(directory)) {
@@ -96,7 +97,7 @@ public final class StoppedLog {
         }
     }
 
-    /** Ratis would try for seconds, and say much meanwhile. */
+    /** Checks the lock directly, because Ratis would retry for seconds and log noisily. */
     private static void requireFree(Path group) throws IOException {
         Path file = group.resolve("in_use.lock");
         if (!Files.exists(file)) {
@@ -108,10 +109,10 @@ public final class StoppedLog {
                 return;
             }
         } catch (OverlappingFileLockException _) {
-            // It runs in this process.
+            // This process holds the lock.
         }
         throw new IOException(
-                "the node runs (%s is locked): stop it first, for example with 'systemctl stop quorumlb-node'"
+                "the node is running (%s is locked): stop it first, for example with 'systemctl stop quorumlb-node'"
                         .formatted(file));
     }
 
@@ -158,9 +159,9 @@ public final class StoppedLog {
     }
 
     /**
-     * Moves all that a node has of its log beside its folder: it starts as a new node. Nothing is deleted.
+     * Renames the Raft log directory, so that the node starts as a new node. Nothing is deleted.
      *
-     * @return where it is now; empty if there was none
+     * @return the new path; empty if the directory did not exist
      */
     public static Optional<Path> setAside(Path directory) throws IOException {
         if (!Files.exists(directory)) {
@@ -171,7 +172,7 @@ public final class StoppedLog {
         return Optional.of(aside);
     }
 
-    /** Moves a group's log beside the folder, if it is still in it. */
+    /** Moves a group's log out of the directory, if it is still there. */
     static void setAside(Path directory, Path group, String name) throws IOException {
         if (Files.isDirectory(group)) {
             Path aside = free(directory);

@@ -18,39 +18,39 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposals under way.
+ * Tracks the proposals in flight.
  *
- * <p>Ratis says "not leader" both before and after it has appended an entry; in the second case the next leader may
- * still commit it. So each proposal notes whether it reached the log.
+ * <p>Ratis reports "not leader" both before and after it has appended an entry, and in the second case the next leader
+ * may still commit the entry. Each proposal therefore records whether it reached the log.
  */
 final class Submissions {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final Map<Long, AtomicBoolean> appended = new ConcurrentHashMap<>();
 
-    /** Returns the identity under which this node's requests reach its server. */
+    /** Returns the Ratis client ID of this node's requests to its own server. */
     ClientId client() {
         return client;
     }
 
-    /** Returns the number of a new request that is not a proposal. */
+    /** Returns a call ID for a request that is not a proposal. */
     long nextCall() {
         return calls.incrementAndGet();
     }
 
-    /** Returns the number of a new proposal. */
+    /** Registers a new proposal and returns its call ID. */
     long begin() {
         long call = nextCall();
         appended.put(call, new AtomicBoolean());
         return call;
     }
 
-    /** Notes that the entry is about to be appended to this node's log. */
+    /** Records that the entry is about to be appended to the local log. */
     void appending(RaftClientRequest request) {
         Optional.ofNullable(appended.get(request.getCallId())).ifPresent(flag -> flag.set(true));
     }
 
-    /** Returns what became of a proposal, and forgets it. */
+    /** Unregisters a proposal and returns its outcome. */
     ProposeOutcome end(long call, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         AtomicBoolean flag = appended.remove(call);
         boolean reached = flag != null && flag.get();
@@ -60,10 +60,10 @@ final class Submissions {
         }
         Throwable cause = reply == null ? unwrap(failure) : reply.getException();
         if (cause instanceof TimeoutException) {
-            return new ProposeOutcome.Unknown("no majority has answered in time");
+            return new ProposeOutcome.Unknown("no quorum responded in time");
         }
         if (reached) {
-            return new ProposeOutcome.Unknown("the leader lost the leadership before the entry was committed");
+            return new ProposeOutcome.Unknown("the leader lost leadership before the entry was committed");
         }
         return new ProposeOutcome.NotLeader(suggested(cause));
     }

@@ -24,11 +24,11 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Takes TLS at the Raft port and, while a cluster changes over, plain text as well: the first byte tells. Ratis has a gRPC and a
- * Netty of its own, so the peer port has the same once more, written against the others.
+ * Accepts TLS on the Raft port and, during a TLS rollout, plain text too; the first byte decides. Ratis shades gRPC and
+ * Netty, so the peer port has a copy of this class for the unshaded libraries.
  */
 final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotiator {
-    /** A record of TLS that begins a handshake (RFC 8446, 5.1). */
+    /** The type of a TLS handshake record (RFC 8446, 5.1). */
     private static final byte HANDSHAKE = 22;
 
     private static final String PORT = "raft";
@@ -73,7 +73,7 @@ final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotia
         return String.valueOf(connection.channel().remoteAddress());
     }
 
-    /** Waits for the first byte, then gives way to what reads the rest. */
+    /** Waits for the first byte, then replaces itself with the matching handler. */
     private final class FirstByte extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler http;
         private ProtocolNegotiationEvent begun = InternalProtocolNegotiationEvent.getDefault();
@@ -104,7 +104,7 @@ final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotia
             context.pipeline().addAfter(context.name(), null, next);
             context.fireUserEventTriggered(begun);
             if (handshake) {
-                // It is there since the event.
+                // The negotiation event has added the SslHandler.
                 String tls = context.pipeline().context(SslHandler.class).name();
                 context.pipeline().addAfter(tls, null, new HandshakeEnd());
             }
@@ -112,12 +112,12 @@ final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotia
         }
     }
 
-    /** Tells of a handshake that has failed. */
+    /** Reports a failed handshake. */
     private final class HandshakeEnd extends ChannelInboundHandlerAdapter {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
             if (event instanceof SslHandshakeCompletionEvent end) {
-                // Whoever only goes away was not refused, and a slow one may come again.
+                // A disconnect or a timeout is not a rejection; a slow peer may retry.
                 if (end.cause() instanceof SSLException && !(end.cause() instanceof SslHandshakeTimeoutException)) {
                     RefusedPeer.of(PORT, address(context), end.cause()).ifPresent(refused);
                 }

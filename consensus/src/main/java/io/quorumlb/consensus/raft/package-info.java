@@ -1,4 +1,4 @@
-/** The replicated log on Apache Ratis. */
+/** The Raft log, implemented with Apache Ratis. */
 @NullMarked
 package io.quorumlb.consensus.raft;
 

@@ -3,16 +3,16 @@ package io.quorumlb.lbctl.client;
 import io.quorumlb.lbctl.run.TimeBudget;
 import java.io.IOException;
 
-/** What carries bytes to a node and back. */
+/** A bidirectional byte stream to a node. */
 sealed interface ByteLink extends AutoCloseable permits TcpLink, LocalLink {
     /**
-     * Reads what there is, at least a byte; returns how many, or -1 at the end.
+     * Reads at least one byte. Returns the number of bytes read, or -1 at the end of the stream.
      *
-     * @throws java.net.SocketTimeoutException if nothing comes within the budget
+     * @throws java.net.SocketTimeoutException if no byte arrives within the budget
      */
     int read(byte[] buffer, TimeBudget budget) throws IOException;
 
-    /** Sends bytes. */
+    /** Writes all the bytes. */
     void write(byte[] bytes) throws IOException;
 
     @Override

@@ -2,17 +2,17 @@ package io.quorumlb.lbctl.client;
 
 import io.grpc.Status;
 
-/** What came of asking one node once. */
+/** The outcome of one request to one node. */
 public sealed interface CallAttempt<R> {
-    /** The node answered. */
+    /** The node sent a response. */
     record Answered<R>(R response) implements CallAttempt<R> {}
 
-    /** The node said no; another node would say the same. */
+    /** The node rejected the request; any other node would reject it too. */
     record Refused<R>(Status status) implements CallAttempt<R> {}
 
-    /** Nothing was done: the node could not be reached, or said that it cannot serve now. */
+    /** The request had no effect: the node was unreachable or reported that it is unavailable. */
     record NotDone<R>(String reason) implements CallAttempt<R> {}
 
-    /** The call left, and no answer came: it may have been done. */
+    /** The request was sent but no response arrived, so the node may have executed it. */
     record Lost<R>(String reason) implements CallAttempt<R> {}
 }

@@ -13,8 +13,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one certificate that says who asks. A key store would do the same, but encrypts the key first, in thousands of rounds: of
- * a cold command that is time to be seen.
+ * A key manager for a single client certificate. A key store would also work, but it first encrypts the key in
+ * thousands of rounds, which noticeably slows down a short-lived process.
  */
 final class ClientIdentity extends X509ExtendedKeyManager {
     private static final String ALIAS = "client";
@@ -24,9 +24,9 @@ final class ClientIdentity extends X509ExtendedKeyManager {
     private volatile Optional<String> withheld = Optional.empty();
 
     /**
-     * Creates the identity.
+     * Creates the key manager.
      *
-     * @param chain the certificate of the key, then those that sign it; not empty
+     * @param chain the key's certificate followed by its issuers; not empty
      */
     ClientIdentity(PrivateKey key, List<X509Certificate> chain) {
         this.key = key;
@@ -42,25 +42,28 @@ final class ClientIdentity extends X509ExtendedKeyManager {
 
     private Optional<String> obstacle(String[] keyTypes, Principal @Nullable [] issuers) {
         if (!Arrays.asList(keyTypes).contains(key.getAlgorithm())) {
-            return Optional.of("has a key of the kind %s, the node takes %s"
+            return Optional.of("has a key of type %s, but the node accepts %s"
                     .formatted(key.getAlgorithm(), String.join(", ", keyTypes)));
         }
         if (issuers == null || isSignedByOneOf(issuers)) {
             return Optional.empty();
         }
         return Optional.of(
-                "is signed by %s, the node takes those of %s; if another certificate stands between them, add it to the file"
+                "is issued by %s, but the node accepts certificates issued by %s; if there is an intermediate CA, append its certificate to the file"
                         .formatted(
                                 chain.getLast().getIssuerX500Principal(),
                                 Stream.of(issuers).map(Principal::toString).collect(Collectors.joining(" and "))));
     }
 
-    /** Returns why a node was not shown the certificate, to go on its file; empty if it was, or if none has asked. */
+    /**
+     * Returns why the certificate was not presented, as a predicate for "the certificate ...". Empty if it was
+     * presented or no node has requested it.
+     */
     Optional<String> withheld() {
         return withheld;
     }
 
-    /** A node that names nobody takes any. */
+    /** An empty issuer list means that the node accepts any issuer. */
     private boolean isSignedByOneOf(Principal[] issuers) {
         return issuers.length == 0
                 || chain.stream()

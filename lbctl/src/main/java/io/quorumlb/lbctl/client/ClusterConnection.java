@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** The nodes to ask, and what they are shown. Never writes a secret anywhere but to a node over TLS. */
+/** The endpoints of a cluster and the credentials presented to them. Sends secrets only to nodes, and only over TLS. */
 public final class ClusterConnection {
     private static final int TOKEN_MAX = 4_096;
 
@@ -28,10 +28,10 @@ public final class ClusterConnection {
     }
 
     /**
-     * Opens what the settings name; reaches nobody yet.
+     * Loads the files that the settings name. Does not connect yet.
      *
-     * @param endpoints read already
-     * @throws CommandFailure if the settings do not fit, or a file cannot be used
+     * @param endpoints the parsed endpoints
+     * @throws CommandFailure if the settings are inconsistent or a file is unusable
      */
     public static ClusterConnection of(List<Endpoint> endpoints, ConnectionSettings settings) {
         boolean authority = settings.get(ConnectionSettings.TLS_CA).isPresent();
@@ -40,7 +40,7 @@ public final class ClusterConnection {
                 .toList();
         Optional<String> cert = settings.get(ConnectionSettings.TLS_CERT);
         if (cert.isPresent() != settings.get(ConnectionSettings.TLS_KEY).isPresent()) {
-            throw new CommandFailure(ExitCode.USAGE, "--tls-cert and --tls-key go together: give both, or neither");
+            throw new CommandFailure(ExitCode.USAGE, "--tls-cert and --tls-key must be used together");
         }
         boolean secured = known.stream().anyMatch(Endpoint::secured);
         Optional<String> token =
@@ -52,10 +52,9 @@ public final class ClusterConnection {
                 .findFirst()
                 .ifPresent(endpoint -> {
                     throw new CommandFailure(
-                            ExitCode.USAGE,
-                            "a token goes over TLS only: write https://%s, or give --tls-ca".formatted(endpoint));
+                            ExitCode.USAGE, "a token requires TLS: use https://%s or set --tls-ca".formatted(endpoint));
                 });
-        // Behind the socket of this machine others are seldom asked: files that are not needed are not read.
+        // The endpoints after the local socket are rarely used, so their TLS files are loaded on demand.
         boolean now = secured && known.getFirst().socket().isEmpty();
         return new ClusterConnection(
                 known, settings, now ? Optional.of(new TlsDialer(settings)) : Optional.empty(), token);
@@ -65,29 +64,32 @@ public final class ClusterConnection {
         String token = file.text(2 * TOKEN_MAX).strip();
         if (token.isEmpty() || token.length() > TOKEN_MAX || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
             throw file.unfit(
-                    "one line of 1..%d printable ASCII characters without spaces expected".formatted(TOKEN_MAX));
+                    "expected one line of 1..%d printable ASCII characters without spaces".formatted(TOKEN_MAX));
         }
         return token;
     }
 
-    /** Returns the nodes to ask, in this order. */
+    /** Returns the endpoints in failover order. */
     public List<Endpoint> endpoints() {
         return endpoints;
     }
 
-    /** Returns the header line that says who asks, with its end; empty without a token, and where the kernel says it. */
+    /**
+     * Returns the Authorization header line, including CRLF. Empty without a token, and on a unix socket, where the
+     * kernel identifies the caller.
+     */
     String authorization(Endpoint endpoint) {
         return token.filter(_ -> endpoint.socket().isEmpty())
                 .map("Authorization: Bearer %s\r\n"::formatted)
                 .orElse("");
     }
 
-    /** Returns why a node was not shown the client's certificate, if it was not. */
+    /** Returns why the client certificate was not presented to a node; empty if it was. */
     public Optional<String> withheld() {
         return tls.flatMap(TlsDialer::withheld);
     }
 
-    /** Connects to a node; over TLS the handshake is done as well. */
+    /** Connects to a node and, for TLS, completes the handshake. */
     HttpWire open(Endpoint endpoint, InetSocketAddress address, TimeBudget budget) throws IOException {
         if (!endpoint.secured()) {
             return HttpWire.open(address, budget);

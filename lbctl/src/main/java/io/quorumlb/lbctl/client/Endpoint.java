@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Where a node is asked: a host and port, or the unix socket of the one on this machine.
+ * The address of a node's API: a host and port, or the unix socket of the local node.
  *
- * @param host name or address, IPv6 without its brackets; of a unix socket its path
- * @param port 1..65535; of a unix socket 0
- * @param scheme how it is reached
+ * @param host a host name, an IP address (IPv6 without brackets), or the path of a unix socket
+ * @param port 1..65535; 0 for a unix socket
+ * @param scheme the transport
  */
 public record Endpoint(String host, int port, Scheme scheme) {
-    /** How a node is reached. */
+    /** The transport to a node. */
     enum Scheme {
         HTTP,
         HTTPS,
-        /** By a unix socket. */
+        /** HTTP over a unix socket. */
         UNIX,
-        /** As the other settings say. */
+        /** HTTPS if a CA is configured, otherwise HTTP. */
         UNSAID
     }
 
@@ -36,11 +36,11 @@ public record Endpoint(String host, int port, Scheme scheme) {
     private static final String UNIX = "unix:";
 
     /**
-     * Reads endpoints divided by commas.
+     * Parses a comma-separated list of endpoints.
      *
      * @param text for example 127.0.0.1:7403,https://[::1]:7403,unix:/run/quorumlb/api.sock
-     * @param origin where the text comes from, for the error
-     * @throws CommandFailure if one is not HOST:PORT, with or without http:// or https://, nor unix:PATH
+     * @param origin the source of the text, for error messages
+     * @throws CommandFailure if an entry is neither [http://|https://]HOST:PORT nor unix:PATH
      */
     public static List<Endpoint> parseAll(String text, String origin) {
         List<Endpoint> endpoints = new ArrayList<>();
@@ -54,7 +54,7 @@ public record Endpoint(String host, int port, Scheme scheme) {
         return Collections.unmodifiableList(endpoints);
     }
 
-    /** Returns the unix socket at a path. */
+    /** Returns the endpoint of a unix socket. */
     public static Endpoint local(Path socket) {
         return new Endpoint(socket.toString(), 0, Scheme.UNIX);
     }
@@ -83,27 +83,27 @@ public record Endpoint(String host, int port, Scheme scheme) {
         return written.equals("https://") ? Scheme.HTTPS : Scheme.HTTP;
     }
 
-    /** Returns the same, reached as said if it has not said itself how. */
+    /** Returns this endpoint with the given scheme, unless it already has one. */
     Endpoint decided(Scheme said) {
         return scheme == Scheme.UNSAID ? new Endpoint(host, port, said) : this;
     }
 
-    /** Returns true if it is reached over TLS. */
+    /** Returns true if the endpoint uses TLS. */
     boolean secured() {
         return scheme == Scheme.HTTPS;
     }
 
-    /** Returns the unix socket; empty for a host and port. */
+    /** Returns the path of the unix socket; empty for a TCP endpoint. */
     Optional<Path> socket() {
         return scheme == Scheme.UNIX ? Optional.of(Path.of(host)) : Optional.empty();
     }
 
-    /** Returns what a node is called in a request, which has no paths. */
+    /** Returns the value of the Host header, which cannot be a path. */
     String hostHeader() {
         return scheme == Scheme.UNIX ? "localhost" : toString();
     }
 
-    /** Returns host and port, or {@code unix:PATH}. */
+    /** Returns {@code HOST:PORT} or {@code unix:PATH}. */
     @Override
     public String toString() {
         if (scheme == Scheme.UNIX) {

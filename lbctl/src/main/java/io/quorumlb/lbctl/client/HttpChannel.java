@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the one unary call of a generated stub over a node's JSON port. gRPC's own transport takes longer to load than
- * a whole command may last.
+ * A gRPC channel that sends one unary call over a node's HTTP API port. gRPC's own transport takes longer to load than
+ * a whole lbctl command should take.
  */
 final class HttpChannel extends Channel {
     private static final int OK = 200;
@@ -28,14 +28,14 @@ final class HttpChannel extends Channel {
     private final Supplier<Duration> answerLimit;
     private Optional<CallAttempt<HttpReply>> attempt = Optional.empty();
 
-    /** Creates the channel for one call with its limits, see {@link HttpConnection#exchange}. */
+    /** Creates a channel for one call. See {@link HttpConnection#exchange} for the timeouts. */
     HttpChannel(HttpConnection connection, Duration connectLimit, Supplier<Duration> answerLimit) {
         this.connection = connection;
         this.connectLimit = connectLimit;
         this.answerLimit = answerLimit;
     }
 
-    /** Returns what came of the call, once it has ended. A status alone does not tell whose word it is. */
+    /** Returns the outcome of the finished call. The gRPC status alone does not show whether the node produced it. */
     CallAttempt<HttpReply> attempt() {
         return attempt.orElseThrow();
     }
@@ -43,7 +43,7 @@ final class HttpChannel extends Channel {
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
         if (method.getType() != MethodType.UNARY) {
-            throw new IllegalArgumentException(method.getFullMethodName() + " is no unary call");
+            throw new IllegalArgumentException(method.getFullMethodName() + " is not a unary call");
         }
         return new Call<>(method);
     }
@@ -69,12 +69,12 @@ final class HttpChannel extends Channel {
 
         @Override
         public void request(int numMessages) {
-            // The one answer comes unasked.
+            // The single response is delivered without flow control.
         }
 
         @Override
         public void cancel(@Nullable String message, @Nullable Throwable cause) {
-            // The call is over when halfClose returns; there is nothing to stop.
+            // The call is complete when halfClose returns, so there is nothing to cancel.
         }
 
         @Override
@@ -113,7 +113,7 @@ final class HttpChannel extends Channel {
                     .withCause(new ErrorDetails(status));
         } catch (InvalidProtocolBufferException _) {
             return Status.INTERNAL.withDescription(
-                    "it answered HTTP %d and nothing readable".formatted(reply.status()));
+                    "HTTP %d response with an unreadable body".formatted(reply.status()));
         }
     }
 }

@@ -19,46 +19,46 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The way to one node's JSON port, on which calls go in protobuf's binary form.
+ * A keep-alive connection to one node's HTTP API port. Requests and responses are binary protobuf.
  *
- * <p>The body of a call leaves only when the node has said that it may ({@code Expect: 100-continue}): a frozen node
- * opens a TCP connection but does not get this far, and what it was not told it will not do when it wakes. A body is
- * sent in chunks, since one of no bytes is no body otherwise, and the node would not wait for it.
+ * <p>The request body is sent only after the node accepts the headers ({@code Expect: 100-continue}). A frozen node's
+ * kernel still accepts the TCP connection, but the node never receives the body and so cannot execute the request when
+ * it resumes. The body is always chunked, because the node would not wait for a body of length zero.
  */
 final class HttpConnection implements AutoCloseable {
-    /** What a port says that speaks TLS only (RFC 2817). */
+    /** The status with which a TLS-only port rejects plain text (RFC 2817). */
     private static final int UPGRADE_REQUIRED = 426;
 
     private static final int CONTINUE = 100;
     private static final int SERVER_ERROR = 500;
 
-    /** The node's time ends after ours: it is for this side to say that no answer came. */
+    /** Added to the server-side deadline so that the client times out first. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
     private final Endpoint endpoint;
     private final ClusterConnection connection;
     private Optional<HttpWire> idle = Optional.empty();
 
-    /** Those of the endpoint's name, the one to ask next first; none until it is needed. */
+    /** The resolved addresses of the host, next candidate first; empty until the first call. */
     private final Deque<InetAddress> addresses = new ArrayDeque<>();
 
-    /** Creates the way; connects with the first call. */
+    /** Creates the connection. The socket is opened by the first call. */
     HttpConnection(Endpoint endpoint, ClusterConnection connection) {
         this.endpoint = endpoint;
         this.connection = connection;
     }
 
-    /** A connection on which somebody has answered the head of a request. */
+    /** A socket on which the server has responded to the request headers. */
     private record Reached(HttpWire wire, HttpWire.Head greeting) {}
 
     /**
-     * Sends one call and waits for its answer.
+     * Sends one request and waits for the response.
      *
-     * @param path of the method
-     * @param message the request
-     * @param connectLimit time to reach the node
-     * @param answerLimit read once the node is reached: time for the answer
-     * @return Answered with what a node wrote, NotDone or Lost
+     * @param path the full method name
+     * @param message the serialized request
+     * @param connectLimit the time allowed to reach the node
+     * @param answerLimit the time allowed for the response, evaluated after the node is reached
+     * @return the node's response, or the reason why there is none
      */
     CallAttempt<HttpReply> exchange(
             String path, ByteString message, Duration connectLimit, Supplier<Duration> answerLimit) {
@@ -92,7 +92,7 @@ final class HttpConnection implements AutoCloseable {
             try {
                 return greet(kept.get(), head, connect);
             } catch (IOException _) {
-                // The node has closed it meanwhile; nothing was done.
+                // The node closed the idle connection. The request body was not sent, so reconnecting is safe.
             }
         }
         if (endpoint.socket().isPresent()) {
@@ -102,7 +102,7 @@ final class HttpConnection implements AutoCloseable {
             addresses.addAll(List.of(InetAddress.getAllByName(endpoint.host())));
         }
         for (int left = addresses.size(); ; left--) {
-            // Each of them may be a node of its own: none may take the time of those behind it.
+            // Each address may be a different node, so each gets an equal share of the remaining time.
             var share = new TimeBudget(connect.remaining().dividedBy(left));
             try {
                 var address = new InetSocketAddress(addresses.getFirst(), endpoint.port());
@@ -116,12 +116,12 @@ final class HttpConnection implements AutoCloseable {
         }
     }
 
-    /** Returns how many addresses the endpoint's name has; 0 before the first call. */
+    /** Returns the number of resolved addresses; 0 before the first call. */
     int addresses() {
         return addresses.size();
     }
 
-    /** Goes on with the next address, for good. */
+    /** Switches to the next address, also for later calls. */
     void next() {
         close();
         addresses.addLast(addresses.removeFirst());
@@ -139,25 +139,25 @@ final class HttpConnection implements AutoCloseable {
 
     private String notReached(IOException e, Duration limit) {
         return switch (e) {
-            case SocketTimeoutException _ -> "no answer in " + Age.exact(limit.toMillis());
+            case SocketTimeoutException _ -> "no response within " + Age.exact(limit.toMillis());
             case ConnectException _ -> "connection refused";
-            case SocketException _ when endpoint.socket().isPresent() -> "cannot be opened: " + e.getMessage();
+            case SocketException _ when endpoint.socket().isPresent() -> "cannot open the socket: " + e.getMessage();
             case UnknownHostException _ -> "unknown host";
             case TlsFailure tls -> tls.sentence();
             case ProtocolException _ -> notAJsonPort(String.valueOf(e.getMessage()));
             default ->
-                // With TLS 1.3 a node says only then that it does not take a certificate.
+                // With TLS 1.3 a node rejects the client certificate only after the handshake.
                 String.valueOf(e.getMessage()).startsWith("Received fatal alert")
                         ? new TlsFailure(String.valueOf(e.getMessage())).sentence()
-                        : "the connection broke before anything was asked";
+                        : "connection closed before the request was sent";
         };
     }
 
     private static String notAJsonPort(String what) {
-        return what + ": is this a node's JSON port (7403 unless configured)?";
+        return what + ": is this a node's HTTP API port (default 7403)?";
     }
 
-    /** Whoever answers before it has the request has not done it. */
+    /** Reads a response that arrived before the body was sent; the request cannot have been executed. */
     private static CallAttempt<HttpReply> unasked(Reached reached, TimeBudget connect) {
         try (HttpWire wire = reached.wire()) {
             HttpReply reply = reply(wire, reached.greeting(), connect);
@@ -171,7 +171,7 @@ final class HttpConnection implements AutoCloseable {
         return new CallAttempt.NotDone<>(
                 status == UPGRADE_REQUIRED
                         ? new TlsFailure(TlsFailure.ASKED_WITHOUT).sentence()
-                        : notAJsonPort("answers HTTP %d".formatted(status)));
+                        : notAJsonPort("responded with HTTP %d".formatted(status)));
     }
 
     private CallAttempt<HttpReply> tell(HttpWire wire, ByteString message, Duration answerLimit) {
@@ -191,16 +191,16 @@ final class HttpConnection implements AutoCloseable {
             if (reply.fromNode()) {
                 return new CallAttempt.Answered<>(reply);
             }
-            // Something between may have handed the request on before it gave up.
+            // A proxy may have forwarded the request before it failed.
             return reply.status() >= SERVER_ERROR
-                    ? new CallAttempt.Lost<>("answered HTTP %d".formatted(reply.status()))
+                    ? new CallAttempt.Lost<>("responded with HTTP %d".formatted(reply.status()))
                     : foreign(reply.status());
         } catch (SocketTimeoutException _) {
             wire.close();
-            return new CallAttempt.Lost<>("no answer in " + Age.exact(answerLimit.toMillis()));
+            return new CallAttempt.Lost<>("no response within " + Age.exact(answerLimit.toMillis()));
         } catch (IOException _) {
             wire.close();
-            return new CallAttempt.Lost<>("the connection broke");
+            return new CallAttempt.Lost<>("connection closed before the response arrived");
         }
     }
 

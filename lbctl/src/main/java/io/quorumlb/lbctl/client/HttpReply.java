@@ -3,17 +3,17 @@ package io.quorumlb.lbctl.client;
 import com.google.protobuf.ByteString;
 
 /**
- * What an HTTP server answered.
+ * An HTTP response.
  *
- * @param status of HTTP, 200..599
- * @param type media type of the body, empty if it was not said
- * @param body the body
+ * @param status the HTTP status, 200..599
+ * @param type the media type of the body; empty if the header is missing
+ * @param body the response body
  */
 record HttpReply(int status, String type, ByteString body) {
-    /** The binary form of protobuf. */
+    /** The media type of binary protobuf. */
     static final String PROTOBUF = "application/x-protobuf";
 
-    /** Returns true if the answer is in the form that only a node's JSON port uses. */
+    /** Returns true if the response has the media type that only a node's HTTP API uses. */
     boolean fromNode() {
         return type.equals(PROTOBUF);
     }

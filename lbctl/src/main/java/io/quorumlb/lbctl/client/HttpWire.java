@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** One connection and the little of HTTP/1.1 that an answer to a POST needs. Every wait ends with a budget. */
+/** A minimal HTTP/1.1 client connection: enough to send a POST and read its response. Every read has a deadline. */
 final class HttpWire implements AutoCloseable {
     private static final int LINE_MAX = 8 << 10;
     private static final int HEADERS_MAX = 100;
@@ -21,7 +21,7 @@ final class HttpWire implements AutoCloseable {
     private static final int HEX = 16;
     private static final int INTERIM_END = 200;
 
-    /** The first byte of what a side that speaks TLS answers to what it cannot read. */
+    /** The first byte of a TLS alert, which a TLS server sends in response to plain text. */
     private static final char TLS_ALERT = 0x15;
 
     private final ByteLink link;
@@ -33,17 +33,17 @@ final class HttpWire implements AutoCloseable {
         this.link = link;
     }
 
-    /** Connects. */
+    /** Opens a plain TCP connection. */
     static HttpWire open(InetSocketAddress address, TimeBudget budget) throws IOException {
         return over(connect(address, budget));
     }
 
-    /** Connects to the node of this machine. */
+    /** Connects to the local node's unix socket. */
     static HttpWire open(Path socket) throws IOException {
         return new HttpWire(new LocalLink(socket));
     }
 
-    /** Speaks over a socket that is connected. */
+    /** Wraps a connected socket. */
     static HttpWire over(Socket socket) throws IOException {
         return new HttpWire(new TcpLink(socket));
     }
@@ -61,14 +61,14 @@ final class HttpWire implements AutoCloseable {
         }
     }
 
-    /** Sends bytes. */
+    /** Writes all the bytes. */
     void send(byte[] bytes) throws IOException {
         link.write(bytes);
     }
 
-    /** The head of an answer. */
+    /** The status line and headers of a response. */
     record Head(int status, SortedMap<String, String> headers) {
-        /** Returns true if this is not yet the answer. */
+        /** Returns true for a 1xx response, which precedes the final one. */
         boolean interim() {
             return status < INTERIM_END;
         }
@@ -79,9 +79,9 @@ final class HttpWire implements AutoCloseable {
     }
 
     /**
-     * Reads the next head.
+     * Reads the next status line and its headers.
      *
-     * @throws ProtocolException if what comes is not HTTP/1.1
+     * @throws ProtocolException if the data is not HTTP/1.1
      */
     Head head(TimeBudget budget) throws IOException {
         String line = line(budget);
@@ -93,7 +93,7 @@ final class HttpWire implements AutoCloseable {
         for (String header = line(budget); !header.isEmpty(); header = line(budget)) {
             int colon = header.indexOf(':');
             if (colon < 1 || headers.size() == HEADERS_MAX) {
-                throw new ProtocolException("sent headers that cannot be read");
+                throw new ProtocolException("sent malformed HTTP headers");
             }
             headers.put(
                     header.substring(0, colon).toLowerCase(Locale.ROOT),
@@ -102,7 +102,7 @@ final class HttpWire implements AutoCloseable {
         return new Head(status, headers);
     }
 
-    /** Reads the body that follows the head of an answer. */
+    /** Reads the response body that follows the headers. */
     ByteString body(Head head, TimeBudget budget) throws IOException {
         if (head.header("transfer-encoding").equalsIgnoreCase("chunked")) {
             return chunks(budget);
@@ -117,7 +117,7 @@ final class HttpWire implements AutoCloseable {
             int length = number(line(budget).split(";", 2)[0].strip(), HEX);
             if (length == 0) {
                 while (!line(budget).isEmpty()) {
-                    // Trailers say nothing here.
+                    // Trailers are ignored.
                 }
                 return body.toByteString();
             }
@@ -126,7 +126,7 @@ final class HttpWire implements AutoCloseable {
             }
             exactly(length, budget).writeTo(body);
             if (!line(budget).isEmpty()) {
-                throw new ProtocolException("sent a chunk that does not end");
+                throw new ProtocolException("sent an unterminated HTTP chunk");
             }
         }
     }
@@ -135,7 +135,7 @@ final class HttpWire implements AutoCloseable {
         byte[] body = new byte[length];
         for (int read = 0; read < length; ) {
             if (at == end && !fill(budget)) {
-                throw new IOException("ended early");
+                throw new IOException("response body is truncated");
             }
             int part = Math.min(length - read, end - at);
             System.arraycopy(buffer, at, body, read, part);
@@ -164,7 +164,7 @@ final class HttpWire implements AutoCloseable {
                 return number;
             }
         } catch (NumberFormatException _) {
-            throw new ProtocolException("sent a length that cannot be read");
+            throw new ProtocolException("sent a malformed HTTP length");
         }
         throw tooLong();
     }
@@ -177,7 +177,7 @@ final class HttpWire implements AutoCloseable {
         var line = new StringBuilder();
         while (line.length() < LINE_MAX) {
             if (at == end && !fill(budget)) {
-                throw line.isEmpty() ? new IOException("ended") : foreign(line);
+                throw line.isEmpty() ? new IOException("connection closed") : foreign(line);
             }
             char next = (char) (buffer[at++] & 0xff);
             if (next == '\n') {
@@ -195,7 +195,7 @@ final class HttpWire implements AutoCloseable {
                 : new ProtocolException("does not speak HTTP/1.1");
     }
 
-    /** Reads what there is, at least a byte; false at the end. */
+    /** Refills the buffer with at least one byte. Returns false at the end of the stream. */
     private boolean fill(TimeBudget budget) throws IOException {
         int read = link.read(buffer, budget);
         at = 0;
@@ -203,15 +203,15 @@ final class HttpWire implements AutoCloseable {
         return read > 0;
     }
 
-    /** Returns what is left for one wait: zero would mean for ever. */
+    /** Returns the remaining budget as a socket timeout. Never returns 0, which would mean no timeout. */
     static int millis(TimeBudget budget) throws SocketTimeoutException {
         if (!budget.remaining().isPositive()) {
-            throw new SocketTimeoutException("no time left");
+            throw new SocketTimeoutException("deadline exceeded");
         }
         return Math.clamp(budget.remaining().toMillis(), 1, Integer.MAX_VALUE);
     }
 
-    /** Returns bytes of a head or of text between chunks. */
+    /** Encodes the text of headers or chunk framing. */
     static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
@@ -221,7 +221,7 @@ final class HttpWire implements AutoCloseable {
         try {
             link.close();
         } catch (IOException _) {
-            // It is gone either way.
+            // The connection is discarded either way.
         }
     }
 }

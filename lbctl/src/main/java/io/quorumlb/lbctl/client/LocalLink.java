@@ -10,16 +10,16 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 
-/** A connection to the node of this machine by its unix socket. */
+/** A connection to the local node's unix socket. */
 final class LocalLink implements ByteLink {
     private final SocketChannel channel;
     private final Selector selector;
 
-    /** Connects; the kernel says at once whether somebody listens. */
+    /** Connects to the socket. Fails immediately if no process is listening. */
     LocalLink(Path socket) throws IOException {
         channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
         try {
-            // Only so can a wait for an answer end.
+            // Reads can time out only on a non-blocking channel.
             channel.configureBlocking(false);
             selector = Selector.open();
             var _ = channel.register(selector, SelectionKey.OP_READ);
@@ -43,7 +43,7 @@ final class LocalLink implements ByteLink {
     private void await(int operation, int millis) throws IOException {
         channel.keyFor(selector).interestOps(operation);
         if (selector.select(millis) == 0) {
-            throw new SocketTimeoutException("the node does not answer");
+            throw new SocketTimeoutException("the node is not responding");
         }
         selector.selectedKeys().clear();
     }

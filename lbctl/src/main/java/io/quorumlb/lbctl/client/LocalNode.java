@@ -9,13 +9,13 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The node of this machine. Who may open its unix socket is an administrator, without a certificate; beside it the node has
- * written where the others are, for when it is down itself.
+ * The node on this host. Any user who can open its unix socket is an administrator and needs no certificate. The node
+ * lists the other nodes' endpoints in a file next to the socket, for failover while it is down.
  *
- * @param socket where it listens
+ * @param socket the path of the node's API socket
  */
 public record LocalNode(Path socket) {
-    /** Where a node listens unless its configuration says otherwise. */
+    /** The default path of the API socket. */
     public static final String SOCKET = "/run/quorumlb/api.sock";
 
     public static final LocalNode OF_MACHINE = new LocalNode(Path.of(SOCKET));
@@ -23,12 +23,12 @@ public record LocalNode(Path socket) {
     private static final String OTHERS = ".others";
     private static final int BYTES_MAX = 64 << 10;
 
-    /** Returns true if there is a socket that this user may open; whether somebody listens is not known. */
+    /** Returns true if the socket exists and this user may open it. Does not check that the node is listening. */
     public boolean reachable() {
         return Files.isWritable(socket);
     }
 
-    /** Returns the socket, and the other nodes behind it. */
+    /** Returns the socket followed by the other nodes' endpoints. */
     public List<Endpoint> endpoints() {
         List<Endpoint> endpoints = new ArrayList<>();
         endpoints.add(Endpoint.local(socket));
@@ -42,7 +42,7 @@ public record LocalNode(Path socket) {
                     endpoints.addAll(Endpoint.parseAll(text.replace('\n', ','), others.toString()));
                 }
             } catch (CommandFailure _) {
-                // The node itself is enough, as long as it answers.
+                // The other endpoints are only needed for failover.
             }
         }
         return Collections.unmodifiableList(endpoints);

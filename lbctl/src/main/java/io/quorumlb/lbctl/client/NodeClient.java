@@ -12,27 +12,26 @@ import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The connection to one node. */
+/** The client for one endpoint. */
 public final class NodeClient implements AutoCloseable {
     private final Endpoint endpoint;
     private final HttpConnection connection;
 
-    /** Creates the line; connects with the first call. */
+    /** Creates the client. It connects on the first call. */
     public NodeClient(Endpoint endpoint, ClusterConnection connection) {
         this.endpoint = endpoint;
         this.connection = new HttpConnection(endpoint, connection);
     }
 
-    /** Returns where it leads. */
     public Endpoint endpoint() {
         return endpoint;
     }
 
     /**
-     * Asks once. Where a name leads to several addresses, one that cannot be reached or cannot serve hands on to the next.
+     * Sends one request. If the host name has several addresses, skips those that are unreachable or unavailable.
      *
-     * @param connectLimit time to reach the node; a frozen one opens a TCP connection but does not get this far
-     * @param answerLimit read once the node is reached: time for the answer
+     * @param connectLimit the time allowed to reach the node; a frozen node accepts TCP but does not count as reached
+     * @param answerLimit the time allowed for the response, evaluated after the node is reached
      */
     public <R> CallAttempt<R> ask(
             Function<ControlServiceBlockingStub, R> call, Duration connectLimit, Supplier<Duration> answerLimit) {
@@ -61,7 +60,7 @@ public final class NodeClient implements AutoCloseable {
         };
     }
 
-    /** The node's own word. */
+    /** Classifies an error status that the node itself returned. */
     private static <R> CallAttempt<R> refused(Status status) {
         return status.getCode() == Status.Code.UNAVAILABLE
                 ? new NotDone<>(StatusSentence.description(status))

@@ -12,14 +12,14 @@ import io.quorumlb.proto.v1.WriteOptions;
 import java.util.UUID;
 
 /**
- * Gives a write its request id, the same at whichever node it is asked: so it may be asked again when an answer does not come.
+ * Adds a request ID to a write. Every node receives the same ID, so the write can be retried after a lost response.
  *
  * @param requestId 1..64 printable ASCII characters
  */
 public record RequestIdentity(String requestId) implements ClientInterceptor {
     private static final String OPTIONS = "options";
 
-    /** Returns an identity that no other write has. */
+    /** Returns an interceptor with a new random request ID. */
     public static RequestIdentity unique() {
         return new RequestIdentity(UUID.randomUUID().toString());
     }
@@ -34,7 +34,7 @@ public record RequestIdentity(String requestId) implements ClientInterceptor {
         };
     }
 
-    @SuppressWarnings("unchecked") // a message's builder builds messages of its kind
+    @SuppressWarnings("unchecked") // toBuilder().build() preserves the message type
     private <Q> Q identified(Q request) {
         if (!(request instanceof Message message)) {
             return request;

@@ -6,13 +6,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 
-/** A TCP connection, with TLS on it or without. */
+/** A TCP connection, with or without TLS. */
 final class TcpLink implements ByteLink {
     private final Socket socket;
     private final InputStream in;
     private final OutputStream out;
 
-    /** Speaks over a socket that is connected. */
+    /** Wraps a connected socket. */
     TcpLink(Socket socket) throws IOException {
         this.socket = socket;
         this.in = socket.getInputStream();

@@ -24,16 +24,16 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Connects over TLS. Nothing of TLS is loaded by commands that do not use it. */
+/** Opens TLS connections. It is a separate class so that plain-text clients never load the TLS classes. */
 final class TlsDialer {
     private final SSLContext context;
     private final Optional<ClientIdentity> identity;
     private final Optional<String> serverName;
 
     /**
-     * Reads the certificates that the settings name.
+     * Loads the certificates and the key that the settings name.
      *
-     * @throws CommandFailure naming the file that cannot be used; never what is in it
+     * @throws CommandFailure if a file is unusable; the message names the file but never quotes its content
      */
     TlsDialer(ConnectionSettings settings) {
         this.serverName = settings.get(ConnectionSettings.TLS_SERVER_NAME);
@@ -42,7 +42,7 @@ final class TlsDialer {
             this.context = SSLContext.getInstance("TLS");
             context.init(identity.map(one -> new KeyManager[] {one}).orElse(null), trust(settings), null);
         } catch (GeneralSecurityException e) {
-            throw new CommandFailure(ExitCode.USAGE, "TLS cannot be set up: " + e.getMessage());
+            throw new CommandFailure(ExitCode.USAGE, "cannot set up TLS: " + e.getMessage());
         }
     }
 
@@ -69,7 +69,7 @@ final class TlsDialer {
                                 PemFile.certificates(new InputFile("--tls-cert", cert)))));
     }
 
-    /** Returns why the client's certificate was not shown, if it was not. */
+    /** Returns why the client certificate was not presented; empty if it was. */
     Optional<String> withheld() {
         return identity.flatMap(ClientIdentity::withheld);
     }
@@ -85,9 +85,9 @@ final class TlsDialer {
     }
 
     /**
-     * Connects and makes sure that it is the node that was meant.
+     * Connects and verifies the node's certificate and host name.
      *
-     * @throws TlsFailure if the two sides do not trust each other
+     * @throws TlsFailure if the handshake fails
      */
     HttpWire open(Endpoint endpoint, InetSocketAddress address, TimeBudget budget) throws IOException {
         Socket plain = HttpWire.connect(address, budget);
@@ -102,7 +102,7 @@ final class TlsDialer {
             return HttpWire.over(secured);
         } catch (SSLException e) {
             plain.close();
-            // A wait that ended in the middle of the handshake comes as an error of TLS.
+            // The JDK reports a timeout during the handshake as an SSLException.
             throw new TlsFailure(
                     e.getCause() instanceof SocketTimeoutException
                             ? TlsFailure.SILENT

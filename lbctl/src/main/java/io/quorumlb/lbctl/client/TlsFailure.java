@@ -2,43 +2,42 @@ package io.quorumlb.lbctl.client;
 
 import java.io.IOException;
 
-/** Two sides that do not trust each other, or do not both speak TLS. */
+/** A failed TLS handshake, or a connection on which only one side uses TLS. */
 final class TlsFailure extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** Says that only the other side speaks TLS. */
-    static final String ASKED_WITHOUT = "asked without TLS";
+    /** The message used when the node requires TLS and the client sent plain text. */
+    static final String ASKED_WITHOUT = "TLS is required";
 
-    /** Says that the other side took the connection and nothing came after it. */
-    static final String SILENT = "no answer to TLS";
+    /** The message used when the node accepted the connection but did not complete the handshake. */
+    static final String SILENT = "TLS handshake timed out";
 
-    /** Creates the failure from the JDK's words. */
+    /** Creates the failure from the JDK's message. */
     TlsFailure(String what) {
         super(what.replaceAll("\\p{Cntrl}", " "));
     }
 
-    /** Returns what happened and what to look at. */
+    /** Returns the cause and a next step, to follow the endpoint in an error message. */
     String sentence() {
         String what = String.valueOf(getMessage());
         if (what.equals(ASKED_WITHOUT)) {
-            return "speaks TLS: write https:// before it, or give --tls-ca";
+            return "requires TLS: prefix the endpoint with https://, or set --tls-ca";
         }
         if (what.equals(SILENT)) {
-            return "takes the connection and gives no answer in time: it is busy or frozen, or"
-                    + " does not speak TLS: write http:// before it then";
+            return "accepted the connection, but the TLS handshake timed out: the node is busy or frozen, or it does not use TLS (then prefix the endpoint with http://)";
         }
         if (what.startsWith("Unsupported or unrecognized SSL message")) {
-            return "does not speak TLS: write http:// before it if this is meant";
+            return "does not use TLS: prefix the endpoint with http:// if that is intended";
         }
         if (what.startsWith("Received fatal alert")) {
-            return "refuses this side's certificate, or asks for another version of TLS (%s)".formatted(what);
+            return "rejected the client certificate, or requires another TLS version (%s)".formatted(what);
         }
         if (what.contains("path building failed") || what.contains("PKIX")) {
-            return "shows a certificate that --tls-ca does not trust (%s)".formatted(what);
+            return "presented a certificate that --tls-ca does not trust (%s)".formatted(what);
         }
         if (what.contains("subject alternative") || what.contains("No name matching")) {
-            return "shows a certificate of another name: see --tls-server-name (%s)".formatted(what);
+            return "presented a certificate for another host name: see --tls-server-name (%s)".formatted(what);
         }
-        return "does not speak TLS as expected (%s)".formatted(what);
+        return "failed the TLS handshake (%s)".formatted(what);
     }
 }

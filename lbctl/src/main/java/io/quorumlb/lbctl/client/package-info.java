@@ -1,4 +1,4 @@
-/** Calls to the nodes of a cluster, over HTTP and TLS. */
+/** Requests to the nodes of a cluster, over HTTP and TLS. */
 @NullMarked
 package io.quorumlb.lbctl.client;
 

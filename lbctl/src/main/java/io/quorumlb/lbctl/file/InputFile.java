@@ -8,23 +8,23 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
 /**
- * A file that somebody named.
+ * A file named by the user.
  *
- * @param origin what named it, for errors: an option, a variable, a context
- * @param file its path; {@value #STANDARD_INPUT} is standard input where text is read
+ * @param origin the option, variable or context that named the file, for error messages
+ * @param file the path; {@value #STANDARD_INPUT} selects standard input when text is read
  */
 public record InputFile(String origin, String file) {
     public static final String STANDARD_INPUT = "-";
 
-    /** Returns what it is called in errors that name a line. */
+    /** Returns the file's name for error messages. */
     public String name() {
         return file.equals(STANDARD_INPUT) ? "standard input" : file;
     }
 
     /**
-     * Returns its text.
+     * Returns the content as text.
      *
-     * @throws CommandFailure if it cannot be read
+     * @throws CommandFailure if the file cannot be read
      */
     public String text(int bytesMax) {
         try {
@@ -35,9 +35,9 @@ public record InputFile(String origin, String file) {
     }
 
     /**
-     * Returns its content.
+     * Returns the content as bytes.
      *
-     * @throws CommandFailure if it cannot be read
+     * @throws CommandFailure if the file cannot be read
      */
     public byte[] bytes(int bytesMax) {
         try {
@@ -51,11 +51,11 @@ public record InputFile(String origin, String file) {
         try {
             return Path.of(file);
         } catch (InvalidPathException e) {
-            throw unfit("it is no name of a file: " + e.getReason());
+            throw unfit("invalid file name: " + e.getReason());
         }
     }
 
-    /** Returns the failure of a command that cannot use the file; never what is in it. */
+    /** Returns the failure for an unusable file. The reason must not quote the file's content. */
     public CommandFailure unfit(String why) {
         return new CommandFailure(ExitCode.USAGE, "%s %s: %s".formatted(origin, name(), why));
     }

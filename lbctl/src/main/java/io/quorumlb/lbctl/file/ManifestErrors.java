@@ -12,7 +12,7 @@ import java.util.Map;
 final class ManifestErrors {
     private static final int ERRORS_MAX = 100;
 
-    /** Looks like a space but is none in YAML; it comes from word processors and web pages. */
+    /** Looks like a space but is not one in YAML; word processors and web pages insert it. */
     private static final char NO_BREAK_SPACE = 0xa0;
 
     private final String name;
@@ -38,20 +38,20 @@ final class ManifestErrors {
         }
     }
 
-    /** Returns true if further errors are dropped, so that reading on is pointless. */
+    /** Returns true if further errors are dropped, so that parsing can stop. */
     boolean isFull() {
         return truncated;
     }
 
-    /** Returns the text of a line, counted from 1; empty beyond the last one. */
+    /** Returns the text of a line, counted from 1; empty beyond the last line. */
     String line(int number) {
         return text.lines().skip(number - 1L).findFirst().orElse("");
     }
 
     /**
-     * Returns normally if there is no error.
+     * Throws if any error was recorded.
      *
-     * @throws CommandFailure with one line for each error, in the order of the file
+     * @throws CommandFailure with one line per error, in file order
      */
     void throwIfAny() {
         if (paths.isEmpty()) {
@@ -75,7 +75,7 @@ final class ManifestErrors {
                         path.isEmpty() ? "" : path + ": ",
                         problem.what(),
                         line(problem.line()).indexOf(NO_BREAK_SPACE) >= 0
-                                ? " (the line has a no-break space: type an ordinary one)"
+                                ? " (the line contains a no-break space: replace it with an ordinary space)"
                                 : "");
     }
 }

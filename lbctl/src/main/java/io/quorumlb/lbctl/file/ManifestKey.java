@@ -10,15 +10,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A key of a manifest object. The reader and the JSON schema are both derived from these, so they accept the same input.
+ * A key of a manifest object. The reader and the JSON schema are both derived from the keys, so they accept the same
+ * input.
  *
- * @param name in camel case
- * @param field the field that it sets
- * @param syntax the values that it accepts
- * @param shorthand the command-line spelling of its value, if there is one
+ * @param name the key in camel case
+ * @param field the field that the key sets
+ * @param syntax the values that the key accepts
+ * @param shorthand the command-line spelling of the value, if there is one
  */
 record ManifestKey(String name, FieldDescriptor field, Syntax syntax, Optional<Shorthand> shorthand) {
-    /** Prefix of top-level keys that are ignored, as in Compose files: a place for anchors. */
+    /** The prefix of ignored top-level keys, which can hold anchors, as in Compose files. */
     static final String EXTENSION_PREFIX = "x-";
 
     /** Command-line flags that are named differently from their fields. */
@@ -43,7 +44,7 @@ record ManifestKey(String name, FieldDescriptor field, Syntax syntax, Optional<S
         SHORTHAND_ONLY
     }
 
-    /** Returns all keys of a message, in the order of its fields. */
+    /** Returns all keys of a message, in field order. */
     static List<ManifestKey> of(Descriptor message) {
         List<ManifestKey> keys = new ArrayList<>();
         for (FieldDescriptor field : message.getFields()) {

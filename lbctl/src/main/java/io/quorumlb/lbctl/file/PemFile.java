@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Certificates and keys as text. */
+/** Reads and writes certificates and keys in PEM format. */
 public final class PemFile {
-    /** All that a machine trusts is a quarter of that. */
+    /** Four times the size of a typical system CA bundle. */
     private static final int BYTES_MAX = 1 << 20;
 
     private static final int LINE_LENGTH = 64;
@@ -23,9 +23,9 @@ public final class PemFile {
     private PemFile() {}
 
     /**
-     * Returns the certificates of a file, in its order; at least one.
+     * Returns the certificates in file order; there is at least one.
      *
-     * @throws io.quorumlb.lbctl.run.CommandFailure naming the file that cannot be used
+     * @throws io.quorumlb.lbctl.run.CommandFailure if the file is unusable
      */
     public static List<X509Certificate> certificates(InputFile file) {
         byte[] content = file.bytes(BYTES_MAX);
@@ -40,15 +40,15 @@ public final class PemFile {
                 return certificates;
             }
         } catch (GeneralSecurityException _) {
-            // Said below.
+            // Reported below.
         }
-        throw file.unfit("it has no certificate in PEM that can be read");
+        throw file.unfit("no readable PEM certificate found");
     }
 
     /**
-     * Returns the private key of a file.
+     * Returns the private key in a file.
      *
-     * @throws io.quorumlb.lbctl.run.CommandFailure naming the file that cannot be used; never what is in it
+     * @throws io.quorumlb.lbctl.run.CommandFailure if the file is unusable; the message never quotes its content
      */
     public static PrivateKey key(InputFile file) {
         try {
@@ -59,10 +59,10 @@ public final class PemFile {
     }
 
     /**
-     * Returns what the first block of a kind in a file has.
+     * Returns the decoded content of the first PEM block with a label.
      *
-     * @param kind what stands behind BEGIN
-     * @param missing said if there is none
+     * @param kind the label after BEGIN
+     * @param missing the error message if there is no such block
      */
     public static byte[] block(InputFile file, String kind, String missing) {
         Matcher matcher = Pattern.compile("-----BEGIN %1$s-----([A-Za-z0-9+/=\\s]+)-----END %1$s-----".formatted(kind))
@@ -73,11 +73,11 @@ public final class PemFile {
         try {
             return Base64.getMimeDecoder().decode(matcher.group(1));
         } catch (IllegalArgumentException _) {
-            throw file.unfit("what stands behind -----BEGIN %s----- is not in base 64".formatted(kind));
+            throw file.unfit("the -----BEGIN %s----- block is not valid Base64".formatted(kind));
         }
     }
 
-    /** Returns a block of a kind as text, with the end of its last line. */
+    /** Returns a PEM block with the given label, including the final newline. */
     public static String text(String kind, byte[] content) {
         return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
                 .formatted(kind, Base64.getMimeEncoder(LINE_LENGTH, LINE_END).encodeToString(content));

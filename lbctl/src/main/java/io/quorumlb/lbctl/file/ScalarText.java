@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Reads and writes single values as proto3 JSON has them. */
+/** Parses and formats scalar values in their proto3 JSON form. */
 final class ScalarText {
     private static final long UINT32_MAX = 0xffff_ffffL;
 
     private ScalarText() {}
 
     /**
-     * Returns the value of a field.
+     * Parses the value of a field.
      *
-     * @throws IllegalArgumentException saying what was expected
+     * @throws IllegalArgumentException with the expected syntax
      */
     static Object parse(FieldDescriptor field, String text) {
         return switch (field.getType()) {
@@ -34,13 +34,13 @@ final class ScalarText {
                 };
             case BYTES -> bytes(text);
             case ENUM -> word(field, text);
-            default -> throw new IllegalStateException("no site has a field of type " + field.getType());
+            default -> throw new IllegalStateException("unsupported manifest field type " + field.getType());
         };
     }
 
     private static long number(String text, long max) {
         if (!text.matches("[+-]?[0-9]+")) {
-            throw new IllegalArgumentException("'%s' is not a whole number".formatted(text));
+            throw new IllegalArgumentException("'%s' is not an integer".formatted(text));
         }
         try {
             long number = Long.parseLong(text);
@@ -48,7 +48,7 @@ final class ScalarText {
                 return number;
             }
         } catch (NumberFormatException _) {
-            // Said below.
+            // Reported below.
         }
         throw new IllegalArgumentException("%s is outside 0..%d".formatted(text, max));
     }
@@ -61,7 +61,7 @@ final class ScalarText {
         }
     }
 
-    /** Returns how a word is shown and typed by itself: {@code tcp} for {@code PROTOCOL_TCP}. */
+    /** Returns the short name of an enum value: {@code tcp} for {@code PROTOCOL_TCP}. */
     static String shortWord(EnumValueDescriptor value) {
         return value.getName()
                 .substring(prefix(value.getType()).length())
@@ -91,9 +91,9 @@ final class ScalarText {
                 .or(() -> words.stream()
                         .filter(word -> word.endsWith("_" + text.toUpperCase(Locale.ROOT)))
                         .findFirst());
-        throw new IllegalArgumentException("'%s' is not known, %s"
+        throw new IllegalArgumentException("unknown value '%s', %s"
                 .formatted(
                         text,
-                        near.map("did you mean %s?"::formatted).orElse("there are: " + String.join(", ", words))));
+                        near.map("did you mean %s?"::formatted).orElse("valid values: " + String.join(", ", words))));
     }
 }

@@ -7,12 +7,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A command-line spelling of a value that a manifest accepts beside proto3 JSON, such as {@code 2s} or {@code 8000-8100}.
+ * A command-line spelling of a value that a manifest accepts besides proto3 JSON, such as {@code 2s} or {@code
+ * 8000-8100}.
  *
- * @param pattern matches the whole text; also used in the JSON schema, so it must be valid in ECMAScript
- * @param unquotedSchema JSON schema of the matching texts that YAML editors do not read as strings, such as {@code 2}
+ * @param pattern matches the whole text; the JSON schema uses it too, so it must be valid in ECMAScript
+ * @param unquotedSchema the JSON schema of matching values that YAML editors do not read as strings, such as {@code 2}
  * @param expected describes the syntax in errors
- * @param setter sets the fields that the text stands for, on the message that contains the field
+ * @param setter sets the corresponding fields on the message that contains the field
  */
 record Shorthand(
         Pattern pattern,
@@ -29,9 +30,9 @@ record Shorthand(
     }
 
     /**
-     * Returns a message of the parent's type with only the fields that the text stands for; empty if it does not match.
+     * Returns a message of the parent's type with only the fields that the text sets; empty if the text does not match.
      *
-     * @throws IllegalArgumentException if it matches but is out of range
+     * @throws IllegalArgumentException if the text matches but is out of range
      */
     Optional<Message> expand(String text, Message.Builder parent) {
         Matcher matcher = pattern.matcher(text);

@@ -40,11 +40,14 @@ final class Shorthands {
         };
     }
 
-    /** Without field presence zero would select the default, so it is accepted only where it means zero. */
+    /**
+     * Returns the duration shorthand. Zero is accepted only for fields with presence; elsewhere it would select the
+     * default.
+     */
     static Shorthand duration(FieldDescriptor field) {
         var duration = new Shorthand(
                 field.hasPresence() ? "([0-9]{1,7})(ms|s|m|h)|0" : "([1-9][0-9]{0,6})(ms|s|m|h)",
-                "a duration: write a whole number%s and ms, s, m or h, for example 2s"
+                "a duration: use an integer%s followed by ms, s, m or h, for example 2s"
                         .formatted(field.hasPresence() ? "" : " above 0"),
                 (text, message) -> message.setField(field, ScalarText.parse(field, Long.toString(millis(text)))));
         return field.hasPresence() ? duration.orUnquoted("{\"const\": 0}") : duration;
@@ -67,7 +70,7 @@ final class Shorthands {
     static Shorthand text(FieldDescriptor field) {
         return new Shorthand(
                         "[\\s\\S]*",
-                        "a text",
+                        "a string",
                         (text, message) -> message.setField(field, ByteString.copyFromUtf8(text.group())))
                 .orUnquoted("{\"type\": [\"number\", \"boolean\"]}");
     }

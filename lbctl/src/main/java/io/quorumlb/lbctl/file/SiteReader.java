@@ -19,15 +19,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads a manifest: the proto3 JSON of a {@link Site} as YAML, with anchors, merge keys and the command line's spellings
- * ({@link ManifestKey}). It checks names and types; the cluster checks the values and fills in the defaults.
+ * Reads a manifest: the proto3 JSON form of a {@link Site} written as YAML, with anchors, merge keys and command-line
+ * spellings ({@link ManifestKey}). The reader checks names and types; the cluster validates the values and fills in the
+ * defaults.
  */
 public final class SiteReader {
     private final ManifestErrors errors;
     private final Map<Descriptor, Map<String, ManifestKey>> keys = new HashMap<>();
     private final Site.Builder site = Site.newBuilder();
 
-    /** Field paths to locate, as the API names them, and the lines found so far. */
+    /** The field paths to locate, as the API names them. */
     private final Collection<String> pathsToLocate;
 
     private final Map<String, Integer> located = new HashMap<>();
@@ -35,7 +36,7 @@ public final class SiteReader {
     /**
      * A key of a mapping with its value.
      *
-     * @param source the mapping in which it is written: 0 for the mapping itself, then the merged ones by precedence
+     * @param source the mapping that contains the key: 0 for the mapping itself, then the merged mappings by precedence
      */
     private record Entry(Scalar key, YamlNode value, int source) {}
 
@@ -47,7 +48,7 @@ public final class SiteReader {
     /**
      * Returns the objects of all documents in a text.
      *
-     * @param name of the text, for errors
+     * @param name the name of the text, for error messages
      * @throws CommandFailure listing every error with its line
      */
     public static Site read(String name, String text) {
@@ -58,10 +59,10 @@ public final class SiteReader {
     }
 
     /**
-     * Returns the line of each field in a readable text; for a field that is not written there, the line of the closest
-     * enclosing value. Paths of objects that the text does not contain are absent from the result.
+     * Returns the line of each field in a valid manifest. A field that is not written gets the line of the closest
+     * enclosing value. Paths of objects that the manifest does not contain are omitted.
      *
-     * @param paths as in the API's errors, for example {@code members[web/be1].address}
+     * @param paths field paths as in the API's errors, for example {@code members[web/be1].address}
      */
     public static Map<String, Integer> locate(String text, Collection<String> paths) {
         var reader = new SiteReader("", text, paths);
@@ -74,7 +75,7 @@ public final class SiteReader {
     }
 
     private void document(YamlNode root) {
-        String expected = " is no site: segments, pools, members and listeners expected";
+        String expected = " is not a manifest: expected segments, pools, members and listeners";
         switch (root) {
             case Mapping mapping -> fields(site, mapping, "");
             case Sequence _ -> errors.add(root.line(), "", "a list" + expected);
@@ -86,7 +87,7 @@ public final class SiteReader {
         }
     }
 
-    /** Returns the entries of a mapping, followed by those that its merge keys bring in. */
+    /** Returns the entries of a mapping, followed by the entries from its merge keys. */
     private List<Entry> entries(Mapping mapping, String path) {
         List<Entry> entries = new ArrayList<>();
         collect(mapping, path, 0, entries);
@@ -98,7 +99,7 @@ public final class SiteReader {
         List<YamlNode> merged = new ArrayList<>();
         for (YamlNode.Entry entry : mapping.entries()) {
             if (!(entry.key() instanceof Scalar key)) {
-                errors.add(entry.key().line(), path, "the name of a field expected");
+                errors.add(entry.key().line(), path, "expected a field name");
             } else if (key.isMergeKey()) {
                 merged.addAll(entry.value() instanceof Sequence list ? list.items() : List.of(entry.value()));
             } else {
@@ -150,9 +151,9 @@ public final class SiteReader {
                     .toList();
             String hint = Nearest.of(word.value(), List.copyOf(known.keySet()))
                     .map("did you mean '%s'?"::formatted)
-                    .orElse("there are: " + String.join(", ", names)
+                    .orElse("valid fields: " + String.join(", ", names)
                             + (path.isEmpty() ? "; keys that begin with x- are ignored and can hold anchors" : ""));
-            errors.add(word.line(), path, "field '%s' is not known, %s".formatted(word.value(), hint));
+            errors.add(word.line(), path, "unknown field '%s', %s".formatted(word.value(), hint));
         }
         return Optional.ofNullable(known.get(word.value()));
     }
@@ -183,14 +184,17 @@ public final class SiteReader {
             this.lines = lines;
         }
 
-        /** Returns true if the field is still unset. Setting it twice in one mapping is an error; a merged value yields. */
+        /**
+         * Returns true if the field is still unset. Setting it twice in one mapping is an error; a merged value is
+         * overridden.
+         */
         boolean claim(FieldDescriptor claimed) {
             Integer earlier = sources.putIfAbsent(claimed, entry.source());
             if (earlier == null) {
                 lines.put(claimed.getName(), entry.key().line());
             } else if (earlier == entry.source()) {
                 String subject = claimed.equals(field) ? "" : claimed.getJsonName() + " ";
-                errors.add(entry.key().line(), path, subject + "is there twice, once expected");
+                errors.add(entry.key().line(), path, subject + "is set twice");
             }
             return earlier == null;
         }
@@ -209,14 +213,14 @@ public final class SiteReader {
                     single(list.items().get(index), path + "[" + index + "]");
                 }
             } else {
-                errors.add(value.line(), path, "a list expected");
+                errors.add(value.line(), path, "expected a list");
             }
         }
 
         /** Reads a map of strings; in its entry messages the key is field 1 and the value field 2. */
         private void map(YamlNode value) {
             if (!(value instanceof Mapping mapping)) {
-                errors.add(value.line(), path, "keys and values expected, as in 'site: a'");
+                errors.add(value.line(), path, "expected a map, as in 'site: a'");
                 return;
             }
             Map<String, Integer> seen = new HashMap<>();
@@ -225,7 +229,7 @@ public final class SiteReader {
                 Integer earlier = seen.putIfAbsent(pair.key().value(), pair.source());
                 if (earlier != null) {
                     if (earlier == pair.source()) {
-                        errors.add(pair.key().line(), inside, "is there twice, once expected");
+                        errors.add(pair.key().line(), inside, "is set twice");
                     }
                 } else if (pair.value() instanceof Scalar text) {
                     message.addRepeatedField(
@@ -267,7 +271,7 @@ public final class SiteReader {
             }
         }
 
-        /** Returns true if the value is the key's shorthand; the fields that it stands for are set then. */
+        /** Sets the fields of the key's shorthand and returns true, if the value matches the shorthand. */
         private boolean expand(Scalar value) {
             Optional<Message> expanded = key.shorthand().flatMap(shorthand -> shorthand.expand(value.value(), message));
             expanded.ifPresent(fields -> {
@@ -284,7 +288,7 @@ public final class SiteReader {
 
         private void nested(YamlNode value, String at) {
             if (!(value instanceof Mapping mapping)) {
-                errors.add(value.line(), at, "fields expected, as in 'name: web'" + shorthandHint());
+                errors.add(value.line(), at, "expected an object, as in 'name: web'" + shorthandHint());
                 return;
             }
             Message.Builder part = message.newBuilderForField(field);
@@ -327,12 +331,12 @@ public final class SiteReader {
         String line = errors.line(value.line());
         String written = line.substring(Math.min(column, line.length()));
         String hint = written.startsWith("[") || written.startsWith("{")
-                ? ", a text that begins with %s needs quotes: \"%s\""
+                ? "; a string that begins with %s must be quoted: \"%s\""
                         .formatted(
                                 written.charAt(0),
                                 written.replaceFirst("\\s+#.*", "").strip())
                 : "";
-        errors.add(value.line(), path, "a single value expected" + hint);
+        errors.add(value.line(), path, "expected a single value" + hint);
     }
 
     private void locate(FieldDescriptor list, Message object, int objectLine, Map<String, Integer> lines) {

@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the JSON Schema of a manifest, for editors. It has the same {@link ManifestKey}s as {@link SiteReader}. */
+/**
+ * Generates the JSON Schema of a manifest, for editors. It uses the same {@link ManifestKey}s as {@link SiteReader}.
+ */
 public final class SiteSchema {
     private static final long UINT32_MAX = 0xffff_ffffL;
     private static final Pattern LETTER = Pattern.compile("[a-z]");
@@ -24,7 +26,7 @@ public final class SiteSchema {
     private static final String WHOLE_NUMBER =
             "\"type\": [\"integer\", \"string\", \"null\"], \"pattern\": \"^[+]?[0-9]+$\", \"minimum\": 0";
 
-    /** By name of the message, so that the text is the same whenever it is written. */
+    /** Sorted by message name, so that the output is deterministic. */
     private final Map<String, String> definitions = new TreeMap<>();
 
     private SiteSchema() {}
@@ -105,7 +107,7 @@ public final class SiteSchema {
             case BYTES -> List.of("{\"type\": [\"string\", \"null\"], \"contentEncoding\": \"base64\"}");
             case ENUM -> enumForms(field.getEnumType().getValues());
             case MESSAGE -> List.of(reference(field.getMessageType()));
-            default -> throw new IllegalStateException("no site has a field of type " + field.getType());
+            default -> throw new IllegalStateException("unsupported manifest field type " + field.getType());
         };
     }
 
@@ -132,7 +134,7 @@ public final class SiteSchema {
 
     private String reference(Descriptor message) {
         if (!definitions.containsKey(message.getName())) {
-            // Known before it is written: a message may refer to itself.
+            // Register the name first, because a message may refer to itself.
             definitions.put(message.getName(), "");
             definitions.put(message.getName(), "{\n%s\n    }".formatted(body(message, "      ")));
         }

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Writes a message as YAML, as {@link SiteReader} reads it; what has its default is left out. Single values come first, in the order of
- * the message: who reads a list of members should not miss what stands behind it.
+ * Writes a message as YAML that {@link SiteReader} can read, omitting default values. Scalar fields come first, in
+ * field order, so that they are not overlooked after a long list.
  */
 public final class SiteWriter {
     private SiteWriter() {}
 
-    /** Returns the text, one line for each value. */
+    /** Returns the YAML text, with one value per line. */
     public static String write(Message message) {
         return YamlText.of(fields(message));
     }
@@ -38,7 +38,7 @@ public final class SiteWriter {
         return field.isRepeated() || field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
     }
 
-    /** Returns a map of texts to texts, by key. */
+    /** Returns a string map, sorted by key. */
     private static Map<String, Object> entries(List<?> entries) {
         Map<String, Object> map = new TreeMap<>();
         entries.forEach(entry -> {

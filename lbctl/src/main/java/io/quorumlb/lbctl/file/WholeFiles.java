@@ -26,18 +26,20 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Writes files that belong together: each appears with all its content, and only when that of all is on the disk. */
+/**
+ * Writes a group of related files. Each file appears atomically, and only after the content of all files is on disk.
+ */
 public final class WholeFiles {
     private static final FileAttribute<Set<PosixFilePermission>> OWN_FOLDER =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private WholeFiles() {}
 
-    /** Who may read a file beside its owner. */
+    /** The users who may read a file besides its owner. */
     public enum Readers {
-        /** Nobody; a file that is replaced goes on with the group it was given. */
+        /** No other user; a replaced file keeps its group's read permission. */
         NONE("rw-------"),
-        /** Everybody on the machine. */
+        /** All users of the host. */
         ALL("rw-r--r--");
 
         private final String permissions;
@@ -51,31 +53,31 @@ public final class WholeFiles {
         }
     }
 
-    /** What becomes of a file that is there already. */
+    /** The treatment of a file that already exists. */
     public enum Existing {
-        /** Nothing is written at all. */
+        /** Fail without writing any file. */
         KEPT,
-        /** It is replaced, and its owner and group have the new one. */
+        /** Replace the file and keep its owner and group. */
         REPLACED
     }
 
-    /** A file to write; folders that it lacks are made for this user alone. */
+    /** A file to write. Missing directories are created with access for the owner only. */
     public record NewFile(Path file, ByteString content, Readers readers) {
-        /** Makes one of text. */
+        /** Creates a file with UTF-8 text. */
         public NewFile(Path file, String text, Readers readers) {
             this(file, ByteString.copyFromUtf8(text), readers);
         }
 
-        /** Returns its content as text. */
+        /** Returns the content as text. */
         public String text() {
             return content.toStringUtf8();
         }
     }
 
     /**
-     * Writes the files in their order.
+     * Writes the files in order.
      *
-     * @throws CommandFailure naming the file that is there, or cannot be written
+     * @throws CommandFailure if a file already exists or cannot be written
      */
     public static void write(List<NewFile> files, Existing existing) {
         if (existing == Existing.KEPT) {
@@ -95,25 +97,25 @@ public final class WholeFiles {
         }
     }
 
-    /** Returns true if the file is there with this very content. */
+    /** Returns true if the file exists with exactly this content. */
     public static boolean isThere(NewFile file) {
         try {
             return Files.isRegularFile(file.file())
                     && ByteString.copyFrom(Files.readAllBytes(file.file())).equals(file.content());
         } catch (IOException _) {
-            // Whoever writes it says what is wrong with it.
+            // The subsequent write reports the error.
             return false;
         }
     }
 
     /**
-     * Checks that a file may be written that replaces none: for who has much to do before.
+     * Checks that a file does not exist, so that a caller can fail before expensive work.
      *
-     * @throws CommandFailure if it is there
+     * @throws CommandFailure if the file exists
      */
     public static void requireFree(Path file) {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new CommandFailure(ExitCode.NO, "%s is there already; nothing was written".formatted(file));
+            throw new CommandFailure(ExitCode.NO, "%s already exists; nothing was written".formatted(file));
         }
     }
 
@@ -127,14 +129,14 @@ public final class WholeFiles {
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "%s: it cannot be written: %s"
+                    "cannot write %s: %s"
                             .formatted(file, why(e).lines().findFirst().orElse("")));
         }
     }
 
     private static Path writeBeside(NewFile file) throws IOException {
         Path target = file.file().toAbsolutePath();
-        Path folder = Objects.requireNonNull(target.getParent(), "a file is in a folder");
+        Path folder = Objects.requireNonNull(target.getParent(), "a file has a parent directory");
         if (!Files.isDirectory(folder)) {
             DurableFiles.createDirectories(folder, OWN_FOLDER);
         }
@@ -157,7 +159,7 @@ public final class WholeFiles {
         return written;
     }
 
-    /** Whoever may read the file that is replaced, a node's group for example, may read the new one. */
+    /** Keeps the owner, group and group read permission of the replaced file, for example for a node's group. */
     private static void permit(Path written, Path target, Readers readers) throws IOException {
         Set<PosixFilePermission> permissions = readers.permissions();
         if (Files.isRegularFile(target)) {
@@ -185,12 +187,12 @@ public final class WholeFiles {
         }
     }
 
-    /** The message of these errors often is the path alone. */
+    /** Describes an error; the message of these exceptions is often only the path. */
     private static String why(IOException e) {
         return switch (e) {
-            case AccessDeniedException denied -> "this user may not write to " + denied.getFile();
-            case FileAlreadyExistsException exists -> exists.getFile() + " is no folder";
-            case NoSuchFileException missing -> "there is no " + missing.getFile();
+            case AccessDeniedException denied -> "permission denied: " + denied.getFile();
+            case FileAlreadyExistsException exists -> exists.getFile() + " is not a directory";
+            case NoSuchFileException missing -> missing.getFile() + " does not exist";
             default -> String.valueOf(e.getMessage());
         };
     }

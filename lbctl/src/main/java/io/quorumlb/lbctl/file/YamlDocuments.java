@@ -21,8 +21,8 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Builds trees from YAML events and resolves aliases. Depth and size are limited as if every alias were written out, so a
- * tree can be walked naively. The library's composer limits neither: it only counts aliases.
+ * Builds trees from YAML events and resolves aliases. Depth and size are limited as if every alias were expanded, so
+ * callers can walk a tree naively. The library's composer limits neither; it only counts aliases.
  */
 final class YamlDocuments {
     private static final int DEPTH_MAX = 64;
@@ -43,7 +43,7 @@ final class YamlDocuments {
     /** An anchored node, and how much each alias of it adds to the document. */
     private record Anchored(YamlNode node, long nodes, long characters, int height) {}
 
-    /** Ends parsing at the current line. */
+    /** Aborts parsing at the current line. */
     private static final class Unreadable extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -82,13 +82,16 @@ final class YamlDocuments {
         }
     }
 
-    /** An unquoted [fd00::2]:80 is a list followed by a syntax error, whose own message would not help. */
+    /**
+     * Replaces the parser's unhelpful message for an unquoted [fd00::2]:80, which is a list followed by a syntax error.
+     */
     private static YamlProblem unquotedAddress(String text, YamlProblem problem) {
         Matcher address = UNQUOTED_ADDRESS.matcher(
                 text.lines().skip(problem.line() - 1L).findFirst().orElse(""));
         return address.find()
                 ? new YamlProblem(
-                        problem.line(), "a text that begins with [ needs quotes: \"%s\"".formatted(address.group(1)))
+                        problem.line(),
+                        "a string that begins with [ must be quoted: \"%s\"".formatted(address.group(1)))
                 : problem;
     }
 

@@ -10,7 +10,7 @@ sealed interface YamlNode {
     /**
      * A single value.
      *
-     * @param plain true if it is unquoted, so that {@code null} and {@code <<} have their special meanings
+     * @param plain true if the value is unquoted, so that {@code null} and {@code <<} have their special meanings
      */
     record Scalar(String value, boolean plain, int line) implements YamlNode {
         boolean isNull() {
@@ -25,14 +25,14 @@ sealed interface YamlNode {
     /**
      * A list.
      *
-     * @param column of its first character, from 0
+     * @param column the column of the first character, from 0
      */
     record Sequence(List<YamlNode> items, int line, int column) implements YamlNode {}
 
     /**
-     * Keys and values, in the order of the text; duplicates and merge keys are left to the reader.
+     * Keys and values in text order. The caller handles duplicates and merge keys.
      *
-     * @param column of its first character, from 0
+     * @param column the column of the first character, from 0
      */
     record Mapping(List<Entry> entries, int line, int column) implements YamlNode {}
 

@@ -8,40 +8,39 @@ import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 
 /**
- * What the parser of YAML found wrong, in the words of those who write files.
+ * A YAML syntax error, reworded for the author of the file.
  *
- * @param line from 1, where the mistake is; the parser may notice it later
- * @param what is wrong, and what is right
+ * @param line the line of the mistake, from 1; the parser may only notice it on a later line
+ * @param what the mistake and its fix
  */
 record YamlProblem(int line, String what) {
     private static final Pattern NO_BEGIN = Pattern.compile("found character '(.)'? ?.*that cannot start any token.*");
 
-    /** Returns the problem. */
+    /** Translates a parser exception. */
     static YamlProblem of(MarkedYamlEngineException e) {
         String problem = String.valueOf(e.getProblem());
         String context = String.valueOf(e.getContext()).toLowerCase(Locale.ROOT);
         Matcher begin = NO_BEGIN.matcher(problem);
         if (problem.contains("(TAB)")) {
-            return new YamlProblem(line(e.getProblemMark()), "indent with spaces, tabs are not allowed there");
+            return new YamlProblem(line(e.getProblemMark()), "indent with spaces, not tabs");
         }
         if (begin.matches()) {
             return new YamlProblem(
-                    line(e.getProblemMark()),
-                    "a text that begins with %s needs quotes around it".formatted(begin.group(1)));
+                    line(e.getProblemMark()), "a string that begins with %s must be quoted".formatted(begin.group(1)));
         }
         if (problem.contains("mapping values are not allowed")) {
             return new YamlProblem(
                     line(e.getProblemMark()),
-                    "a ':' too many: is the line indented as those beside it? A text with ': ' in it needs quotes");
+                    "unexpected ':': check the indentation, and quote any string that contains ': '");
         }
         if (problem.contains("unexpected end of stream") && context.contains("quoted")) {
-            return new YamlProblem(line(e.getContextMark()), "the text that begins here has no quote at its end");
+            return new YamlProblem(line(e.getContextMark()), "the string that begins here has no closing quote");
         }
         if (problem.contains("could not find expected ':'")) {
-            return new YamlProblem(line(e.getContextMark()), "'name: value' expected");
+            return new YamlProblem(line(e.getContextMark()), "expected 'name: value'");
         }
         if (problem.startsWith("expected <block end>")) {
-            return new YamlProblem(line(e.getProblemMark()), "the line is indented otherwise than those beside it");
+            return new YamlProblem(line(e.getProblemMark()), "the indentation does not match the neighbouring lines");
         }
         return new YamlProblem(line(e.getProblemMark()), problem);
     }

@@ -13,13 +13,13 @@ import org.snakeyaml.engine.v2.representer.StandardRepresenter;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
- * Writes maps, lists and single values as YAML that all readers understand alike. Many still read YAML 1.1, where {@code no} is false and
- * {@code 52:54:00:12:34:56} a number: such texts are quoted.
+ * Writes maps, lists and scalars as YAML that every parser reads the same way. Many parsers still implement YAML 1.1,
+ * where {@code no} is false and {@code 52:54:00:12:34:56} is a number, so such strings are quoted.
  */
 public final class YamlText {
     private static final int WIDTH = 120;
 
-    /** What a plain scalar may be in YAML 1.1 beside a text: the types of yaml.org/type, and some forms that readers add. */
+    /** Plain scalars that YAML 1.1 does not read as strings: the types of yaml.org/type and some common extensions. */
     private static final Pattern OTHER_IN_1_1 = Pattern.compile(String.join(
             "|",
             "(?i:y|n|yes|no|true|false|on|off|null)",
@@ -35,7 +35,7 @@ public final class YamlText {
 
     private YamlText() {}
 
-    /** Returns the text, one line for each value. */
+    /** Returns the YAML text, with one value per line. */
     public static String of(Object tree) {
         DumpSettings settings = DumpSettings.builder()
                 .setDefaultFlowStyle(FlowStyle.BLOCK)
@@ -47,7 +47,7 @@ public final class YamlText {
         return PlainText.ofDocument(new Dump(settings, new Quoting(settings)).dumpToString(tree));
     }
 
-    /** Quotes texts that would be something else elsewhere; all others are written as the library does. */
+    /** Quotes strings that another parser would read as a different type; leaves the rest to the library. */
     private static final class Quoting extends StandardRepresenter {
         Quoting(DumpSettings settings) {
             super(settings);
@@ -55,7 +55,7 @@ public final class YamlText {
             representers.put(String.class, value -> {
                 String text = value.toString();
                 if (!PlainText.isPlainLines(text)) {
-                    // Only this style has escapes.
+                    // Only the double-quoted style supports escapes.
                     return representScalar(Tag.STR, text, ScalarStyle.DOUBLE_QUOTED);
                 }
                 return quoted(text) ? quote(text) : usual.representData(value);

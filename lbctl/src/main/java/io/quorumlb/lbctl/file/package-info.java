@@ -1,4 +1,4 @@
-/** Files as people save them: sites in YAML, their schema, single values. */
+/** User-supplied files: YAML manifests, their schema, and PEM files. */
 @NullMarked
 package io.quorumlb.lbctl.file;
 

@@ -3,19 +3,19 @@ package io.quorumlb.lbctl.session;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
 
 /**
- * What is to be proven of a pool by the nodes' switches.
+ * The generation or revision of a pool that every node must have installed and verified.
  *
- * @param pool name of the pool
- * @param generation this one or a later one; 0 leaves it to the revision
- * @param revision of the configuration that a generation must reflect; 0, without a generation, is the present one
+ * @param pool the pool name
+ * @param generation the minimum generation; 0 selects by revision
+ * @param revision the configuration revision that the generation must reflect; if both are 0, the current generation
  */
 public record AwaitedProof(String pool, long generation, long revision) {
-    /** Returns what proves a write. */
+    /** Returns the target at which a write has taken effect. */
     static AwaitedProof ofRevision(String pool, long revision) {
         return new AwaitedProof(pool, 0, revision);
     }
 
-    /** Returns the question, for an answer within the time. */
+    /** Returns a request that waits for the target for at most the given time. */
     WaitForGenerationRequest within(int millis) {
         return WaitForGenerationRequest.newBuilder()
                 .setPool(pool)
@@ -25,13 +25,13 @@ public record AwaitedProof(String pool, long generation, long revision) {
                 .build();
     }
 
-    /** Returns it in words, to go on a sentence. */
+    /** Returns a noun phrase for messages. */
     String words() {
         if (generation > 0) {
             return "generation %d of pool %s".formatted(generation, pool);
         }
         return revision > 0
                 ? "revision %d of pool %s".formatted(revision, pool)
-                : "the present generation of pool %s".formatted(pool);
+                : "the current generation of pool %s".formatted(pool);
     }
 }

@@ -13,9 +13,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** Reads committed changes page by page, each page from any node. */
+/** Reads committed changes page by page; any node can serve each page. */
 public final class ChangeFollower {
-    /** How long a node waits for a change. */
+    /** The time for which a node holds a request open while there is no change. */
     private static final Duration WAIT = Duration.ofSeconds(10);
 
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(500);
@@ -28,8 +28,8 @@ public final class ChangeFollower {
     /**
      * Creates a follower.
      *
-     * @param patience how long nobody may answer
-     * @param entries takes what one log entry changed
+     * @param patience the time for which the cluster may be unreachable
+     * @param entries receives the changes of each Raft log entry
      */
     ChangeFollower(ClusterClient control, Console console, Duration patience, Consumer<CommittedChange> entries) {
         this.control = control;
@@ -39,9 +39,9 @@ public final class ChangeFollower {
     }
 
     /**
-     * Shows all that the asked node still has.
+     * Prints all changes that the node still retains.
      *
-     * @param revision of the configuration at which it happened; empty is any
+     * @param revision prints only the changes at this configuration revision; empty prints all
      */
     public ExitCode history(Optional<Long> revision) {
         ListChangesResponse kept = control.read(stub -> stub.listChanges(ListChangesRequest.getDefaultInstance()));
@@ -58,10 +58,10 @@ public final class ChangeFollower {
     }
 
     /**
-     * Shows what comes; returns when nobody takes it any more.
+     * Prints changes as they are committed. Returns when the output is closed.
      *
-     * @param since index after which to begin; empty begins now
-     * @throws CommandFailure if a node refused, or none answered for too long
+     * @param since the Raft log index to start after; empty starts at the current index
+     * @throws CommandFailure if a node rejects the request, or no node responds within the timeout
      */
     public ExitCode live(OptionalLong since) {
         long after = since.isPresent()
@@ -76,7 +76,7 @@ public final class ChangeFollower {
         return ExitCode.YES;
     }
 
-    /** Asks until somebody answers. */
+    /** Retries until a node responds. */
     private ListChangesResponse next(long after) {
         var request = ListChangesRequest.newBuilder()
                 .setAfterIndex(after)
@@ -90,7 +90,7 @@ public final class ChangeFollower {
                 if (nobody.code() != ExitCode.UNKNOWN || !budget.remaining().isPositive()) {
                     throw nobody;
                 }
-                console.say("no node answers; trying again after index %d".formatted(after));
+                console.say("no node is responding; retrying from index %d".formatted(after));
                 LockSupport.parkNanos(BETWEEN_ATTEMPTS.toNanos());
             }
         }
@@ -107,7 +107,7 @@ public final class ChangeFollower {
                         .build();
     }
 
-    /** Returns whether it got there. */
+    /** Prints the changes. Returns false if the output is closed. */
     private boolean show(ListChangesResponse response) {
         response.getChangesList().forEach(entries);
         return console.flushed();

@@ -21,7 +21,7 @@ import io.quorumlb.proto.v1.WatchResponse;
 import java.time.Instant;
 import java.util.List;
 
-/** Writes committed changes, each event by itself: a line, or an object of its log entry with that event alone. */
+/** Prints committed changes, one event at a time: as a line, or as the log entry's object with only that event. */
 final class ChangeLines {
     private final Console console;
     private final OutputFormat format;
@@ -31,7 +31,7 @@ final class ChangeLines {
         this.format = format;
     }
 
-    /** Writes what one log entry changed. */
+    /** Prints the events of one Raft log entry. */
     void write(CommittedChange entry) {
         for (ClusterEvent event : entry.getChange().getEventsList()) {
             switch (format) {
@@ -62,7 +62,7 @@ final class ChangeLines {
         }
     }
 
-    /** Returns time, index, kind, object and what became of it. */
+    /** Returns the time, index, event type, object and change as one line. */
     private static String line(CommittedChange entry, ClusterEvent event) {
         String time = Instant.ofEpochMilli(entry.getAppliedMillis()).toString();
         return "%s %s %s%s"
@@ -73,7 +73,7 @@ final class ChangeLines {
                         revision(entry, event));
     }
 
-    /** Returns the number that the command which wrote it has shown; other entries do not change the configuration. */
+    /** Returns the revision that the writing command printed; empty for events that do not change the configuration. */
     private static String revision(CommittedChange entry, ClusterEvent event) {
         return switch (event.getEventCase()) {
             case SEGMENT, POOL, MEMBER, LISTENER, LOAD_BALANCER, TIMERS, GENERATION ->
@@ -124,7 +124,7 @@ final class ChangeLines {
                                                 event.getMaintenance().getMaintenance())
                                         : "has ended");
             case GATEWAY ->
-                "gateway segment %d, home %s: %s answers"
+                "gateway segment %d, preferred owner %s: now owned by %s"
                         .formatted(
                                 event.getGateway().getSegmentId(),
                                 event.getGateway().getHome(),
@@ -143,7 +143,8 @@ final class ChangeLines {
                                 event.getLoadBalancer().getLoadBalancer().getName(),
                                 word(event.getLoadBalancer().getKind()));
             case TIMERS -> timers(event.getTimers(), entry.getAppliedMillis());
-            case EVENT_NOT_SET -> "unknown - an event that this lbctl does not know: use one of the node's version";
+            case EVENT_NOT_SET ->
+                "unknown - this lbctl does not know the event type: use an lbctl of the same version as the node";
         };
     }
 
@@ -153,7 +154,7 @@ final class ChangeLines {
                 .formatted(
                         timed.getPool(),
                         timed.getMember(),
-                        phrases.isEmpty() ? "nothing is to happen by time" : String.join("; ", phrases));
+                        phrases.isEmpty() ? "no timers are pending" : String.join("; ", phrases));
     }
 
     private static String member(Member member, String what) {

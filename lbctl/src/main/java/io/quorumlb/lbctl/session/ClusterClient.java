@@ -24,17 +24,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The cluster as seen through a list of nodes: asks the one that answered last, and the next ones if it cannot be
- * reached. A write that may have been done is asked again under the same request id.
+ * Sends requests to a cluster with endpoint failover. It prefers the node that responded last. A write with an unknown
+ * outcome is retried on the next node with the same request ID.
  */
 final class ClusterClient implements AutoCloseable {
-    /** Longest wait for one node's greeting while others are left to ask. */
+    /** The maximum time to reach one node while other nodes remain to be tried. */
     private static final Duration CONNECT_LIMIT = Duration.ofMillis(1500);
 
-    /** What each node has for a question of a wait, however little is left of that: it may itself wait 2 s for a peer. */
+    /** The minimum time per node for a poll, even after the budget: a node may itself wait 2 s for a peer. */
     private static final Duration POLL_MIN = Duration.ofSeconds(3);
 
-    /** And at the most, while others are left to ask: a wait may take hours. */
+    /** The maximum time per node for a poll while other nodes remain to be tried: the budget may be hours. */
     private static final Duration POLL_MAX = Duration.ofSeconds(5);
 
     private final ClusterConnection connection;
@@ -43,7 +43,7 @@ final class ClusterClient implements AutoCloseable {
     private final Console console;
     private int first;
 
-    /** Creates the lines; nothing is sent yet. */
+    /** Creates the client without connecting. */
     ClusterClient(ClusterConnection connection, TimeBudget budget, Console console) {
         this.connection = connection;
         this.lines = connection.endpoints().stream()
@@ -54,38 +54,39 @@ final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * Reads.
+     * Sends a read request.
      *
-     * @throws CommandFailure if the node refused, or none answered within the budget
+     * @throws CommandFailure if a node rejects it, or no node responds within the budget
      */
     <R> R read(Function<ControlServiceBlockingStub, R> call) {
         return ask(call, Kind.READ, budget::remaining);
     }
 
     /**
-     * Reads with a time of its own, whatever is left of the budget.
+     * Sends a read request with its own timeout, regardless of the budget.
      *
-     * @param limit time for all nodes together
-     * @throws CommandFailure if the node refused, or none answered in time
+     * @param limit the total time for all nodes
+     * @throws CommandFailure if a node rejects it, or no node responds in time
      */
     <R> R readWithin(Duration limit, Function<ControlServiceBlockingStub, R> call) {
         return ask(call, Kind.READ, new TimeBudget(limit)::remaining);
     }
 
     /**
-     * Reads with as much time for each node as it may need to answer.
+     * Sends a read request with a timeout per node.
      *
-     * @param each time for one node
-     * @throws CommandFailure if the node refused, or none answered in time
+     * @param each the time for one node
+     * @throws CommandFailure if a node rejects it, or no node responds in time
      */
     <R> R readEach(Duration each, Function<ControlServiceBlockingStub, R> call) {
         return readWithin(each.multipliedBy(lines.size()), call);
     }
 
     /**
-     * Reads for a wait that asks again and again. Its last question may outlast the budget: a wait that runs out is no fault of the nodes.
+     * Sends one read request of a polling loop. The last poll may exceed the budget, so that an expired wait is not
+     * reported as a node failure.
      *
-     * @throws CommandFailure if the node refused, or none answered in time
+     * @throws CommandFailure if a node rejects it, or no node responds in time
      */
     <R> R poll(Function<ControlServiceBlockingStub, R> call) {
         Duration least = POLL_MIN.multipliedBy(lines.size());
@@ -94,9 +95,9 @@ final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * Writes.
+     * Sends a write request.
      *
-     * @throws CommandFailure if it was refused, could not be handed to any node, or its outcome is unknown
+     * @throws CommandFailure if it is rejected, reaches no node, or has an unknown outcome
      */
     <R> R write(Function<ControlServiceBlockingStub, R> call) {
         RequestIdentity identity = RequestIdentity.unique();
@@ -129,7 +130,9 @@ final class ClusterClient implements AutoCloseable {
                 }
                 case Refused<R>(var status) -> {
                     if (status.getCode() == Status.Code.UNAUTHENTICATED) {
-                        connection.withheld().ifPresent(why -> console.say("the certificate was not shown: it " + why));
+                        connection
+                                .withheld()
+                                .ifPresent(why -> console.say("the client certificate was not presented: it " + why));
                     }
                     throw StatusSentence.failure(status);
                 }
@@ -140,7 +143,7 @@ final class ClusterClient implements AutoCloseable {
                 }
             }
             if (left > 1) {
-                console.say("%s; asking the next node".formatted(failed.getLast()));
+                console.say("%s; trying the next node".formatted(failed.getLast()));
             }
         }
         throw nobodyAnswered(failed, outcome(kind, lost));
@@ -161,18 +164,17 @@ final class ClusterClient implements AutoCloseable {
     private static String outcome(Kind kind, boolean lost) {
         return switch (kind) {
             case READ, POLL -> "";
-            case WRITE ->
-                lost ? "the write may still be committed: look before you repeat it; " : "nothing was written; ";
+            case WRITE -> lost ? "the write may still be committed: check before you retry; " : "nothing was written; ";
         };
     }
 
     private CommandFailure nobodyAnswered(List<String> failed, String outcome) {
         String who = failed.isEmpty()
-                ? "no time was left of " + Age.exact(budget.limit().toMillis())
+                ? "timed out after " + Age.exact(budget.limit().toMillis())
                 : String.join(", ", failed);
         return new CommandFailure(
                 ExitCode.UNKNOWN,
-                "no node could answer: %s; %stry again, or name other nodes with --endpoints or %s"
+                "no node is available: %s; %sretry, or select other nodes with --endpoints or %s"
                         .formatted(who, outcome, GlobalOptions.ENDPOINTS_VARIABLE));
     }
 

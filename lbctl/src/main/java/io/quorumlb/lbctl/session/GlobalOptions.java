@@ -21,9 +21,9 @@ import picocli.CommandLine.Model.ISetter;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ScopeType;
 
-/** The options that every command takes, before or after the verb. */
+/** The options that every command accepts, before or after the verb. */
 public final class GlobalOptions {
-    /** Variable that names the endpoints when the option does not. */
+    /** The environment variable that lists the endpoints if {@code --endpoints} is absent. */
     public static final String ENDPOINTS_VARIABLE = "LBCTL_ENDPOINTS";
 
     private static final String CONTEXT_VARIABLE = "LBCTL_CONTEXT";
@@ -44,7 +44,7 @@ public final class GlobalOptions {
     private final Held<Duration> interval = Held.of(Duration.ofSeconds(2));
     private final Held<Boolean> help = Held.of(false);
 
-    /** What an option was given, or holds without that. */
+    /** The value of an option, or its default. */
     private static final class Held<V> implements IGetter, ISetter {
         private @Nullable V value;
 
@@ -65,13 +65,13 @@ public final class GlobalOptions {
         }
 
         @Override
-        @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // the form is picocli's
+        @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // picocli dictates the signature
         public <T> T get() {
             return (T) value;
         }
 
         @Override
-        @SuppressWarnings({"unchecked", "NullAway"}) // picocli gives what the option's type says, or null
+        @SuppressWarnings({"unchecked", "NullAway"}) // picocli passes a value of the option's type, or null
         public <T> T set(T given) {
             T before = (T) value;
             value = (V) given;
@@ -80,8 +80,8 @@ public final class GlobalOptions {
     }
 
     /**
-     * Returns the options for the model of a line. They are no annotations, as those of commands are: to read the first one takes as long
-     * as asking a node.
+     * Returns the picocli option specs. They are built in code because reading the first annotation takes as long as a
+     * request to a node.
      */
     public List<OptionSpec> specs() {
         return List.of(
@@ -89,55 +89,51 @@ public final class GlobalOptions {
                         endpoints,
                         "--endpoints",
                         "H:P,...",
-                        "JSON ports of nodes to ask; the next one if one cannot be reached. https://H:P is reached"
-                                + " over TLS, H:P too if a CA is given; unix:PATH is a socket. Default: LBCTL_ENDPOINTS,"
-                                + " the context's, the node of this machine by "
-                                + LocalNode.SOCKET
-                                + " if that may be opened, or "
-                                + ENDPOINTS_DEFAULT
-                                + "."),
+                        "HTTP API endpoints of the nodes, in failover order. https://H:P uses TLS, as does H:P if a CA is set; unix:PATH is a socket. Default: LBCTL_ENDPOINTS, then the context, then "
+                                + LocalNode.SOCKET + " if accessible, then " + ENDPOINTS_DEFAULT + "."),
                 text(
                         context,
                         "--context",
                         "NAME",
-                        "Use the settings of a context ('lbctl config'). Default: LBCTL_CONTEXT, or the current one."),
+                        "Saved connection to use (see 'lbctl config'). Default: LBCTL_CONTEXT, then the current context."),
                 text(
                         tlsCa,
                         "--tls-ca",
                         "FILE",
-                        "Certificates (PEM) that sign those of the nodes. Default: LBCTL_TLS_CA, or the context's."),
+                        "CA certificates (PEM) for verifying the nodes. Default: LBCTL_TLS_CA, then the context."),
                 text(
                         tlsCert,
                         "--tls-cert",
                         "FILE",
-                        "Certificate (PEM) that says who asks. Default: LBCTL_TLS_CERT, or the context's."),
-                text(tlsKey, "--tls-key", "FILE", "Its key (PEM). Default: LBCTL_TLS_KEY, or the context's."),
+                        "Client certificate (PEM). Default: LBCTL_TLS_CERT, then the context."),
+                text(
+                        tlsKey,
+                        "--tls-key",
+                        "FILE",
+                        "Client private key (PEM). Default: LBCTL_TLS_KEY, then the context."),
                 text(
                         tlsServerName,
                         "--tls-server-name",
                         "NAME",
-                        "Name in the nodes' certificates. Default: LBCTL_TLS_SERVER_NAME, the context's, or the"
-                                + " endpoint's."),
+                        "Host name expected in the nodes' certificates. Default: LBCTL_TLS_SERVER_NAME, then the context, then the endpoint's host."),
                 text(
                         tokenFile,
                         "--token-file",
                         "FILE",
-                        "File with a token that says who asks. Default: LBCTL_TOKEN_FILE, or the context's."),
+                        "File containing a bearer token. Default: LBCTL_TOKEN_FILE, then the context."),
                 time(
                         timeout,
                         "--timeout",
-                        "Time for the whole command, 1ms..24h. Default: 5s; 60s for commands that wait for the nodes, 11m for pool upgrade."),
+                        "Timeout for the whole command, 1ms..24h. Default: 5s; 60s for commands that wait for the nodes; 11m for pool upgrade."),
                 option(output, OutputFormat.class, "-o", "--output")
                         .paramLabel("FORMAT")
                         .description(
-                                "table, wide (lists with labels, revision and id), json (proto3 JSON of the response)"
-                                        + " or yaml (the same). Default: table.")
+                                "Output format: table, wide (adds labels, revision and ID), json (proto3 JSON of the response) or yaml. Default: table.")
                         .build(),
                 option(watch, boolean.class, "--watch")
-                        .description("Of commands that only show: show it again and again in place, until Ctrl-C; on a"
-                                + " terminal only.")
+                        .description("Refresh the output in place until Ctrl-C. Read-only commands on a terminal only.")
                         .build(),
-                time(interval, "--every", "Time between two looks with --watch, 1ms..24h. Default: 2s."),
+                time(interval, "--every", "Refresh interval for --watch, 1ms..24h. Default: 2s."),
                 option(help, boolean.class, "-h", "--help")
                         .usageHelp(true)
                         .description("Show this help.")
@@ -168,7 +164,7 @@ public final class GlobalOptions {
                 .build();
     }
 
-    /** Returns what the options say of how a cluster is reached. */
+    /** Returns the connection settings given as options. */
     ConnectionSettings given() {
         SortedMap<String, String> values = new TreeMap<>();
         endpoints.value().ifPresent(value -> values.put(ConnectionSettings.ENDPOINTS, value));
@@ -180,7 +176,7 @@ public final class GlobalOptions {
         return new ConnectionSettings(values);
     }
 
-    /** Returns the name of the context that option or variable ask for. */
+    /** Returns the context name from {@code --context} or the environment. */
     Optional<String> context(Map<String, String> environment) {
         return context.value()
                 .or(() -> Optional.of(environment.getOrDefault(CONTEXT_VARIABLE, ""))
@@ -188,9 +184,9 @@ public final class GlobalOptions {
     }
 
     /**
-     * Returns the way to the nodes to ask: options before variables before the context.
+     * Returns the connection to the cluster. Options override environment variables, which override the context.
      *
-     * @throws CommandFailure if one of them is malformed, or a file cannot be used
+     * @throws CommandFailure if a setting is malformed or a file is unusable
      */
     ClusterConnection connection(Map<String, String> environment) {
         ConnectionSettings options = given();
@@ -214,12 +210,12 @@ public final class GlobalOptions {
         return ClusterConnection.of(Endpoint.parseAll(text, origin), all);
     }
 
-    /** Returns the time for the whole command. */
+    /** Returns the timeout for the whole command. */
     Duration timeout() {
         return timeout(TIMEOUT_DEFAULT);
     }
 
-    /** Returns the time for the whole command, for one that has more of it unless somebody says how much. */
+    /** Returns the value of {@code --timeout}, or the given default. */
     Duration timeout(Duration otherwise) {
         return timeout.value().orElse(otherwise);
     }
@@ -229,12 +225,12 @@ public final class GlobalOptions {
         return timeout.value().isPresent();
     }
 
-    /** Returns how data is written. */
+    /** Returns the output format. */
     OutputFormat output() {
         return output.value().orElseThrow();
     }
 
-    /** Returns the time between two looks; empty to look once. */
+    /** Returns the refresh interval; empty without {@code --watch}. */
     Optional<Duration> interval() {
         return watch.value().equals(Optional.of(true)) ? interval.value() : Optional.empty();
     }

@@ -13,9 +13,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Reports the guards that hold back changes in the pools of a write, each one once per command. */
+/** Reports the guards that block changes in the pools affected by a write, each at most once per command. */
 final class GuardReport {
-    /** Per node; it may wait 2 s for the write's revision. */
+    /** The timeout per node; a node may wait 2 s for the write's revision. */
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
     private final Console console;
@@ -26,8 +26,8 @@ final class GuardReport {
     }
 
     /**
-     * Prints the holds that are new, and returns true if a guard holds back the configuration of one of the pools. The write
-     * is committed by now, so a failed check does not fail the command.
+     * Prints the holds not yet reported. Returns true if a guard blocks the configuration of one of the pools. The
+     * write is already committed, so a failed check does not fail the command.
      */
     boolean check(ClusterClient control, Collection<String> pools, long revision) {
         if (pools.isEmpty()) {
@@ -43,7 +43,7 @@ final class GuardReport {
                     .getHoldsList();
         } catch (CommandFailure e) {
             if (!e.sentence().contains(StatusSentence.UNKNOWN_CALL) && reported.add("")) {
-                console.say("could not check whether a guard holds the change back: 'lbctl status' shows it");
+                console.say("could not check whether a guard blocks the change: see 'lbctl status'");
             }
             return false;
         }
@@ -63,7 +63,7 @@ final class GuardReport {
                         guard,
                         hold.getDetail()));
         console.say(
-                "review it with 'lbctl pool plan %1$s'; let it pass with 'lbctl pool override %1$s --guard %2$s --generation %3$d'%4$s"
+                "review it with 'lbctl pool plan %1$s'; allow it with 'lbctl pool override %1$s --guard %2$s --generation %3$d'%4$s"
                         .formatted(
                                 hold.getPool(),
                                 guard,

@@ -9,19 +9,19 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits until the nodes have proven a pool's table, and tells who is missing whenever that changes. */
+/** Waits until every node has installed and verified a pool's table. Prints the pending nodes whenever they change. */
 final class InstallWait {
-    /** One call waits at most this long, so that progress is seen and another node can be asked. */
+    /** The maximum wait of one call, so that progress is printed and failover is possible. */
     private static final Duration SLICE = Duration.ofSeconds(1);
 
-    /** Added to a call's own time: the answer that names who is missing must get here. */
+    /** Added to the call's wait time, so that the response with the pending nodes can still arrive. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private final ClusterClient control;
     private final TimeBudget budget;
     private final Console console;
 
-    /** Creates the wait; it ends with the budget. */
+    /** Creates a wait that ends when the budget expires. */
     InstallWait(ClusterClient control, TimeBudget budget, Console console) {
         this.control = control;
         this.budget = budget;
@@ -29,18 +29,18 @@ final class InstallWait {
     }
 
     /**
-     * Returns the last answer: proven, or not proven when the budget had passed.
+     * Returns the last response: verified, or not verified when the budget expired.
      *
-     * @throws CommandFailure if nobody could say, or the node refused; a write stays committed
+     * @throws CommandFailure if no node responds or a node rejects the request; a preceding write stays committed
      */
     WaitForGenerationResponse await(AwaitedProof proof) {
         return await(proof, () -> false);
     }
 
     /**
-     * Waits as {@link #await(AwaitedProof)}, but prints no progress while a guard holds the change.
+     * Waits like {@link #await(AwaitedProof)}, but prints no progress while a guard blocks the change.
      *
-     * @param held checks for such a guard, and reports it
+     * @param held checks for such a guard and reports it
      */
     WaitForGenerationResponse await(AwaitedProof proof, BooleanSupplier held) {
         String told = "";
@@ -56,18 +56,18 @@ final class InstallWait {
                 console.say(now);
                 told = now;
             }
-            // A node that answers before its time is not asked in a busy loop.
+            // Avoid a busy loop if the node responds early.
             LockSupport.parkNanos(turn.remaining().toNanos());
         }
     }
 
-    /** Returns the state of the proof without waiting. */
+    /** Returns the current verification state without waiting. */
     WaitForGenerationResponse peek(AwaitedProof proof) {
         return ask(proof, Duration.ZERO);
     }
 
     private WaitForGenerationResponse ask(AwaitedProof proof, Duration slice) {
-        // 0 on the wire would mean the node's own default.
+        // 0 would select the node's default timeout.
         int millis = (int) Math.max(1, slice.toMillis());
         try {
             return control.readEach(slice.plus(GRACE), stub -> stub.waitForGeneration(proof.within(millis)));
@@ -77,7 +77,7 @@ final class InstallWait {
             }
             throw new CommandFailure(
                     ExitCode.UNKNOWN,
-                    "whether %s is installed is not known: %s".formatted(proof.words(), e.sentence()));
+                    "cannot determine whether %s is installed: %s".formatted(proof.words(), e.sentence()));
         }
     }
 }

@@ -10,16 +10,16 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /**
- * A list that comes in pages.
+ * A paginated list RPC.
  *
- * @param ask asks for the page of a token, empty for the first
- * @param next reads from a page the token of the next, empty if it was the last
- * @param joined puts a page behind others
+ * @param ask requests the page with a token; the empty token selects the first page
+ * @param next returns a page's next-page token, empty on the last page
+ * @param joined appends a page to the preceding ones
  */
 public record PagedList<R>(
         BiFunction<ControlServiceBlockingStub, String, R> ask, Function<R, String> next, BinaryOperator<R> joined) {
-    /** Returns a list whose pages are put together as messages are; each names the next one in its field next_page_token. */
-    @SuppressWarnings("unchecked") // a builder makes what it was made from
+    /** Returns a list whose pages are merged as protobuf messages. Each page must have a next_page_token field. */
+    @SuppressWarnings("unchecked") // toBuilder().build() preserves the message type
     public static <R extends Message> PagedList<R> of(
             BiFunction<ControlServiceBlockingStub, String, R> ask, Function<R, String> next) {
         return new PagedList<>(ask, next, (all, page) -> {
@@ -31,16 +31,16 @@ public record PagedList<R>(
         });
     }
 
-    /** Returns what is one page always. */
+    /** Returns a list for an RPC without pagination. */
     public static <R> PagedList<R> single(Function<ControlServiceBlockingStub, R> call) {
         return new PagedList<>((stub, _) -> call.apply(stub), _ -> "", (first, _) -> first);
     }
 
     /**
-     * Returns all pages as one.
+     * Fetches all pages and merges them.
      *
-     * @param read asks a node
-     * @throws CommandFailure if the pages do not end
+     * @param read sends one request
+     * @throws CommandFailure if a page token repeats
      */
     R all(UnaryRead<R> read) {
         R all = read.of(stub -> ask.apply(stub, ""));
@@ -48,13 +48,13 @@ public record PagedList<R>(
             String from = token;
             all = joined.apply(all, read.of(stub -> ask.apply(stub, from)));
             if (next.apply(all).equals(from)) {
-                throw new CommandFailure(ExitCode.UNKNOWN, "the node's list does not end; ask another node");
+                throw new CommandFailure(ExitCode.UNKNOWN, "the node repeated a page token; use another node");
             }
         }
         return all;
     }
 
-    /** How a node is asked one call. */
+    /** Sends one read request. */
     @FunctionalInterface
     interface UnaryRead<R> {
         R of(Function<ControlServiceBlockingStub, R> call);

@@ -10,15 +10,15 @@ import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.util.stream.Collectors;
 
 /**
- * Who has proven a generation, and who has not and why.
+ * Shows which nodes have verified a generation, and why the others have not.
  *
- * @param pool name of the pool
+ * @param pool the pool name
  */
 record ProofView(String pool) implements View<WaitForGenerationResponse> {
     @Override
     public void show(WaitForGenerationResponse proof, Page page) {
         Cell verdict = proof.getProven() ? new Cell("PROVEN", Cell.Tone.GOOD) : new Cell("NOT PROVEN", Cell.Tone.BAD);
-        String generation = proof.getGeneration() == 0 ? "not known" : Long.toString(proof.getGeneration());
+        String generation = proof.getGeneration() == 0 ? "unknown" : Long.toString(proof.getGeneration());
         page.line(verdict, new Cell(": pool %s, generation %s".formatted(pool, generation), Cell.Tone.PLAIN));
         Table table = new Table("NODE", "PROOF", "DETAIL");
         proof.getProvenByList()
@@ -33,7 +33,7 @@ record ProofView(String pool) implements View<WaitForGenerationResponse> {
         page.table(table);
     }
 
-    /** Returns what the command ends with: too few nodes that can be heard prove nothing, either way. */
+    /** Returns the exit code. If at most half of the nodes are reachable, the result is unknown. */
     static ExitCode exitCode(WaitForGenerationResponse proof) {
         if (proof.getProven()) {
             return ExitCode.YES;
@@ -46,14 +46,14 @@ record ProofView(String pool) implements View<WaitForGenerationResponse> {
         return reachable * 2 > nodes ? ExitCode.NO : ExitCode.UNKNOWN;
     }
 
-    /** Returns one line on an answer that is not yet the last. */
+    /** Returns a progress line for an intermediate response. */
     static String progress(WaitForGenerationResponse proof, AwaitedProof awaited) {
         String missing = proof.getMissingList().stream()
                 .map(node -> node.getReason().isEmpty()
                         ? node.getNode()
                         : "%s (%s)".formatted(node.getNode(), node.getReason()))
                 .collect(Collectors.joining(", "));
-        return "waiting for %s: proven by %d of %d%s"
+        return "waiting for %s: verified by %d of %d nodes%s"
                 .formatted(
                         awaited.words(),
                         proof.getProvenByCount(),

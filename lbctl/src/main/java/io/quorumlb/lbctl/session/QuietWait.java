@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Waits until a member gets nothing any more, by what the switches have counted. */
+/** Waits until the switches' counters show that a member receives no more packets. */
 final class QuietWait {
     private static final Duration QUIET = Duration.ofSeconds(30);
     private static final Duration PERIOD = Duration.ofSeconds(2);
@@ -29,7 +29,7 @@ final class QuietWait {
     private final TimeBudget budget;
     private final Console console;
 
-    /** Creates the wait; it ends with the budget. */
+    /** Creates a wait that ends when the budget expires. */
     QuietWait(ClusterClient control, TimeBudget budget, Console console) {
         this.control = control;
         this.budget = budget;
@@ -37,20 +37,20 @@ final class QuietWait {
     }
 
     /**
-     * Checks, before anything is written, that there is time to see it.
+     * Checks, before the write, that the timeout is long enough to observe the quiet period.
      *
-     * @throws CommandFailure if there is not
+     * @throws CommandFailure if it is too short
      */
     static void require(Duration timeout) {
         if (timeout.compareTo(QUIET.plus(PERIOD)) <= 0) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--wait gone: a member is gone when it has got nothing for %d s, and --timeout is %d s: give it time, for example --timeout 1h"
+                    "--wait gone needs %d s without packets, but --timeout is %d s: raise it, for example --timeout 1h"
                             .formatted(QUIET.toSeconds(), timeout.toSeconds()));
         }
     }
 
-    /** Returns yes once it is quiet, also in the pools that follow its own, no if the budget has passed before. */
+    /** Returns YES once the member is idle in its pool and in all linked pools, or NO if the budget expires first. */
     ExitCode await(String pool, String member) {
         List<String> pools = withFollowers(pool);
         long last = -1;
@@ -67,13 +67,13 @@ final class QuietWait {
                 silence = new TimeBudget(QUIET);
                 last = packets;
             } else if (!silence.remaining().isPositive()) {
-                console.say(
-                        "%s/%s has got nothing for %d s%s".formatted(pool, member, QUIET.toSeconds(), unknown(nodes)));
+                console.say("%s/%s has received no packets for %d s%s"
+                        .formatted(pool, member, QUIET.toSeconds(), unknown(nodes)));
                 return ExitCode.YES;
             }
             if (budget.remaining().compareTo(PERIOD) < 0) {
                 console.say(
-                        "%s/%s has got packets within the last %d s: it stays drained; wait longer with --timeout, or look at 'lbctl member stats %s'"
+                        "%s/%s received packets in the last %d s and remains drained; raise --timeout, or see 'lbctl member stats %s'"
                                 .formatted(pool, member, QUIET.toSeconds(), pool));
                 return ExitCode.NO;
             }
@@ -100,7 +100,7 @@ final class QuietWait {
                 .toList();
     }
 
-    /** Returns how many connections the switches have heard since the drain that have not ended. */
+    /** Describes the open connections on which the switches have seen packets since the drain. */
     private static String left(List<NodeCounters> nodes, String member) {
         SortedMap<String, Long> byNode = new TreeMap<>();
         nodes.forEach(node -> node.getLeavingList().stream()
@@ -108,7 +108,7 @@ final class QuietWait {
                 .forEach(of -> byNode.merge(node.getNode(), of.getConnections(), Long::sum)));
         long connections = byNode.values().stream().mapToLong(Long::longValue).sum();
         return connections == 0
-                ? "no connection that has talked since"
+                ? "no connections active since the drain"
                 : "%d connection%s on %d node%s"
                         .formatted(
                                 connections, connections == 1 ? "" : "s", byNode.size(), byNode.size() == 1 ? "" : "s");
@@ -116,7 +116,7 @@ final class QuietWait {
 
     private static String talk(List<Count> sent, Duration silence) {
         return silence.compareTo(PERIOD) > 0
-                ? "quiet for %d s".formatted(silence.toSeconds())
+                ? "idle for %d s".formatted(silence.toSeconds())
                 : "%.0f packets/s"
                         .formatted(sent.stream()
                                 .mapToDouble(Count::getPacketsPerSecond)
@@ -131,13 +131,13 @@ final class QuietWait {
                 .toList();
     }
 
-    /** A node that does not answer may still send. */
+    /** Names the nodes that did not respond; they may still be forwarding to the member. */
     private static String unknown(List<NodeCounters> nodes) {
         String silent = nodes.stream()
                 .filter(node -> !node.getAnswered())
                 .map(NodeCounters::getNode)
                 .distinct()
                 .collect(Collectors.joining(", "));
-        return silent.isEmpty() ? "" : ", as far as is known: %s did not answer".formatted(silent);
+        return silent.isEmpty() ? "" : " on the nodes that responded; no response from %s".formatted(silent);
     }
 }

@@ -12,7 +12,7 @@ import io.quorumlb.lbctl.run.TimeBudget;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Shows an answer again and again in the same place of a terminal. */
+/** Redraws a response in place on a terminal, for {@code --watch}. */
 final class RepeatedView {
     private static final String CLEAR = "\u001b[2J";
     private static final String HOME = "\u001b[H";
@@ -28,16 +28,16 @@ final class RepeatedView {
     }
 
     /**
-     * Asks and shows until the process is ended; while nobody answers, what is there stays.
+     * Polls and redraws until the process ends. The last output stays on screen while no node responds.
      *
-     * @throws CommandFailure if this is no terminal, another form than the table is asked for, or a node refuses
+     * @throws CommandFailure if the output is not a terminal, the format is not a table, or a node rejects the request
      */
     <R extends Message> R show(PagedList<R> list, View<? super R> view) {
         if (options.output() != OutputFormat.TABLE && options.output() != OutputFormat.WIDE) {
-            throw usage("--watch shows tables only: leave out --output, or --watch");
+            throw usage("--watch supports only table output: remove --output or --watch");
         }
         if (!console.terminal()) {
-            throw usage("--watch redraws a terminal, and the output is none: repeat the command, or use lbctl watch");
+            throw usage("--watch requires a terminal: repeat the command instead, or use 'lbctl watch'");
         }
         Duration interval = options.interval().orElseThrow();
         try (var control = new ClusterClient(
@@ -57,7 +57,7 @@ final class RepeatedView {
         }
     }
 
-    /** Writes over what is there, line by line: a cleared screen would flicker. */
+    /** Overwrites the screen line by line, because clearing it would flicker. */
     private <R extends Message> void draw(R response, View<? super R> view) {
         Page page = new Page(
                 new Palette(console.colour()),

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Waits until members take traffic on every node, and says what keeps them from it whenever that changes. */
+/** Waits until members receive traffic on every node. Prints the blocking reason whenever it changes. */
 final class ServingWait {
     private static final Duration PERIOD = Duration.ofMillis(500);
 
@@ -28,9 +28,9 @@ final class ServingWait {
     private final Console console;
 
     /**
-     * Creates the wait; it ends with the budget.
+     * Creates a wait that ends when the budget expires.
      *
-     * @param extension returns by how much to extend the budget, given the time that a member needs to pass its probes
+     * @param extension maps the time that a member needs to pass its probes to an extension of the budget
      */
     ServingWait(ClusterClient control, TimeBudget budget, Console console, UnaryOperator<Duration> extension) {
         this.extension = extension;
@@ -40,12 +40,15 @@ final class ServingWait {
         this.console = console;
     }
 
-    /** Returns yes once all serve, no if one does not within the budget or will not by itself, unknown if no time is left to ask for all. */
+    /**
+     * Returns YES once all members serve. Returns NO if a member does not serve within the budget or cannot without an
+     * operator, and UNKNOWN if the budget expires before all members are checked.
+     */
     ExitCode await(List<MemberPath> members) {
         for (MemberPath member : members) {
             if (!member.equals(members.getFirst()) && !budget.remaining().isPositive()) {
                 console.say(
-                        "no time was left to see whether %s and those after it serve: wait longer with --timeout, or look at 'lbctl member list'"
+                        "timed out before checking whether %s and the remaining members are serving: raise --timeout, or see 'lbctl member list'"
                                 .formatted(member));
                 return ExitCode.UNKNOWN;
             }
@@ -71,7 +74,7 @@ final class ServingWait {
             budget = initial.plus(extension.apply(
                     Duration.ofMillis(found.getMonitor().getIntervalMillis()).multipliedBy(found.getRise())));
             boolean last = budget.remaining().compareTo(PERIOD) < 0;
-            String reason = "%s does not serve%s: %s%s"
+            String reason = "%s is not serving%s: %s%s"
                     .formatted(member, staysOut(found) ? "" : " yet", found.getRulingDetail(), lastFailure(found));
             if (!reason.equals(told) && (last || !isNew(found))) {
                 console.say(reason);
@@ -81,7 +84,7 @@ final class ServingWait {
                 return ExitCode.NO;
             }
             if (last) {
-                console.say("it may serve later: wait longer with --timeout, or look at 'lbctl member explain %s'"
+                console.say("the member may serve later: raise --timeout, or see 'lbctl member explain %s'"
                         .formatted(member));
                 return ExitCode.NO;
             }
@@ -94,12 +97,12 @@ final class ServingWait {
                 new InstallWait(control, budget, console).await(new AwaitedProof(member.pool(), generation, 0));
         console.say(
                 proof.getProven()
-                        ? "%s serves, on %d nodes".formatted(member, proof.getProvenByCount())
+                        ? "%s is serving on %d nodes".formatted(member, proof.getProvenByCount())
                         : ProofView.progress(proof, new AwaitedProof(member.pool(), generation, 0)));
         return ProofView.exitCode(proof);
     }
 
-    /** Returns true if an operator wants the member to take nothing: time does not change that. */
+    /** Returns true if an operator has taken the member out of traffic, so that waiting is pointless. */
     private static boolean staysOut(ExplainMemberResponse found) {
         return switch (found.getRuling()) {
             case RULING_GONE, RULING_DRAINED, RULING_WEIGHT_ZERO, RULING_CEILING_ZERO, RULING_HELD_DOWN -> true;
@@ -107,7 +110,7 @@ final class ServingWait {
         };
     }
 
-    /** Its first probes are under way: that is no reason. */
+    /** Returns true while the member's first probes are pending, which is not worth reporting. */
     private static boolean isNew(ExplainMemberResponse found) {
         return found.getRuling() == Ruling.RULING_NO_MAJORITY
                 && lastFailure(found).isEmpty();

@@ -35,7 +35,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** One run of one command: its options, the cluster it talks to and where it writes. */
+/** One invocation of a command: its options, its cluster connection and its console. */
 public final class Session {
     private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(500);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
@@ -49,19 +49,19 @@ public final class Session {
     private Duration requestTime = Duration.ZERO;
     private Duration waitTime = Duration.ZERO;
 
-    /** Creates the session; options are read when the command runs, after they are parsed. */
+    /** Creates the session. The options are read only when the command runs, after parsing. */
     public Session(GlobalOptions options, Console console) {
         this.options = options;
         this.console = console;
         this.guards = new GuardReport(console);
     }
 
-    /** Extends the default timeout of requests, for a large one; {@code --timeout} still takes precedence. */
+    /** Extends the default request timeout, for a large request. {@code --timeout} takes precedence. */
     public void allowLongerRequests(Duration extra) {
         requestTime = extra;
     }
 
-    /** Extends the default timeout of waits, for a slow operation; {@code --timeout} still takes precedence. */
+    /** Extends the default wait timeout, for a slow operation. {@code --timeout} takes precedence. */
     public void allowLongerWaits(Duration extra) {
         waitTime = extra;
     }
@@ -74,12 +74,14 @@ public final class Session {
         return new TimeBudget(options.timeout(WAIT_DEFAULT.plus(requestTime).plus(waitTime)));
     }
 
-    /** Asks, shows the answer and returns it. */
+    /** Sends a read request, prints the response and returns it. */
     public <R extends Message> R show(Function<ControlServiceBlockingStub, R> call, View<? super R> view) {
         return showAll(PagedList.single(call), view);
     }
 
-    /** Asks for a comparison and shows it. Status 1 says that the two differ, so a refusal ends with 2, as it does with diff(1). */
+    /**
+     * Requests a comparison and prints it. As with diff(1), exit code 1 means "different", so a rejection exits with 2.
+     */
     public <R extends Message> R compare(Function<ControlServiceBlockingStub, R> call, View<? super R> view) {
         try {
             return show(call, view);
@@ -88,7 +90,7 @@ public final class Session {
         }
     }
 
-    /** Asks for all pages of a list, shows them as one answer and returns it. */
+    /** Fetches all pages of a list, prints them as one response and returns it. */
     public <R extends Message> R showAll(PagedList<R> list, View<? super R> view) {
         if (options.interval().isPresent()) {
             return new RepeatedView(console, options).show(list, view);
@@ -101,11 +103,11 @@ public final class Session {
     }
 
     /**
-     * Reads objects, asks for them otherwise as one change, and shows what was changed. It is refused if somebody else has changed the
-     * configuration meanwhile.
+     * Reads objects, applies their modified form as one revision and prints the changes. The write is rejected if
+     * another client changed the configuration in between.
      *
-     * @param revision reads from the answer the revision of the configuration that it shows
-     * @param wanted puts into a site how the objects should be
+     * @param revision returns the configuration revision of the read response
+     * @param wanted adds the desired objects to a manifest
      */
     public <R extends Message> ExitCode change(
             Function<ControlServiceBlockingStub, R> read,
@@ -127,17 +129,17 @@ public final class Session {
     }
 
     /**
-     * A write and how people see its answer.
+     * A write request and the view of its response.
      *
-     * @param call makes it
-     * @param view shows the answer
+     * @param call sends the request
+     * @param view prints the response
      */
     public record Write<W>(Function<ControlServiceBlockingStub, W> call, View<? super W> view) {}
 
     /**
-     * Reads, writes what follows from it, and shows the answer.
+     * Reads, derives a write from the response, sends it and prints the result.
      *
-     * @param wanted makes the write of what was read
+     * @param wanted builds the write from the read response
      */
     public <R extends Message, W extends Message> ExitCode readAndWrite(
             Function<ControlServiceBlockingStub, R> read, Function<R, Write<W>> wanted) {
@@ -148,40 +150,40 @@ public final class Session {
         }
     }
 
-    /** Shows what was computed here; asks nobody. */
+    /** Prints a locally computed response without contacting the cluster. */
     public <R extends Message> void print(R response, View<? super R> view) {
         output().print(response, view);
     }
 
-    /** Returns what the options say of how a cluster is reached. */
+    /** Returns the connection settings given as options. */
     public ConnectionSettings given() {
         return options.given();
     }
 
-    /** Returns the contexts that are kept. */
+    /** Returns the saved contexts. */
     public Contexts contexts() {
         return ContextFile.read(console.environment());
     }
 
-    /** Returns the name of the context that is asked for, or else the current one. */
+    /** Returns the name of the selected context, or else that of the current one. */
     public Optional<String> context(Contexts contexts) {
         return options.context(console.environment()).or(contexts::current);
     }
 
-    /** Keeps the contexts, and says where. */
+    /** Saves the contexts and reports the file name. */
     public void keep(Contexts contexts, String done) {
         console.say("%s in %s".formatted(done, ContextFile.write(contexts, console.environment())));
     }
 
-    /** Writes text out as it is. */
+    /** Prints text to standard output unchanged. */
     public void copy(String text) {
         console.out().print(text);
     }
 
     /**
-     * Writes and shows nothing.
+     * Sends a write request without printing the response.
      *
-     * @param limit for all nodes together, unless {@code --timeout} says it
+     * @param limit the total time for all nodes, unless {@code --timeout} is set
      */
     public <R extends Message> R writeSilently(Duration limit, Function<ControlServiceBlockingStub, R> call) {
         try (ClusterClient control = connect(new TimeBudget(options.timeout(limit)))) {
@@ -189,7 +191,7 @@ public final class Session {
         }
     }
 
-    /** Writes, shows the answer, and returns what the command ends with. */
+    /** Sends a write request, prints the response and returns the exit code. */
     public <R extends Message> ExitCode write(Function<ControlServiceBlockingStub, R> call, View<? super R> view) {
         try (ClusterClient control = connect(requestBudget())) {
             output().print(control.write(call), view);
@@ -198,10 +200,10 @@ public final class Session {
     }
 
     /**
-     * Writes, shows the response, and reports the guards that hold back changes in the affected pools.
+     * Sends a write request, prints the response and reports the guards that block changes in the affected pools.
      *
-     * @param pools reads their names from the response
-     * @return true if a guard keeps the configuration of one of them from taking effect
+     * @param pools returns the names of the affected pools
+     * @return true if a guard prevents the configuration of one of those pools from taking effect
      */
     public <R extends Message> boolean writeAndCheckGuards(
             Function<ControlServiceBlockingStub, R> call,
@@ -215,7 +217,10 @@ public final class Session {
         }
     }
 
-    /** Writes as {@link #writeProvable(WaitLevel, Function, String, Function, String, View)}; shows what was done. */
+    /**
+     * Writes like {@link #writeProvable(WaitLevel, Function, String, Function, String, View)} and prints a summary
+     * line.
+     */
     public <R extends Message> ExitCode writeProvable(
             WaitLevel level,
             Function<ControlServiceBlockingStub, R> call,
@@ -231,7 +236,7 @@ public final class Session {
                 (response, page) -> page.line("%s, revision %d".formatted(done, revision.apply(response))));
     }
 
-    /** Writes and waits as far as the level asks for; without a proof to wait for it shows the answer. */
+    /** Sends a write request and waits for the given level. Prints the response if the level needs no verification. */
     public <R extends Message> ExitCode writeProvable(
             WaitLevel level,
             Function<ControlServiceBlockingStub, R> call,
@@ -249,29 +254,30 @@ public final class Session {
     }
 
     /**
-     * Writes, waits until the nodes have proven what was written, and shows who has.
+     * Sends a write request, waits until the nodes have verified it and prints the state of each node.
      *
-     * @param pool name of the pool whose generation is the proof
-     * @param revision reads the revision of the write from its answer
-     * @param done says what was written, for people
+     * @param pool the pool whose generation must reflect the write
+     * @param revision returns the revision of the write
+     * @param done a summary of the write, for the user
      */
     private <R extends Message> ExitCode writeAndProve(
             Function<ControlServiceBlockingStub, R> call, String pool, Function<R, Long> revision, String done) {
         TimeBudget budget = waitBudget();
-        // The write keeps the short timeout, so that a silent node is given up soon.
+        // The write keeps the short timeout, so that an unresponsive node is skipped quickly.
         try (ClusterClient control = connect(requestBudget())) {
             long written = revision.apply(control.write(call));
-            console.say("%s, committed with revision %d".formatted(done, written));
+            console.say("%s, committed as revision %d".formatted(done, written));
             return prove(control, budget, AwaitedProof.ofRevision(pool, written));
         }
     }
 
     /**
-     * Writes, shows the answer, waits until the nodes have proven what was written of each pool, and shows who has.
+     * Sends a write request, prints the response, waits until the nodes have verified each affected pool and prints the
+     * state of each node.
      *
-     * @param pools reads from the answer the names of the pools whose generations are the proof
-     * @param members reads from it whose traffic to wait for as well
-     * @param revision reads the revision of the write from its answer
+     * @param pools returns the pools whose generations must reflect the write
+     * @param members returns the members that must also be serving
+     * @param revision returns the revision of the write
      */
     public <R extends Message> ExitCode writeAndProveAll(
             Function<ControlServiceBlockingStub, R> call,
@@ -293,7 +299,7 @@ public final class Session {
         }
     }
 
-    /** Waits until the nodes have proven a pool's table, and shows who has. */
+    /** Waits until the nodes have verified a pool's table and prints the state of each node. */
     public ExitCode prove(AwaitedProof awaited) {
         TimeBudget budget = waitBudget();
         try (ClusterClient control = connect(budget)) {
@@ -316,7 +322,7 @@ public final class Session {
                             proof,
                             (_, page) -> page.line(
                                     new Cell("NOT PROVEN", Cell.Tone.BAD),
-                                    Cell.of(": pool %s, a guard holds the change back".formatted(awaited.pool()))));
+                                    Cell.of(": pool %s, a guard blocks the change".formatted(awaited.pool()))));
         } else {
             output().print(proof, new ProofView(awaited.pool()));
         }
@@ -327,12 +333,12 @@ public final class Session {
         return new ServingWait(control, budget, console, probing -> options.hasTimeout() ? Duration.ZERO : probing);
     }
 
-    /** Checks that {@link #awaitQuiet} has time enough. */
+    /** Checks that the timeout is long enough for {@link #awaitQuiet}. */
     public void requireTimeForQuiet() {
         QuietWait.require(options.timeout());
     }
 
-    /** Waits until no node has sent anything to a member for a while, and says so. */
+    /** Waits until no node has forwarded a packet to the member for the quiet period, and reports the result. */
     public ExitCode awaitQuiet(String pool, String member) {
         TimeBudget budget = waitBudget();
         try (ClusterClient control = connect(budget)) {
@@ -340,7 +346,7 @@ public final class Session {
         }
     }
 
-    /** Waits until members take traffic on every node, and says so. */
+    /** Waits until the members receive traffic on every node, and reports the result. */
     public ExitCode awaitServing(List<MemberPath> members) {
         TimeBudget budget = waitBudget();
         try (ClusterClient control = connect(budget)) {
@@ -349,11 +355,11 @@ public final class Session {
     }
 
     /**
-     * Asks again and again, whatever nodes do not answer meanwhile, and returns the last answer.
+     * Polls until a condition holds or the time is up, tolerating unreachable nodes, and returns the last response.
      *
-     * @param limit how long, unless {@code --timeout} says it
-     * @param ended looks at each answer, and says whether it is the last
-     * @throws CommandFailure if a node refused, or none has ever answered
+     * @param limit the total time, unless {@code --timeout} is set
+     * @param ended returns true for the response that ends the polling
+     * @throws CommandFailure if a node rejects the request, or no node responds until the time is up
      */
     public <R extends Message> R askUntil(
             Duration limit, Function<ControlServiceBlockingStub, R> call, Predicate<R> ended) {
@@ -371,7 +377,7 @@ public final class Session {
                     if (nobody.code() != ExitCode.UNKNOWN || budget.remaining().compareTo(BETWEEN_QUESTIONS) < 0) {
                         throw nobody;
                     }
-                    console.say("no node answers; trying again");
+                    console.say("no node is responding; retrying");
                 }
                 if (last.isPresent() && budget.remaining().compareTo(BETWEEN_QUESTIONS) < 0) {
                     return last.get();
@@ -381,19 +387,19 @@ public final class Session {
         }
     }
 
-    /** Asks and shows nothing. */
+    /** Sends a read request without printing the response. */
     public <R extends Message> R ask(Function<ControlServiceBlockingStub, R> call) {
         return read(PagedList.single(call));
     }
 
-    /** Asks for all pages of a list and shows nothing. */
+    /** Fetches all pages of a list without printing them. */
     public <R extends Message> R read(PagedList<R> list) {
         try (ClusterClient control = connect(requestBudget())) {
             return list.all(control::read);
         }
     }
 
-    /** Follows committed changes and writes what each log entry changed as it comes. */
+    /** Follows committed changes and prints the events of each Raft log entry as they arrive. */
     public ExitCode follow(Function<ChangeFollower, ExitCode> work) {
         try (ClusterClient control = connect(requestBudget())) {
             var lines = new ChangeLines(console, options.output());
@@ -401,19 +407,19 @@ public final class Session {
         }
     }
 
-    /** Tells people something beside the answer. */
+    /** Prints a message to standard error. */
     public void say(String sentence) {
         console.say(sentence);
     }
 
-    /** Returns the progress of work that is done here. */
+    /** Returns a progress indicator for local work. */
     public Progress progress(String what) {
         return new Progress(console, what);
     }
 
     private ClusterClient connect(TimeBudget budget) {
         if (options.interval().isPresent()) {
-            throw new CommandFailure(ExitCode.USAGE, "--watch is for commands that only show: leave it out here");
+            throw new CommandFailure(ExitCode.USAGE, "--watch applies only to read-only commands: remove it");
         }
         return new ClusterClient(options.connection(console.environment()), budget, console);
     }

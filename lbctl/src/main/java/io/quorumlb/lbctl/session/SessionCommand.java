@@ -2,14 +2,14 @@ package io.quorumlb.lbctl.session;
 
 import io.quorumlb.lbctl.run.ExitCode;
 
-/** What a command line leads to: picocli fills in its options, then it runs. */
+/** An lbctl command. picocli sets its options before it runs. */
 @FunctionalInterface
 public interface SessionCommand {
     /**
      * Runs the command.
      *
-     * @return what the process ends with
-     * @throws io.quorumlb.lbctl.run.CommandFailure if it could not be done
+     * @return the exit code of the process
+     * @throws io.quorumlb.lbctl.run.CommandFailure if the command fails
      */
     ExitCode run(Session session);
 }

@@ -1,4 +1,4 @@
-/** One run of one command: its options, the cluster it asks, what it waits for. */
+/** One invocation of a command: its options, its cluster connection and its waits. */
 @NullMarked
 package io.quorumlb.lbctl.session;
 

@@ -4,9 +4,9 @@ import io.quorumlb.consensus.machine.Applied;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 
-/** How a committed command changes the state; the product's is {@code StateMachine::apply}. */
+/** Applies a committed command to the state. Production uses {@code StateMachine::apply}. */
 @FunctionalInterface
 public interface Applier {
-    /** Returns the state after the command and what became of it. */
+    /** Returns the new state and the command's outcome. */
     Applied apply(ClusterState state, Command command);
 }

@@ -7,19 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a replica of the model log has written; survives the process. Every write is done at once and whole. */
+/** The persistent state of a simulated replica, which survives its process. Every write is immediate and atomic. */
 final class Disk {
     private long term;
     private Optional<NodeId> vote = Optional.empty();
     private boolean voter;
     private Snapshot snapshot = Snapshot.NONE;
-    /** Entries up to here are gone; a snapshot holds them. */
+    /** Entries up to this index are purged and covered by the snapshot. */
     private long baseIndex;
 
     private long baseTerm;
     private final List<Entry> entries = new ArrayList<>();
 
-    /** An empty disk; that of a node which voted before must not vote until it is readmitted. */
+    /** Creates empty storage. A node that voted before must not vote again until it is readmitted. */
     Disk(boolean voter) {
         this.voter = voter;
     }
@@ -61,7 +61,7 @@ final class Disk {
         return entries.get((int) (index - baseIndex - 1));
     }
 
-    /** Returns a copy of at most so many entries from an index on. */
+    /** Returns a copy of at most {@code most} entries, starting at an index. */
     List<Entry> from(long index, int most) {
         int start = (int) (index - baseIndex - 1);
         return List.copyOf(entries.subList(start, Math.min(entries.size(), start + most)));
@@ -87,7 +87,10 @@ final class Disk {
         entries.add(entry);
     }
 
-    /** Returns the first index at which entries behind an index differ from those here. */
+    /**
+     * Returns the first index at which the given entries, placed after {@code previousIndex}, conflict with the stored
+     * ones.
+     */
     Optional<Long> firstConflict(long previousIndex, List<Entry> more) {
         for (int i = 0; i < more.size(); i++) {
             long index = previousIndex + 1 + i;
@@ -101,7 +104,7 @@ final class Disk {
         return Optional.empty();
     }
 
-    /** Writes entries behind an index; what is there already stays, what differs goes with all behind it. */
+    /** Writes entries after an index. Matching entries stay; a conflicting entry is removed with all that follow it. */
     void write(long previousIndex, List<Entry> more) {
         long index = previousIndex;
         for (Entry entry : more) {
@@ -118,13 +121,13 @@ final class Disk {
         }
     }
 
-    /** Keeps a snapshot of the own state and purges entries long before it. */
+    /** Stores a snapshot of the local state and purges all but the last entries before it. */
     void snapshotTaken(Snapshot taken, long kept) {
         snapshot = taken;
         purge(taken.index() - kept);
     }
 
-    /** Takes a leader's snapshot in place of entries. */
+    /** Replaces entries with a snapshot from the leader. */
     void snapshotInstalled(Snapshot installed) {
         snapshot = installed;
         if (installed.index() <= lastIndex() && termAt(installed.index()) == installed.term()) {

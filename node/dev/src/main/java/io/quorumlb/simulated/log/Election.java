@@ -6,23 +6,26 @@ import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** How a replica of the model log comes to vote, and to stand: after a silence, and only if a trial promises success. */
+/**
+ * Leader election for a simulated replica: it grants votes, and starts an election after a timeout if a pre-vote
+ * succeeds.
+ */
 final class Election {
-    /** What an election needs of the replica. */
+    /** The replica operations that an election needs. */
     interface Host {
         void send(NodeId to, LogMessage message);
 
         void sendAll(LogMessage message);
 
-        /** Returns how many votes win. */
+        /** Returns the number of votes needed to win. */
         int needed();
 
         boolean leads();
 
-        /** Nobody is known to lead in the disk's term. */
+        /** Called when no leader is known in the current term. */
         void leaderless();
 
-        /** A quorum has voted for this node. */
+        /** Called when a quorum has voted for this node. */
         void elected();
     }
 
@@ -53,13 +56,13 @@ final class Election {
         this.host = host;
     }
 
-    /** Begins to watch for silence. */
+    /** Starts the election timer. */
     void start() {
         expectLeader();
         timer();
     }
 
-    /** Waits for a leader for another timeout. */
+    /** Restarts the election timeout with a new random duration. */
     void expectLeader() {
         long min = settings.electionMin().toNanos();
         long spread = settings.electionMax().toNanos() - min;
@@ -78,14 +81,14 @@ final class Election {
         });
     }
 
-    /** Notes a message of the leader. */
+    /** Records a message from the leader. */
     void leaderHeard() {
         heardLeader = true;
         heardLeaderNanos = process.now();
         expectLeader();
     }
 
-    /** Ends what was under way. */
+    /** Abandons the election in progress. */
     void end() {
         stage = Stage.NONE;
     }
@@ -103,7 +106,7 @@ final class Election {
         }
     }
 
-    /** Asks for votes in the next term. */
+    /** Requests votes in the next term. */
     void stand() {
         heardLeader = false;
         stage = Stage.VOTE;
@@ -117,7 +120,7 @@ final class Election {
         count();
     }
 
-    /** Stands because the leader asks for it; not while an election is under way here. */
+    /** Starts an election at the leader's request, unless one is already in progress. */
     void takeOver() {
         if (stage == Stage.NONE && !host.leads() && disk.voter()) {
             stand();
@@ -135,7 +138,7 @@ final class Election {
                 host.elected();
             }
             case NONE -> {
-                // A vote that comes too late.
+                // The vote arrived too late.
             }
         }
     }

@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 
-/** What a replica knows to be committed, and the state as far as it has applied that: in order, a moment later. */
+/** Tracks a replica's commit index and applies the committed entries in order, after a short random delay. */
 final class EntryApplication {
-    /** Hears of every entry that was applied. */
+    /** Receives each applied entry. */
     @FunctionalInterface
     interface Listener {
-        /** Gets the index of the entry and what became of its command, if it had one. */
+        /** Receives the entry's index and, if it had a command, the outcome. */
         void applied(long index, Optional<Outcome> outcome);
     }
 
@@ -66,14 +66,14 @@ final class EntryApplication {
         return state;
     }
 
-    /** Publishes what a snapshot on the disk holds. */
+    /** Publishes the state of the stored snapshot. */
     void start() {
         if (applied > 0) {
             consumer.accept(new LogEvent.Advanced(applied, state));
         }
     }
 
-    /** Takes entries up to an index as committed and applies them soon. */
+    /** Advances the commit index and schedules the entries to be applied. */
     void commit(long index) {
         committed = Math.max(committed, index);
         if (!scheduled && applied < committed) {
@@ -104,7 +104,7 @@ final class EntryApplication {
         }
     }
 
-    /** Takes a leader's snapshot if it holds more than is known to be committed. */
+    /** Installs a leader's snapshot if it is ahead of the commit index. */
     void install(Snapshot snapshot) {
         if (snapshot.index() > committed) {
             disk.snapshotInstalled(snapshot);
@@ -116,7 +116,7 @@ final class EntryApplication {
         }
     }
 
-    /** Does something once an index is applied, at once if it is. */
+    /** Runs an action once an index is applied, immediately if it already is. */
     void whenApplied(long index, Runnable then) {
         waiters.add(new Waiter(index, then));
         reached();

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.PriorityQueue;
 
-/** Virtual time as a queue of tasks: the time of the next task is the next time. */
+/** Virtual time as a task queue: the clock jumps to the due time of the next task. */
 public final class EventQueue implements VirtualTime {
     private record Due(long atNanos, long number, Runnable task) {}
 
@@ -22,7 +22,7 @@ public final class EventQueue implements VirtualTime {
     @Override
     public void after(Duration delay, Runnable task) {
         if (delay.isNegative()) {
-            throw new IllegalArgumentException("a task cannot be due %s ago".formatted(delay.negated()));
+            throw new IllegalArgumentException("negative delay: the task was due %s ago".formatted(delay.negated()));
         }
         number++;
         queue.add(new Due(nowNanos + delay.toNanos(), number, task));
@@ -44,7 +44,7 @@ public final class EventQueue implements VirtualTime {
         return Optional.ofNullable(queue.peek()).map(next -> Duration.ofNanos(next.atNanos() - nowNanos));
     }
 
-    /** Runs everything that is due within a time. */
+    /** Advances the clock by a duration and runs all tasks that become due. */
     public void run(Duration time) {
         long end = nowNanos + time.toNanos();
         while (!queue.isEmpty() && queue.element().atNanos() <= end) {

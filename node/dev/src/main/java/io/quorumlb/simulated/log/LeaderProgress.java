@@ -16,22 +16,22 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** What a leader of the model log knows as long as it leads. */
+/** The volatile state of a simulated leader for one term. */
 final class LeaderProgress {
-    /** What the leader knows of one follower. */
+    /** The replication progress of one follower. */
     static final class Progress {
-        /** Highest index that the follower is known to hold as the leader does. */
+        /** The highest index known to match the leader's log. */
         private long match;
-        /** Where the next message begins. */
+        /** The index of the next entry to send. */
         private long next;
-        /** True once the follower's log was found to fit. */
+        /** True once the follower's log is known to match. */
         private boolean fits;
 
         private long life = -1;
         private boolean voter = true;
         private long heardRound;
         private long heardAsOfNanos;
-        /** The first round that began after the follower came back without its disk. */
+        /** The first round that started after the follower returned without its disk. */
         private long returnedRound;
 
         private Progress(long next, long nowNanos) {
@@ -43,12 +43,12 @@ final class LeaderProgress {
             return match;
         }
 
-        /** Returns the index at which the next message begins. */
+        /** Returns the index of the next entry to send. */
         long next() {
             return next;
         }
 
-        /** Returns the index at which a message begins that repeats what was not acknowledged. */
+        /** Returns the index from which to resend unacknowledged entries. */
         long unacknowledged() {
             return fits ? match + 1 : next;
         }
@@ -68,9 +68,9 @@ final class LeaderProgress {
     private boolean ready;
 
     /**
-     * Begins a term.
+     * Starts a term.
      *
-     * @param firstIndex index of the entry that begins it
+     * @param firstIndex the index of the term's first entry
      */
     LeaderProgress(Collection<NodeId> others, long firstIndex, long nowNanos) {
         this.firstIndex = firstIndex;
@@ -103,9 +103,9 @@ final class LeaderProgress {
     }
 
     /**
-     * Notes that a follower has answered; a new process has to be asked what it holds.
+     * Records a follower's response. Progress is reset for a restarted follower, whose log must be probed again.
      *
-     * @return false if the answer comes from a process that is gone
+     * @return false if the response is from an earlier incarnation
      */
     boolean heard(NodeId node, Round round, Standing standing) {
         Progress progress = follower(node);
@@ -142,7 +142,7 @@ final class LeaderProgress {
         progress.next = Math.max(progress.match, Math.min(progress.next - 1, index)) + 1;
     }
 
-    /** Returns the highest index that so many voters hold, the leader among them if it votes. */
+    /** Returns the highest index stored by {@code needed} voters, including the leader if it votes. */
     long held(long ownLast, boolean ownVote, int needed) {
         List<Long> held = new ArrayList<>();
         if (ownVote) {
@@ -153,14 +153,14 @@ final class LeaderProgress {
         return held.size() < needed ? 0 : held.get(needed - 1);
     }
 
-    /** Returns how many voters beside the leader were heard as of that time or later. */
+    /** Returns the number of other voters that acknowledged a round started at or after the given time. */
     int heardSince(long nanos) {
         return (int) followers.values().stream()
                 .filter(progress -> progress.voter && progress.heardAsOfNanos >= nanos)
                 .count();
     }
 
-    /** Returns the life of a node that came back without its disk and may vote again. */
+    /** Returns the incarnation of a node that returned without its disk, if it may vote again. */
     OptionalLong readmissible(NodeId node, long committed) {
         Progress returned = follower(node);
         boolean othersInTerm = followers.values().stream()
@@ -183,12 +183,12 @@ final class LeaderProgress {
         return Optional.ofNullable(proposals.remove(index));
     }
 
-    /** Notes a question for the commit index that a majority must confirm in the round. */
+    /** Registers a read-index request that a quorum must confirm in the given round. */
     void asked(Round round, long index, Consumer<OptionalLong> answer) {
         barriers.add(new Asked(round.number(), index, answer));
     }
 
-    /** Returns the answers to questions that so many voters beside the leader have confirmed, and forgets those. */
+    /** Removes the read-index requests that enough other voters have confirmed, and returns their callbacks. */
     List<Runnable> confirmed(int neededBesideLeader) {
         List<Runnable> answers = new ArrayList<>();
         barriers.removeIf(asked -> {
@@ -204,7 +204,7 @@ final class LeaderProgress {
         return answers;
     }
 
-    /** Returns the voter that holds most. */
+    /** Returns the voter with the longest matching log. */
     Optional<NodeId> bestHeir() {
         return followers.entrySet().stream()
                 .filter(entry -> entry.getValue().voter && entry.getValue().fits)
@@ -212,12 +212,12 @@ final class LeaderProgress {
                 .map(Map.Entry::getKey);
     }
 
-    /** Ends the office: what was written may be committed by others, or not. */
+    /** Ends the leadership. Pending proposals get an unknown outcome, because another leader may commit them. */
     void leave() {
         proposals
                 .values()
                 .forEach(outcome -> outcome.complete(
-                        new ProposeOutcome.Unknown("the leader lost the leadership before the entry was committed")));
+                        new ProposeOutcome.Unknown("the leader lost leadership before the entry was committed")));
         proposals.clear();
         barriers.forEach(asked -> asked.answer().accept(OptionalLong.empty()));
         barriers.clear();

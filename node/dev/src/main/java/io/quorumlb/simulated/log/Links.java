@@ -4,9 +4,9 @@ import io.quorumlb.consensus.model.NodeId;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The network between the replicas of the log, one way at a time. */
+/** The network between the simulated replicas; each direction is independent. */
 @FunctionalInterface
 public interface Links {
-    /** Returns how long the next message takes; empty if it is lost. Asked once per message. */
+    /** Returns the latency of the next message; empty if it is lost. Called once per message. */
     Optional<Duration> delay(NodeId from, NodeId to);
 }

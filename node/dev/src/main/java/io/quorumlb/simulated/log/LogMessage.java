@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What the replicas of the model log tell each other: Raft, with trial votes, read index and transfer of leadership. */
+/** The messages between simulated replicas: Raft with pre-vote, read index and leadership transfer. */
 sealed interface LogMessage {
     /** Returns the sender's term. */
     long term();
 
     /**
-     * An entry of the log.
+     * A log entry.
      *
-     * @param term in which it was written
-     * @param command empty for the entry with which a leader begins its term
+     * @param term the term in which it was appended
+     * @param command empty for the no-op entry that starts a leader's term
      */
     record Entry(long term, Optional<Command> command) {}
 
@@ -24,22 +24,22 @@ sealed interface LogMessage {
         static final Snapshot NONE = new Snapshot(0, 0, ClusterState.empty());
     }
 
-    /** Numbers what a leader sends, so that an answer proves how recent it is. */
+    /** Numbers a leader's messages, so that a response shows how recent it is. */
     record Round(long number, long startedAtNanos) {}
 
-    /** Would you vote for me in the next term? */
+    /** Requests a pre-vote for the next term. */
     record AskTrialVote(long term, long lastIndex, long lastTerm) implements LogMessage {}
 
-    /** The answer to a trial; {@code asked} is the asker's term. */
+    /** The response to a pre-vote request; {@code asked} is the requester's term. */
     record TrialVote(long term, long asked, boolean granted) implements LogMessage {}
 
-    /** Vote for me in this term. */
+    /** Requests a vote in this term. */
     record AskVote(long term, long lastIndex, long lastTerm) implements LogMessage {}
 
-    /** A vote, or none. */
+    /** Grants or denies a vote. */
     record Vote(long term, boolean granted) implements LogMessage {}
 
-    /** Entries behind a place that both logs must have; none is a heartbeat. */
+    /** Appends entries after a position that must match in both logs; a heartbeat has no entries. */
     record Append(long term, Round round, long previousIndex, long previousTerm, List<Entry> entries, long commit)
             implements LogMessage {
         public Append {
@@ -47,32 +47,32 @@ sealed interface LogMessage {
         }
     }
 
-    /** The state instead of entries that are gone. */
+    /** Sends a snapshot in place of purged entries. */
     record Install(long term, Round round, Snapshot snapshot) implements LogMessage {}
 
-    /** Everything up to the index is on the sender's disk as the leader has it. */
+    /** Acknowledges that the sender's stored log matches the leader's up to the index. */
     record Held(long term, Round round, Standing standing, long index) implements LogMessage {}
 
-    /** The logs differ; try again behind the index. */
+    /** Reports a log mismatch; the leader should retry after the index. */
     record Differs(long term, Round round, Standing standing, long index) implements LogMessage {}
 
     /**
-     * Who answers.
+     * The state of the responding follower.
      *
-     * @param life number of the process
-     * @param voter false after the disk was lost
+     * @param life the incarnation number of its process
+     * @param voter false after it lost its disk
      */
     record Standing(long life, boolean voter) {}
 
-    /** How far have you committed? */
+    /** Requests the leader's commit index. */
     record AskCommitted(long term, long id) implements LogMessage {}
 
-    /** The leader had committed so far when it was asked; empty if it cannot say. */
+    /** The leader's commit index at the time of the request; empty if it cannot confirm one. */
     record Committed(long term, long id, OptionalLong index) implements LogMessage {}
 
-    /** Ask for votes at once: your leader wants you to lead. */
+    /** Tells a follower to start an election immediately, for a leadership transfer. */
     record TakeOver(long term) implements LogMessage {}
 
-    /** You hold everything again: vote, but in later terms only. */
+    /** Tells a wiped node that it has caught up and may vote again, in later terms only. */
     record Readmit(long term, long life) implements LogMessage {}
 }

@@ -8,20 +8,20 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 
 /**
- * How the model of the log behaves.
+ * The settings of the simulated Raft log.
  *
- * @param electionMin shortest silence of a leader after which a follower asks for votes
- * @param electionMax longest such silence; also the silence of a majority after which a leader gives up
- * @param heartbeat time between two messages of an idle leader
- * @param proposeTimeout after it a proposal without an answer is unknown
- * @param readTimeout after it a barrier without an answer is false
- * @param handOverTimeout after it leadership that nobody took over stays
- * @param applyMax longest time between commit and apply; each node draws its own each time
- * @param snapshotEntries applied entries after which a node writes a snapshot, at least 1
- * @param keptEntries entries before the snapshot that stay in the log
- * @param applier how commands are applied, the same on all nodes
- * @param wallMillis the time that generations are given, since 1970; 0: none
- * @param quorum number of voters to number that must agree; anything but a majority plants a fault
+ * @param electionMin the minimum election timeout
+ * @param electionMax the maximum election timeout; also the time without a quorum after which a leader steps down
+ * @param heartbeat the heartbeat interval of an idle leader
+ * @param proposeTimeout the time after which a pending proposal has an unknown outcome
+ * @param readTimeout the time after which a pending read barrier fails
+ * @param handOverTimeout the time after which a leadership transfer is abandoned
+ * @param applyMax the maximum delay between commit and apply; each node draws a random delay each time
+ * @param snapshotEntries the number of applied entries between snapshots, at least 1
+ * @param keptEntries the number of entries retained before a snapshot
+ * @param applier applies commands; the same on all nodes
+ * @param wallMillis supplies the timestamp of generations, in Unix milliseconds; 0 for none
+ * @param quorum maps the number of voters to the quorum size; anything but a majority injects a fault
  */
 @RecordBuilder
 public record LogSettings(
@@ -38,7 +38,7 @@ public record LogSettings(
         LongSupplier wallMillis,
         IntUnaryOperator quorum)
         implements LogSettingsBuilder.With {
-    /** Returns the product's settings, but with elections after 300 to 600 ms. */
+    /** Returns the production settings, but with election timeouts of 300 to 600 ms. */
     public static LogSettings product() {
         return new LogSettings(
                 Duration.ofMillis(300),
@@ -55,7 +55,7 @@ public record LogSettings(
                 voters -> voters / 2 + 1);
     }
 
-    /** Returns a command as the log writes it: a generation says when it was asked for, from the level on that knows of it. */
+    /** Returns a command as the log stores it: from feature level 1, a generation carries the time of its proposal. */
     Command timed(Command command, int level) {
         return command instanceof Command.CommitGeneration commit && level > 0
                 ? commit.withAtMillis(wallMillis.getAsLong())

@@ -26,14 +26,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One node of the model log for the life of one process: Raft over messages. Long, as each of Raft's rules needs the state of all others; what
- * can be told alone is in {@link Election}, {@link LeaderProgress} and {@link EntryApplication}.
+ * One simulated Raft replica, for the lifetime of one process. The class is long because Raft's rules share most of
+ * their state; the separable parts are in {@link Election}, {@link LeaderProgress} and {@link EntryApplication}.
  */
 final class Replica implements Election.Host {
     private static final int BATCH_MAX = 64;
     private static final int PENDING_MAX = 1024;
 
-    /** Leadership on its way to another. */
+    /** A leadership transfer in progress. */
     private record Transfer(NodeId to, CompletableFuture<Boolean> done) {}
 
     private final NodeId self;
@@ -74,7 +74,7 @@ final class Replica implements Election.Host {
         election = new Election(self, disk, settings, process, random, this);
     }
 
-    /** Publishes what the disk holds and begins to take part. */
+    /** Publishes the stored state and starts the election timer. */
     void start() {
         applying.start();
         tell(new Leadership.Searching(disk.term()));
@@ -127,7 +127,7 @@ final class Replica implements Election.Host {
         }
     }
 
-    // ---- office ----
+    // ---- leadership ----
 
     @Override
     public boolean leads() {
@@ -181,7 +181,7 @@ final class Replica implements Election.Host {
 
     // ---- messages ----
 
-    /** Takes a message. */
+    /** Handles a message from another replica. */
     void take(NodeId from, LogMessage message) {
         if (message.term() > disk.term()) {
             follow(message.term(), Optional.empty());
@@ -258,7 +258,7 @@ final class Replica implements Election.Host {
         disk.firstConflict(previous, append.entries())
                 .filter(index -> index <= applying.committed())
                 .ifPresent(index ->
-                        cluster.broken("%s held index %d as committed, %s replaces it".formatted(self, index, from)));
+                        cluster.broken("%s had committed index %d, but %s overwrites it".formatted(self, index, from)));
         disk.write(previous, append.entries());
         long match = previous + append.entries().size();
         send(from, new LogMessage.Held(disk.term(), append.round(), standing(), match));
@@ -333,7 +333,7 @@ final class Replica implements Election.Host {
         });
     }
 
-    // ---- what the port asks ----
+    // ---- GenerationLog operations ----
 
     void propose(Command command, CompletableFuture<ProposeOutcome> outcome) {
         int level = state().featureLevel();
@@ -354,7 +354,7 @@ final class Replica implements Election.Host {
         commit();
     }
 
-    /** Asks the leader how far it has committed; the answer is empty if there is none, and may never come. */
+    /** Requests the leader's commit index. The callback gets empty if there is no leader, and may never be called. */
     void askLeader(Consumer<OptionalLong> asker) {
         if (leads()) {
             askCommitted(asker);
@@ -404,7 +404,7 @@ final class Replica implements Election.Host {
         which.done().complete(done);
     }
 
-    /** Leaves the office, if this node has one. */
+    /** Steps down if this node is the leader. */
     void leave() {
         Optional<LeaderProgress> left = office;
         office = Optional.empty();

@@ -11,12 +11,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** The port to one replica of the model log, for the life of its process. No call is answered before it returns. */
+/**
+ * The {@link GenerationLog} of one simulated replica, for the lifetime of its process. Calls to a running replica
+ * always complete asynchronously.
+ */
 final class ReplicaLog implements GenerationLog {
     private final Replica replica;
     private final ReplicaProcess process;
     private final LogSettings settings;
-    /** What to say to a call under way if the log is closed. */
+    /** The actions that complete the pending calls if the log is closed. */
     private final SortedMap<Long, Runnable> underWay = new TreeMap<>();
 
     private long calls;
@@ -27,7 +30,7 @@ final class ReplicaLog implements GenerationLog {
         this.settings = settings;
     }
 
-    /** Answers in time, and at the end; the call itself begins in a moment. */
+    /** Schedules a call and makes sure that it completes on timeout and on close. */
     private <T> CompletableFuture<T> call(
             Duration timeout, T late, T closed, Runnable begin, CompletableFuture<T> done) {
         if (!process.running()) {
@@ -48,7 +51,7 @@ final class ReplicaLog implements GenerationLog {
         var outcome = new CompletableFuture<ProposeOutcome>();
         return call(
                 settings.proposeTimeout(),
-                new ProposeOutcome.Unknown("no majority has answered in time"),
+                new ProposeOutcome.Unknown("no quorum responded in time"),
                 new ProposeOutcome.NotLeader(Optional.empty()),
                 () -> replica.propose(command, outcome),
                 outcome);
@@ -80,7 +83,7 @@ final class ReplicaLog implements GenerationLog {
     @Override
     public void close() {
         if (process.running()) {
-            // What has reached the log is unknown; all else was not done.
+            // Proposals that reached the log get an unknown outcome; all other calls had no effect.
             replica.leave();
             process.end();
             List.copyOf(underWay.values()).forEach(Runnable::run);

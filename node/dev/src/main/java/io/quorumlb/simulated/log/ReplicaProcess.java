@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A process of the model: while it stands still what it has to do waits, once it has ended nothing is done. */
+/** A simulated process. While it is frozen its tasks are queued; after it has ended they are dropped. */
 final class ReplicaProcess {
     private final VirtualTime time;
     private final List<Runnable> backlog = new ArrayList<>();
@@ -36,7 +36,7 @@ final class ReplicaProcess {
         frozen = true;
     }
 
-    /** Goes on with everything that has become due or has arrived. */
+    /** Resumes the process and runs all queued tasks and messages. */
     void thaw() {
         frozen = false;
         List<Runnable> due = List.copyOf(backlog);
@@ -44,7 +44,7 @@ final class ReplicaProcess {
         due.forEach(this::run);
     }
 
-    /** Does a task now, or when the process goes on. */
+    /** Runs a task now, or when the process is thawed. */
     void run(Runnable task) {
         if (!running) {
             return;

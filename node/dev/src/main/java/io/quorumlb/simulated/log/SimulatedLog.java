@@ -19,22 +19,24 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * A model of the replicated log: Raft over messages between the nodes, all in one thread, on virtual time, with chance
- * from a seed. What happens is a function of seed, settings and of what the test does.
+ * A deterministic simulation of the Raft log: replicas exchange messages on one thread, in virtual time, with seeded
+ * randomness. A run depends only on the seed, the settings and the test's actions.
  *
- * <p>A process is opened, closed, killed, frozen and thawed; its disk survives that, with term, vote, entries and
- * snapshot, unless it is wiped. A message is lost if its link says so, or if the receiving process is not the one it was
- * sent to; one that arrives at a frozen process waits.
+ * <p>A process can be opened, closed, killed, frozen and thawed. Its disk, with term, vote, entries and snapshot,
+ * survives unless it is wiped. A message is lost if its link drops it or the receiver has restarted since it was sent.
+ * Messages to a frozen process wait.
  *
- * <p>A wiped node is safe here: it gets entries and snapshots and applies them, but neither votes nor counts until a
- * leader, which every other node has confirmed after its return, has seen that it holds everything committed; and then
- * it votes in later terms only. If another node is down for good it stays a listener.
+ * <p>Wiping a node is safe here. The node receives and applies entries and snapshots, but neither votes nor counts
+ * towards a quorum until it is readmitted. A leader readmits it once every other node has confirmed that leader since
+ * the node's return and the node has all committed entries; the node then votes in later terms only. If another node is
+ * permanently down, the wiped node stays a listener.
  *
- * <p>What differs from the product's log, beside that (Ratis lets a wiped node vote and its leader never catches it up):
- * indices begin at 1, not 0; a leader that cannot hand its office over goes on at once, while Ratis' leader may have to step down for it; a write to disk is never half done, and never slow.
+ * <p>Differences from production: Ratis lets a wiped node vote and never catches it up; indexes start at 1, not 0; a
+ * leader continues immediately after a failed transfer, whereas Ratis' leader may have to step down; disk writes are
+ * never torn or slow.
  */
 public final class SimulatedLog {
-    /** One place in the log for ever: what a leader has declared committed. */
+    /** An entry that a leader has declared committed; it must never change. */
     public record Chosen(long index, long term, Optional<Command> command) {}
 
     private record Running(ReplicaProcess process, Replica replica) {}
@@ -56,12 +58,12 @@ public final class SimulatedLog {
     private long lives;
 
     /**
-     * Makes the log of a cluster; no node runs yet.
+     * Creates the log of a cluster with no running nodes.
      *
-     * @param voters all nodes, for ever
-     * @param seed of everything that is left to chance here
+     * @param voters all nodes; the membership is fixed
+     * @param seed the seed of all random choices
      * @param time drives timers and messages
-     * @param links between the nodes, the log's own
+     * @param links the network for Raft messages
      */
     public SimulatedLog(SortedSet<NodeId> voters, long seed, VirtualTime time, Links links, LogSettings settings) {
         this.voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
@@ -73,14 +75,14 @@ public final class SimulatedLog {
     }
 
     /**
-     * Starts the process of a node from its disk. What a snapshot holds is published before this returns.
+     * Starts a node's process from its disk. The state of its snapshot is published before this method returns.
      *
-     * @param consumer gets every event, in order; may call the log that is returned, but not open or kill nodes
+     * @param consumer receives every event in order; may call the returned log, but must not open or kill nodes
      */
     public GenerationLog open(NodeId node, Consumer<LogEvent> consumer) {
         Machine machine = machine(node);
         if (running(node)) {
-            throw new IllegalStateException("node %s runs already".formatted(node));
+            throw new IllegalStateException("node %s is already running".formatted(node));
         }
         lives++;
         var random =
@@ -92,17 +94,17 @@ public final class SimulatedLog {
         return new ReplicaLog(replica, process, settings);
     }
 
-    /** Ends a node's process as {@code kill -9} does: nothing that it waited for is answered. */
+    /** Ends a node's process like {@code kill -9}: its pending calls never complete. */
     public void kill(NodeId node) {
         machine(node).running.map(Running::process).ifPresent(ReplicaProcess::end);
     }
 
-    /** Makes a node's process stand still; closing or killing it ends that. */
+    /** Pauses a node's process until it is thawed, closed or killed. */
     public void freeze(NodeId node) {
         running(machine(node)).map(Running::process).ifPresent(ReplicaProcess::freeze);
     }
 
-    /** Lets a frozen process go on: first with all that has become due and all that has arrived. */
+    /** Resumes a frozen process, which first handles its overdue timers and queued messages. */
     public void thaw(NodeId node) {
         running(machine(node))
                 .map(Running::process)
@@ -110,47 +112,47 @@ public final class SimulatedLog {
                 .ifPresent(ReplicaProcess::thaw);
     }
 
-    /** Gives a node that does not run an empty disk. */
+    /** Replaces the disk of a stopped node with an empty one. */
     public void wipe(NodeId node) {
         if (running(node)) {
-            throw new IllegalStateException("node %s runs: kill it first".formatted(node));
+            throw new IllegalStateException("node %s is running: kill it first".formatted(node));
         }
         Machine machine = machine(node);
         machine.disk = new Disk(false);
         machine.wipes++;
     }
 
-    /** Returns whether a node's process is there, frozen or not. */
+    /** Returns true if a node's process exists, even if it is frozen. */
     public boolean running(NodeId node) {
         return running(machine(node)).isPresent();
     }
 
-    /** Returns false for a node that has lost its disk and is not readmitted yet. */
+    /** Returns false for a node that has lost its disk and has not been readmitted yet. */
     public boolean voting(NodeId node) {
         return machine(node).disk.voter();
     }
 
-    /** Returns what a node has told its consumer about who leads; empty if it does not run. */
+    /** Returns the leadership that a node last published; empty if the node is not running. */
     public Optional<Leadership> leadership(NodeId node) {
         return running(machine(node)).map(Running::replica).map(Replica::told);
     }
 
-    /** Returns the state as a node has applied it; empty if it does not run. */
+    /** Returns a node's applied state; empty if the node is not running. */
     public Optional<ClusterState> state(NodeId node) {
         return running(machine(node)).map(Running::replica).map(Replica::state);
     }
 
-    /** Returns the index up to which a node has applied; empty if it does not run. */
+    /** Returns a node's last applied index; empty if the node is not running. */
     public Optional<Long> applied(NodeId node) {
         return running(machine(node)).map(Running::replica).map(Replica::applied);
     }
 
-    /** Returns what has been committed so far, by index from 1; grows only. */
+    /** Returns the committed entries, starting at index 1. The list only grows. */
     public List<Chosen> chosen() {
         return Collections.unmodifiableList(chosen);
     }
 
-    /** Returns how the log has broken its promise, if it has: two entries committed at one index. */
+    /** Returns the first safety violation, such as two entries committed at one index. */
     public Optional<String> violation() {
         return violation;
     }
@@ -183,12 +185,12 @@ public final class SimulatedLog {
         if (index <= chosen.size()) {
             Chosen before = chosen.get((int) index - 1);
             if (!before.equals(now)) {
-                broken("committed at one index: %s and %s".formatted(before, now));
+                broken("two entries committed at one index: %s and %s".formatted(before, now));
             }
         } else if (index == chosen.size() + 1L) {
             chosen.add(now);
         } else {
-            broken("index %d is committed, but nobody has committed %d".formatted(index, chosen.size() + 1));
+            broken("index %d is committed before index %d".formatted(index, chosen.size() + 1));
         }
     }
 

@@ -2,15 +2,15 @@ package io.quorumlb.simulated.log;
 
 import java.time.Duration;
 
-/** Time that only a test moves. */
+/** A clock that only the test advances. */
 public interface VirtualTime {
     /** Returns nanoseconds since the start. */
     long nowNanos();
 
     /**
-     * Runs a task later, never inside this call.
+     * Schedules a task; it never runs within this call.
      *
-     * @param delay not negative; tasks that are due at one time run in the order they were given
+     * @param delay not negative; tasks due at the same time run in scheduling order
      */
     void after(Duration delay, Runnable task);
 }

@@ -1,4 +1,4 @@
-/** A replicated log that runs in one thread on virtual time: Raft over messages, with disks, links and processes that can fail. */
+/** A single-threaded Raft simulation in virtual time, with disks, links and processes that can fail. */
 @NullMarked
 package io.quorumlb.simulated.log;
 

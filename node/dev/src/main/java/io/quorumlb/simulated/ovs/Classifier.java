@@ -19,7 +19,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Flows made ready to send packets through. */
+/** Matches packets against compiled flow tables and executes the actions. */
 final class Classifier {
     static final List<Field> REGISTERS = List.of(
             Field.REG0,
@@ -33,13 +33,13 @@ final class Classifier {
             Field.CT_MARK,
             Field.TCP_FLAGS);
 
-    /** Flows that a packet meets before the switch gives it up. */
+    /** The number of flows that a packet may match before the switch drops it. */
     private static final int PATH_MAX = 200;
 
     private static final int IPPROTO_TCP = 6;
     private static final int SYN = 2;
 
-    /** A tracked packet of a connection that is new. */
+    /** The conntrack state of a packet of a new connection. */
     private static final int TRACKED_NEW = 0x21;
 
     private static final int TRACKED_REPLY = 0x2a;
@@ -47,7 +47,7 @@ final class Classifier {
     private static final int IN_PORT = FieldIndex.of(Field.IN_PORT);
     private static final int TTL = FieldIndex.of(Field.IP_TTL);
 
-    /** A flow with its match as three arrays: word of a field, mask, value. */
+    /** A flow with its match as three parallel arrays: field word, mask and value. */
     private static final class Ready {
         private final Flow flow;
         private final int[] words;
@@ -88,11 +88,11 @@ final class Classifier {
     private final Map<Integer, Group> groups;
 
     /**
-     * Makes flows ready.
+     * Compiles the flows.
      *
-     * @param flows in the order of their keys: per table the higher priority first
-     * @param groups by number
-     * @param portExists whether the switch has a port of that number
+     * @param flows in key order: by table, then by descending priority
+     * @param groups the groups by ID
+     * @param portExists tests whether the switch has a port number
      */
     Classifier(Iterable<Flow> flows, Map<Integer, Group> groups, IntPredicate portExists) {
         this.portExists = portExists;
@@ -112,11 +112,11 @@ final class Classifier {
     }
 
     /**
-     * Returns what becomes of a packet.
+     * Returns the verdict for a packet.
      *
-     * @param met is told each flow that it met
-     * @param memory what the connection tracker knows; empty if it remembers nothing, not even of this packet
-     * @param end gets the packet as it was at the end of its way
+     * @param met receives each flow that the packet matches
+     * @param memory the conntrack table; if empty, no connection is tracked, not even this packet's
+     * @param end receives the packet in its final state
      */
     Verdict forward(Packet packet, Consumer<FlowKey> met, Optional<ConnectionMemory> memory, Consumer<Packet> end) {
         long[] fields = packet.values();
@@ -126,7 +126,7 @@ final class Classifier {
     }
 
     private Verdict forward(long[] fields, Consumer<FlowKey> met, Optional<ConnectionMemory> memory) {
-        // Nobody remembers a packet, so that none is of a connection that is known.
+        // A TCP packet without flags counts as the SYN of a new connection.
         if (fields[FieldIndex.of(Field.TCP_FLAGS)] == 0 && fields[FieldIndex.of(Field.IP_PROTO)] == IPPROTO_TCP) {
             fields[FieldIndex.of(Field.TCP_FLAGS)] = SYN;
         }
@@ -170,21 +170,21 @@ final class Classifier {
                     }
                     case Instruction.GotoTable(int target) -> next = target;
                     case Instruction.Unrecognised unknown ->
-                        throw new IllegalStateException("the model does not know " + unknown);
+                        throw new IllegalStateException("the simulated switch does not support " + unknown);
                 }
             }
         }
         return ended(departures, table, cause, path);
     }
 
-    /** Does a group's actions, of which the last goes on in a table; a group that is not there ends the packet. */
+    /** Executes a group's actions and returns the next table. A missing group drops the packet. */
     private int toGroup(int id, long[] fields) {
         Group group = groups.get(id);
         if (group == null) {
             return -1;
         }
         if (!(group.selection() instanceof Group.Selection.DatapathHash hash)) {
-            throw new IllegalStateException("the model does not know " + group);
+            throw new IllegalStateException("the simulated switch does not support " + group);
         }
         int next = -1;
         for (Action action : group.actions()) {
@@ -192,7 +192,7 @@ final class Classifier {
                 case Action.Move(var _, int _, Field register, int _, int bits) ->
                     fields[FieldIndex.of(register)] = PacketHash.datapath(fields, hash.basis(), 1 << bits);
                 case Action.Resubmit(int table) -> next = table;
-                default -> throw new IllegalStateException("the model does not know " + group);
+                default -> throw new IllegalStateException("the simulated switch does not support " + group);
             }
         }
         return next;
@@ -220,7 +220,7 @@ final class Classifier {
         return departures.isEmpty() ? new Verdict.Dropped(table, cause, path) : new Verdict.Sent(departures, path);
     }
 
-    /** Does actions in order; returns why a packet was not sent or goes no further. */
+    /** Executes actions in order. Returns the cause if the packet was not sent or is dropped. */
     private Optional<Verdict.Cause> apply(
             List<Action> actions,
             long[] fields,
@@ -251,19 +251,19 @@ final class Classifier {
                 case Action.Multipath(var reads, int basis, int maxLink, Field register) ->
                     fields[FieldIndex.of(register)] = PacketHash.link(fields, reads, basis, maxLink + 1);
                 case Action.Controller _, Action.ToMeter _ -> {
-                    // Nobody listens to the model, and it takes no time in which there could be too many.
+                    // The simulation has no controller to receive packets, and no time in which a meter could overflow.
                 }
                 case Action.ForgetTracked _ -> forgetTracked(fields);
                 case Action.Track track
                 when track.next() == Action.Track.ON -> {
                     track(track, fields, memory);
-                    // The packet goes on untracked, whatever was known of it before.
+                    // The packet continues untracked, whatever its earlier conntrack state.
                     forgetTracked(fields);
                 }
                 case Action.ToGroup _, Action.Resubmit _, Action.Track _ ->
                     throw new IllegalStateException("must be the last and only action: " + action);
                 case Action.Unrecognised unknown ->
-                    throw new IllegalStateException("the model does not know " + unknown);
+                    throw new IllegalStateException("the simulated switch does not support " + unknown);
             }
         }
         return stopped;

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What a switch's connection tracker has been told of connections: their marks, by zone. Both sides of a connection are the same to it. It
- * forgets nothing, and no packet is invalid.
+ * A simulated conntrack table: the mark of each connection, by zone. Both directions share an entry. Entries never
+ * expire and no packet is invalid.
  */
 public final class ConnectionMemory {
     private static final int SYN_ACK = 0x12;
@@ -17,7 +17,7 @@ public final class ConnectionMemory {
 
     private record Connection(int zone, long protocol, List<String> sides) {}
 
-    /** What is known of a connection: its mark, and the side that was seen first. */
+    /** A conntrack entry: the mark and the endpoint that was seen first. */
     private record Known(long mark, String first) {}
 
     private static String source(long[] fields) {
@@ -37,19 +37,19 @@ public final class ConnectionMemory {
                         .toList());
     }
 
-    /** Returns the mark of the packet's connection; 0 if it is not known. */
+    /** Returns the mark of the packet's connection; 0 if it is not tracked. */
     long mark(int zone, long[] fields) {
         Known connection = known.get(connection(zone, fields));
         return connection == null ? 0 : connection.mark;
     }
 
-    /** Returns true if the packet's connection is known, and it was the other side that was seen first. */
+    /** Returns true if the connection is tracked and the packet travels in its reply direction. */
     boolean isFromOtherSide(int zone, long[] fields) {
         Known connection = known.get(connection(zone, fields));
         return connection != null && !connection.first.equals(source(fields));
     }
 
-    /** Writes a mark down. The answer to a SYN begins no connection. */
+    /** Stores a mark. A SYN-ACK does not create an entry. */
     void remember(int zone, long[] fields, long mark) {
         Connection connection = connection(zone, fields);
         Known before = known.get(connection);

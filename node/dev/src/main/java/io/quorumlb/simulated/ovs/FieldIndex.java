@@ -2,14 +2,16 @@ package io.quorumlb.simulated.ovs;
 
 import io.quorumlb.ovs.flow.Field;
 
-/** The places of a field in an array of header values: its low word, and far behind all of those its high word. */
+/**
+ * The positions of a field in an array of header values. The first half of the array holds the low words, the second
+ * half the high words.
+ */
 final class FieldIndex {
     static final int WORDS = 2 * Field.values().length;
 
     private FieldIndex() {}
 
-    @SuppressWarnings(
-            "EnumOrdinal") // arrays live as long as one process, and an EnumMap of boxes costs ten times as much
+    @SuppressWarnings("EnumOrdinal") // the arrays never leave the process, and a boxed EnumMap is ten times slower
     static int of(Field field) {
         return field.ordinal();
     }

@@ -7,7 +7,7 @@ import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import java.util.Optional;
 
-/** What a switch refuses in a flow. */
+/** The validity checks that a switch applies to a flow. */
 public final class FlowRules {
     private static final long ETH_TYPE_IPV4 = 0x0800;
     private static final long ETH_TYPE_IPV6 = 0x86dd;
@@ -18,7 +18,7 @@ public final class FlowRules {
 
     private FlowRules() {}
 
-    /** Returns why the switch refuses a flow, in the words of OpenFlow; empty if it takes it. */
+    /** Returns the OpenFlow error with which the switch rejects a flow; empty if the flow is valid. */
     public static Optional<String> refusal(Flow flow) {
         Match match = flow.key().match();
         for (Match.Term term : match.terms()) {
@@ -41,7 +41,7 @@ public final class FlowRules {
                     }
                 }
                 case Instruction.Unrecognised unknown ->
-                    throw new IllegalArgumentException("the model does not know " + unknown);
+                    throw new IllegalArgumentException("the simulated switch does not support " + unknown);
             }
         }
         return Optional.empty();
@@ -62,11 +62,11 @@ public final class FlowRules {
                     Action.Track _,
                     Action.ForgetTracked _ -> true;
             case Action.Unrecognised unknown ->
-                throw new IllegalArgumentException("the model does not know " + unknown);
+                throw new IllegalArgumentException("the simulated switch does not support " + unknown);
         };
     }
 
-    /** Returns whether every packet that matches has the field. */
+    /** Returns true if every matching packet has the field. */
     private static boolean present(Match match, Field field) {
         return switch (field) {
             case IN_PORT, ETH_DST, ETH_SRC, ETH_TYPE, REG0, REG1, REG2, REG3, REG4, REG5, XXREG2, CT_STATE, CT_MARK ->
@@ -96,7 +96,7 @@ public final class FlowRules {
         return exactly(match, Field.ETH_TYPE, ETH_TYPE_IPV6) && ip(match, IPPROTO_ICMPV6);
     }
 
-    /** A code that is not compared counts as zero, as the switch has it. */
+    /** As in Open vSwitch, an unmatched ICMPv6 code counts as zero. */
     private static boolean neighbour(Match match, long type) {
         return icmpv6(match)
                 && exactly(match, Field.ICMPV6_TYPE, type)

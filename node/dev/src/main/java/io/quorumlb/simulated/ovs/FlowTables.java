@@ -24,7 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Flows and groups that a model of a switch holds, by OpenFlow's rules. */
+/** The flows and groups of a simulated switch, with OpenFlow semantics. */
 final class FlowTables {
     private static final int PACKET_BYTES = 60;
 
@@ -82,7 +82,7 @@ final class FlowTables {
         }
     }
 
-    /** Makes a change of ours whole, or refuses it and makes nothing of it. */
+    /** Applies the controller's change atomically, or rejects all of it. */
     void change(FlowDelta delta) throws DatapathException {
         for (Flow flow : delta.add()) {
             Optional<String> refusal = FlowRules.refusal(flow);
@@ -115,14 +115,14 @@ final class FlowTables {
     }
 
     private static DatapathException refused(String error, Flow flow) {
-        return new DatapathException(Outcome.REFUSED, "the switch refused flow %s: %s".formatted(flow, error));
+        return new DatapathException(Outcome.REFUSED, "the switch rejected flow %s: %s".formatted(flow, error));
     }
 
     private static Held added(Flow flow, Map<FlowKey, Held> among) {
         return new Held(flow, Optional.ofNullable(among.get(flow.key())));
     }
 
-    // ---- what others do ----
+    // ---- external modifications ----
 
     void clear() {
         flows.clear();
@@ -155,13 +155,13 @@ final class FlowTables {
         }
         Flow altered = change.apply(held.flow);
         if (!altered.key().equals(key)) {
-            throw new IllegalArgumentException("the key of %s must stay, is %s".formatted(key, altered.key()));
+            throw new IllegalArgumentException("the key must remain %s, but is %s".formatted(key, altered.key()));
         }
         flows.put(key, new Held(altered, Optional.of(held)));
         return true;
     }
 
-    /** Flows that use the group go with it. */
+    /** Removes a group and the flows that use it. */
     boolean removeGroup(int id) {
         boolean there = groups.remove(id) != null;
         flows.values()

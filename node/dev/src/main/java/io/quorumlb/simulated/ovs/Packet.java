@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The header fields of a packet and the port it came in by; not changed by anybody. Registers are not part of it. */
+/** The immutable header fields and ingress port of a packet, without registers. */
 public final class Packet {
     public static final int IPPROTO_ICMP = 1;
     public static final int IPPROTO_TCP = 6;
@@ -39,7 +39,7 @@ public final class Packet {
                 .with(Field.ETH_DST, destination.value());
     }
 
-    /** Returns a packet of some protocol with a time to live of 64, both addresses of one family. */
+    /** Returns an IP packet with a TTL of 64. Both addresses must be of the same family. */
     public static Packet ip(
             int inPort, MacAddress source, MacAddress destination, IpAddress from, IpAddress to, int protocol) {
         return empty(inPort, source, destination)
@@ -50,7 +50,7 @@ public final class Packet {
                 .with(from.family() == IpFamily.IPV4 ? Field.IPV4_DST : Field.IPV6_DST, to);
     }
 
-    /** Returns a TCP packet with a time to live of 64. */
+    /** Returns a TCP packet with a TTL of 64. */
     public static Packet tcp(
             int inPort,
             MacAddress source,
@@ -64,12 +64,12 @@ public final class Packet {
                 .with(Field.TCP_DST, toPort);
     }
 
-    /** Returns this packet of TCP as one of a connection that goes on. Without that it begins one. */
+    /** Returns this TCP packet as part of an established connection; by default a packet is a SYN. */
     public Packet ongoing() {
         return with(Field.TCP_FLAGS, ACK);
     }
 
-    /** Returns a UDP packet with a time to live of 64. */
+    /** Returns a UDP packet with a TTL of 64. */
     public static Packet udp(
             int inPort,
             MacAddress source,
@@ -83,7 +83,7 @@ public final class Packet {
                 .with(Field.UDP_DST, toPort);
     }
 
-    /** Returns an ICMP packet with a time to live of 64. */
+    /** Returns an ICMP packet with a TTL of 64. */
     public static Packet icmp(
             int inPort, MacAddress source, MacAddress destination, IpAddress from, IpAddress to, int type) {
         return from.family() == IpFamily.IPV4
@@ -91,7 +91,7 @@ public final class Packet {
                 : ip(inPort, source, destination, from, to, IPPROTO_ICMPV6).with(Field.ICMPV6_TYPE, type);
     }
 
-    /** Returns the question of somebody for the MAC address of an IPv6 address, sent to the node alone. */
+    /** Returns a unicast neighbour solicitation. */
     public static Packet solicitation(
             int inPort, MacAddress asker, MacAddress asked, Ipv6Address from, Ipv6Address wanted) {
         return icmp(inPort, asker, asked, from, wanted, SOLICITATION)
@@ -100,7 +100,7 @@ public final class Packet {
                 .with(Field.ND_SLL, asker.value());
     }
 
-    /** Returns the question of somebody for the MAC address of an IP address. */
+    /** Returns a broadcast ARP request. */
     public static Packet arpRequest(int inPort, MacAddress asker, Ipv4Address from, Ipv4Address wanted) {
         return empty(inPort, asker, BROADCAST)
                 .with(Field.ETH_TYPE, ETH_TYPE_ARP)
@@ -111,9 +111,9 @@ public final class Packet {
     }
 
     /**
-     * Returns this packet with another value in a field of at most 64 bits.
+     * Returns a copy with another value in a field of at most 64 bits.
      *
-     * @throws IllegalArgumentException if it does not fit
+     * @throws IllegalArgumentException if the value does not fit
      */
     public Packet with(Field field, long value) {
         if ((value & ~field.fullMask()) != 0) {
@@ -123,7 +123,7 @@ public final class Packet {
         return with(field, 0, value);
     }
 
-    /** Returns this packet with another address in a field of its width. */
+    /** Returns a copy with another address in a field of the same width. */
     public Packet with(Field field, IpAddress address) {
         return switch (address) {
             case Ipv4Address(int bits) -> with(field, 0, Integer.toUnsignedLong(bits));
@@ -150,12 +150,12 @@ public final class Packet {
                 : new Ipv6Address(words[FieldIndex.high(field)], get(field));
     }
 
-    /** Returns whether it is IPv6. */
+    /** Returns true for an IPv6 packet. */
     public boolean isIpv6() {
         return get(Field.ETH_TYPE) == ETH_TYPE_IPV6;
     }
 
-    /** Returns the port it came in by. */
+    /** Returns the ingress port. */
     public int inPort() {
         return (int) get(Field.IN_PORT);
     }
@@ -170,32 +170,32 @@ public final class Packet {
         return address(isIpv6() ? Field.IPV6_SRC : Field.IPV4_SRC);
     }
 
-    /** Returns the destination port of TCP or UDP, zero for what has none. */
+    /** Returns the TCP or UDP destination port; zero for other protocols. */
     public int destinationPort() {
         return (int) (get(Field.TCP_DST) | get(Field.UDP_DST));
     }
 
-    /** Returns the source port of TCP or UDP, zero for what has none. */
+    /** Returns the TCP or UDP source port; zero for other protocols. */
     public int sourcePort() {
         return (int) (get(Field.TCP_SRC) | get(Field.UDP_SRC));
     }
 
-    /** Returns the destination's MAC address. */
+    /** Returns the destination MAC address. */
     public MacAddress destinationMac() {
         return new MacAddress(get(Field.ETH_DST));
     }
 
-    /** Returns the source's MAC address. */
+    /** Returns the source MAC address. */
     public MacAddress sourceMac() {
         return new MacAddress(get(Field.ETH_SRC));
     }
 
-    /** Returns a copy of all words by {@link FieldIndex}, registers as zero. */
+    /** Returns a copy of all words, indexed by {@link FieldIndex}; registers are zero. */
     public long[] values() {
         return words.clone();
     }
 
-    /** Returns the packet whose headers stand in an array of words; registers are left out. */
+    /** Returns the packet with the headers in an array of words, without the registers. */
     static Packet of(long[] words) {
         long[] copy = words.clone();
         for (Field register : Classifier.REGISTERS) {
@@ -205,7 +205,7 @@ public final class Packet {
         return new Packet(copy);
     }
 
-    /** Returns the packet with its registers as they stand in an array of words. */
+    /** Returns the packet with the headers and registers in an array of words. */
     static Packet withRegisters(long[] words) {
         return new Packet(words.clone());
     }

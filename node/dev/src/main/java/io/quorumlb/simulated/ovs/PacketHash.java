@@ -10,7 +10,7 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.hash.SlotFormula;
 import io.quorumlb.ovs.hash.Tuple;
 
-/** The slots of packets that stand in arrays of header values by {@link FieldIndex}; 0 for what is not IP. */
+/** Computes the slot of a packet from its header values, indexed by {@link FieldIndex}. Non-IP packets get slot 0. */
 public final class PacketHash {
     private static final int ETH_TYPE_IPV4 = 0x0800;
     private static final int ETH_TYPE_IPV6 = 0x86dd;

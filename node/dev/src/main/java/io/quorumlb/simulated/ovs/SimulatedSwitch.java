@@ -26,27 +26,28 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A model of a switch and of the connection to it, for one thread. Calls take no time; a test that wants them slow makes
- * them later. {@link #forward} sends a packet through the flows.
+ * A single-threaded simulation of a switch and its OpenFlow connection. Calls take no time; a test simulates latency by
+ * calling later. {@link #forward} sends a packet through the flows.
  *
- * <p>Flows keep OpenFlow's rules: a change is made whole or not at all, deletes first; adding replaces the flow of the
- * same key whoever owns it: its age begins anew, its counters go on; a delete by us spares flows with a foreign cookie; a flow that
- * matches or writes what its packets need not have, or goes backwards, is refused, and so is one too many.
+ * <p>Flows follow OpenFlow semantics. A change is atomic and applies its deletes first. An add replaces the flow with
+ * the same key regardless of its owner, resets its age and keeps its counters. The controller's deletes skip flows with
+ * a foreign cookie. A flow is rejected if it lacks a match prerequisite, jumps to an earlier table or exceeds a table
+ * limit.
  *
- * <p>What differs from Open vSwitch: counters are up to date at once; of flows with one priority the one with the lower key
- * wins, where OpenFlow leaves it open; timeouts of flows do not pass; actions and matches that this program never
- * writes are not known.
+ * <p>Differences from Open vSwitch: counters update immediately; among flows of equal priority the lower key wins,
+ * which OpenFlow leaves undefined; flows never time out; actions and matches that quorumlb never writes are
+ * unsupported.
  */
 public final class SimulatedSwitch implements Datapath {
-    /** How the next change fails. */
+    /** The failure modes of a change. */
     public enum Failure {
-        /** The switch refuses it: nothing has changed. */
+        /** The switch rejects the change and stays unchanged. */
         REFUSED,
-        /** The connection breaks before it is sent: nothing has changed. */
+        /** The connection breaks before the change is sent. */
         UNREACHABLE,
-        /** The connection breaks, the change is made. */
+        /** The connection breaks and the change is applied. */
         UNKNOWN_MADE,
-        /** The connection breaks, the change is not made. */
+        /** The connection breaks and the change is not applied. */
         UNKNOWN_NOT_MADE
     }
 
@@ -58,15 +59,15 @@ public final class SimulatedSwitch implements Datapath {
     private Optional<Classifier> classifier = Optional.empty();
     private boolean runs = true;
     private boolean reachable = true;
-    /** Grows with every break of all connections. */
+    /** Incremented whenever all connections break. */
     private long life;
 
     private long version;
 
     /**
-     * Makes a running switch without flows.
+     * Creates a running switch without flows.
      *
-     * @param owner which cookies are ours
+     * @param owner identifies the controller's cookies
      * @param ports all ports of the switch
      */
     public SimulatedSwitch(CookieOwner owner, Collection<SwitchPort> ports) {
@@ -74,12 +75,12 @@ public final class SimulatedSwitch implements Datapath {
         ports.forEach(port -> this.ports.put(port.name(), port));
     }
 
-    /** What the model's hashes give: they are the formulas'. */
+    /** The hash fingerprint; by default the one that the slot formulas predict. */
     private Fingerprint fingerprint = Fingerprint.predicted();
 
-    // ---- the port: one connection of its own, and more on demand ----
+    // ---- Datapath: one default connection, and more on demand ----
 
-    /** A connection of one controller. */
+    /** One controller's connection. */
     private final class Connection implements Datapath {
         private long contact = -1;
         private long whole = -1;
@@ -97,8 +98,7 @@ public final class SimulatedSwitch implements Datapath {
         public SwitchSnapshot readBack(SortedSet<Integer> pools) throws DatapathException {
             connect("read");
             if (whole != contact) {
-                throw new DatapathException(
-                        Outcome.UNREACHABLE, "the connection is new, all of the switch must be read first");
+                throw new DatapathException(Outcome.UNREACHABLE, "a new connection must read the whole switch first");
             }
             SwitchSnapshot snapshot = snapshot();
             FlowMap<InstalledFlow> own = snapshot.own()
@@ -120,7 +120,7 @@ public final class SimulatedSwitch implements Datapath {
             }
             sent += delta.size();
             if (failure.equals(Optional.of(Failure.REFUSED))) {
-                throw new DatapathException(Outcome.REFUSED, "the switch refused the change");
+                throw new DatapathException(Outcome.REFUSED, "the switch rejected the change");
             }
             if (!failure.equals(Optional.of(Failure.UNKNOWN_NOT_MADE))) {
                 change(delta);
@@ -128,13 +128,13 @@ public final class SimulatedSwitch implements Datapath {
             if (failure.isPresent()) {
                 contact = -1;
                 whole = -1;
-                throw new DatapathException(Outcome.UNKNOWN, "the switch did not answer the commit");
+                throw new DatapathException(Outcome.UNKNOWN, "the switch did not respond to the commit");
             }
         }
 
         @Override
         public Fingerprint fingerprint(MacAddress source, MacAddress destination) throws DatapathException {
-            connect("ask");
+            connect("query");
             return fingerprint;
         }
 
@@ -146,7 +146,7 @@ public final class SimulatedSwitch implements Datapath {
 
         @Override
         public void tellAgain() throws DatapathException {
-            // Nobody remembers here whom it has told.
+            // The simulation keeps no record of earlier notifications.
             connect("change");
         }
 
@@ -156,7 +156,7 @@ public final class SimulatedSwitch implements Datapath {
                 whole = -1;
                 throw new DatapathException(
                         Outcome.UNREACHABLE,
-                        closed ? "this datapath was closed" : "cannot %s the switch: no answer".formatted(verb));
+                        closed ? "this datapath was closed" : "cannot %s the switch: no response".formatted(verb));
             }
             contact = life;
         }
@@ -177,7 +177,7 @@ public final class SimulatedSwitch implements Datapath {
         }
     }
 
-    /** Returns a new connection, as a restarted controller opens it; the others stay. */
+    /** Returns a new connection, as a restarted controller would open. Existing connections stay open. */
     public Datapath another() {
         return new Connection();
     }
@@ -241,27 +241,27 @@ public final class SimulatedSwitch implements Datapath {
         changed();
     }
 
-    // ---- what befalls it ----
+    // ---- fault injection ----
 
-    /** Lets the next changes fail so; empty changes do not count. */
+    /** Makes the next changes fail in the given way; empty changes do not count. */
     public void failNext(int times, Failure failure) {
         for (int i = 0; i < times; i++) {
             failures.add(failure);
         }
     }
 
-    /** Cuts all connections to the switch, which goes on forwarding. */
+    /** Cuts all connections to the switch, which keeps forwarding. */
     public void cut() {
         reachable = false;
         life++;
     }
 
-    /** Undoes {@link #cut}; the next call connects. */
+    /** Undoes {@link #cut}; the next call reconnects. */
     public void mend() {
         reachable = true;
     }
 
-    /** Ends the switch: flows are gone and nothing is forwarded. */
+    /** Stops the switch: it loses its flows and forwards nothing. */
     public void stop() {
         runs = false;
         life++;
@@ -269,18 +269,18 @@ public final class SimulatedSwitch implements Datapath {
         changed();
     }
 
-    /** Starts the switch again, empty. */
+    /** Starts the switch with empty tables. */
     public void start() {
         runs = true;
     }
 
-    /** Ends the switch and starts it again, empty. */
+    /** Restarts the switch with empty tables. */
     public void restart() {
         stop();
         start();
     }
 
-    /** Refuses more flows than this in a table; what is there stays. */
+    /** Limits the number of flows in a table; existing flows stay. */
     public void limit(int table, int mostFlows) {
         tables.limit(table, mostFlows);
     }
@@ -290,51 +290,51 @@ public final class SimulatedSwitch implements Datapath {
         tables.unlimited();
     }
 
-    /** Adds a flow, or replaces the one of the same key, as somebody else with any cookie. */
+    /** Adds or replaces a flow with any cookie, as another controller would. */
     public void put(Flow flow) {
         tables.put(flow);
         changed();
     }
 
-    /** Removes a flow, as somebody else; returns whether it was there. */
+    /** Removes a flow, as another controller would. Returns true if it existed. */
     public boolean remove(FlowKey key) {
         boolean there = tables.remove(key);
         changed();
         return there;
     }
 
-    /** Changes what a flow does, as somebody else; key and counters stay. Returns whether it was there. */
+    /** Modifies a flow but keeps its key and counters, as another controller would. Returns true if it existed. */
     public boolean alter(FlowKey key, UnaryOperator<Flow> change) {
         boolean there = tables.alter(key, change);
         changed();
         return there;
     }
 
-    /** Makes its hashes give something else, as another build of the switch would; what it forwards stays. */
+    /** Sets the reported hash fingerprint, to simulate another Open vSwitch build. Forwarding is unaffected. */
     public void hashesGive(Fingerprint other) {
         fingerprint = other;
     }
 
-    /** Deletes a group, as somebody else; flows that use it go as well. Returns whether it was there. */
+    /** Deletes a group and the flows that use it, as another controller would. Returns true if it existed. */
     public boolean removeGroup(int id) {
         boolean there = tables.removeGroup(id);
         changed();
         return there;
     }
 
-    /** Adds a port or gives it another number or address. */
+    /** Adds a port, or changes its number or address. */
     public void port(SwitchPort port) {
         ports.put(port.name(), port);
     }
 
-    // ---- what it does ----
+    // ---- inspection and forwarding ----
 
-    /** Returns all flows of everybody, in the order of their keys. */
+    /** Returns the flows of all owners, in key order. */
     public List<Flow> flows() {
         return tables.flows();
     }
 
-    /** Returns a number that grows with every change of the flows. */
+    /** Returns a number that increases with every change of the flows. */
     public long version() {
         return version;
     }
@@ -344,21 +344,21 @@ public final class SimulatedSwitch implements Datapath {
         return forward(packet, tables::count, Optional.empty(), _ -> {});
     }
 
-    /** Returns what would become of a packet; counts nothing. */
+    /** Returns the verdict for a packet without updating counters. */
     public Verdict trace(Packet packet) {
         return trace(packet, _ -> {});
     }
 
     /**
-     * Returns what would become of a packet; counts nothing.
+     * Returns the verdict for a packet without updating counters.
      *
-     * @param end gets the packet with its registers as they were at the end of its way, dropped or not
+     * @param end receives the packet with its final registers, even if it is dropped
      */
     public Verdict trace(Packet packet, Consumer<Packet> end) {
         return forward(packet, _ -> {}, Optional.empty(), end);
     }
 
-    /** Returns what would become of a packet if the connection tracker knew this; it learns from the packet. */
+    /** Returns the verdict for a packet with the given conntrack table, which the packet updates. */
     public Verdict trace(Packet packet, ConnectionMemory memory) {
         return forward(packet, _ -> {}, Optional.of(memory), _ -> {});
     }

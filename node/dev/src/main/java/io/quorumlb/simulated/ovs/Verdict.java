@@ -3,16 +3,16 @@ package io.quorumlb.simulated.ovs;
 import io.quorumlb.ovs.flow.FlowKey;
 import java.util.List;
 
-/** What a switch does with one packet. */
+/** The result of sending one packet through a switch. */
 public sealed interface Verdict {
-    /** Returns the flows the packet met, in order. */
+    /** Returns the flows that the packet matched, in order. */
     List<FlowKey> path();
 
     /**
-     * It leaves.
+     * The switch sent the packet.
      *
-     * @param departures in order, at least one
-     * @param path flows it met
+     * @param departures the outputs in order; at least one
+     * @param path the matched flows
      */
     record Sent(List<Departure> departures, List<FlowKey> path) implements Verdict {
         /** Copies the lists. */
@@ -28,11 +28,11 @@ public sealed interface Verdict {
     }
 
     /**
-     * It does not leave.
+     * The switch dropped the packet.
      *
-     * @param table where it ended
-     * @param cause why
-     * @param path flows it met
+     * @param table the last table
+     * @param cause the reason for the drop
+     * @param path the matched flows
      */
     record Dropped(int table, Cause cause, List<FlowKey> path) implements Verdict {
         /** Copies the list. */
@@ -42,26 +42,26 @@ public sealed interface Verdict {
     }
 
     /**
-     * A packet on its way out.
+     * One output of a packet.
      *
-     * @param port OpenFlow port it leaves by
-     * @param packet with its headers as they are then
+     * @param port the OpenFlow egress port
+     * @param packet the packet with its headers at that point
      */
     record Departure(int port, Packet packet) {}
 
-    /** Why a packet is not sent. */
+    /** The reason for a drop. */
     enum Cause {
-        /** The switch does not run. */
+        /** The switch is not running. */
         NO_SWITCH,
-        /** No flow of the table matches. */
+        /** No flow in the table matches. */
         NO_FLOW,
-        /** The last flow it met says no more. */
+        /** The last matched flow has no output and no next table. */
         FLOW,
-        /** It comes back to the same flows again and again, as where somebody has deleted one of them. */
+        /** The packet loops through the same flows, for example because one of them was deleted. */
         CIRCLE,
-        /** Its time to live is over. */
+        /** The TTL expired. */
         TIME_TO_LIVE,
-        /** The port to leave by is not there, or is the one it came in by. */
+        /** The egress port does not exist or is the ingress port. */
         PORT
     }
 }

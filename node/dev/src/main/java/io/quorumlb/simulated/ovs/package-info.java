@@ -1,4 +1,4 @@
-/** An Open vSwitch in memory: it keeps OpenFlow's rules, and packets can be sent through its flows. */
+/** An in-memory Open vSwitch with OpenFlow semantics that can forward packets through its flows. */
 @NullMarked
 package io.quorumlb.simulated.ovs;
 

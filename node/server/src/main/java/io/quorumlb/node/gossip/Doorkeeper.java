@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Decides which peers are heard, and counts and names the others. */
+/** Authenticates peers, and counts and logs the callers that it rejects. */
 final class Doorkeeper {
     private static final int NAME_MAX = 64;
     private static final int REASON_MAX = 300;
@@ -25,16 +25,16 @@ final class Doorkeeper {
     private final PeerTally tally;
 
     /**
-     * Makes the check.
+     * Creates the authenticator.
      *
-     * @param present who belongs to the cluster at the time
+     * @param present supplies the current cluster membership
      */
     Doorkeeper(Supplier<NodeSettings> present, PeerTally tally) {
         this.present = present;
         this.tally = tally;
     }
 
-    /** Returns how this node names itself to its peers. */
+    /** Returns the identity that this node presents to its peers. */
     static Caller caller(NodeSettings settings) {
         return Caller.newBuilder()
                 .setClusterId(settings.clusterId())
@@ -44,9 +44,9 @@ final class Doorkeeper {
     }
 
     /**
-     * Checks the caller of a message.
+     * Checks that the caller is a member of this cluster.
      *
-     * @throws StatusRuntimeException with PERMISSION_DENIED and what to compare
+     * @throws StatusRuntimeException PERMISSION_DENIED, naming the settings to compare
      */
     void admit(Caller caller) {
         admitStranger(caller);
@@ -67,9 +67,9 @@ final class Doorkeeper {
     }
 
     /**
-     * Checks the caller of a question that a node may ask before it belongs to the cluster.
+     * Checks the caller of a request that a node may send before it joins the cluster.
      *
-     * @throws StatusRuntimeException with PERMISSION_DENIED and what to compare
+     * @throws StatusRuntimeException PERMISSION_DENIED, naming the settings to compare
      */
     void admitStranger(Caller caller) {
         NodeSettings settings = present.get();
@@ -77,14 +77,14 @@ final class Doorkeeper {
             throw refuse(
                     PeerRefusal.OTHER_CLUSTER,
                     Status.PERMISSION_DENIED,
-                    "node '%s' belongs to cluster '%s', this is '%s': compare cluster.id in the configurations"
+                    "node '%s' belongs to cluster '%s', but this is cluster '%s': compare cluster.id in their configurations"
                             .formatted(name(caller.getNode()), name(caller.getClusterId()), settings.clusterId()));
         }
         if (caller.getNode().equals(settings.self().value())) {
             throw refuse(
                     PeerRefusal.SELF,
                     Status.PERMISSION_DENIED,
-                    "the caller says it is node '%s', which is this node: give each node its own name"
+                    "the caller claims to be node '%s', which is this node: give each node a unique name"
                             .formatted(caller.getNode()));
         }
         Optional<NodeId> certified = PeerAccess.certifiedCaller();
@@ -92,15 +92,16 @@ final class Doorkeeper {
             throw refuse(
                     PeerRefusal.IMPOSTOR,
                     Status.PERMISSION_DENIED,
-                    "the caller says it is node '%s', its certificate is that of node '%s'"
+                    "the caller claims to be node '%s', but its certificate is for node '%s'"
                             .formatted(caller.getNode(), certified.get()));
         }
     }
 
     /**
-     * Rejects an admitted caller whose certificate is that of a replaced host. A node that is behind does not judge.
+     * Rejects an authenticated caller whose certificate belongs to a replaced host. A node that has not caught up with
+     * the Raft log skips this check.
      *
-     * @throws StatusRuntimeException with PERMISSION_DENIED
+     * @throws StatusRuntimeException PERMISSION_DENIED
      */
     void rejectReplacedHost(Caller caller, Supplier<GetMembershipResponse> membership) {
         PeerAccess.callerCertificate().ifPresent(certificate -> {
@@ -116,16 +117,16 @@ final class Doorkeeper {
         });
     }
 
-    /** Returns the error for a message that cannot be read, counted. */
+    /** Counts a malformed message and returns the error for it. */
     StatusRuntimeException malformed(Caller caller, IllegalArgumentException e) {
         return refuse(
                 PeerRefusal.MALFORMED,
                 Status.INVALID_ARGUMENT,
-                "message of node '%s': %s"
+                "malformed message from node '%s': %s"
                         .formatted(name(caller.getNode()), PlainText.of(String.valueOf(e.getMessage()), REASON_MAX)));
     }
 
-    /** Names come from strangers: nothing of them may look like another line of the log, or fill it. */
+    /** Escapes and truncates an untrusted name, so that it cannot forge log lines or flood the log. */
     private static String name(String text) {
         return PlainText.of(text, NAME_MAX);
     }

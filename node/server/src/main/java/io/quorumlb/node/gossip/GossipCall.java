@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The peer's side of one outgoing stream: when it takes messages, and how it ends. */
+/** Observes one outgoing gossip stream: its readiness for messages and its final status. */
 final class GossipCall implements ClientResponseObserver<GossipRequest, GossipResponse> {
     private final Runnable whenReady;
     private final CompletableFuture<Status> ended = new CompletableFuture<>();
@@ -21,14 +21,14 @@ final class GossipCall implements ClientResponseObserver<GossipRequest, GossipRe
         this.whenReady = whenReady;
     }
 
-    /** Waits for the end of the stream and returns its status; empty if it lives on. */
+    /** Waits for the stream to end and returns its status; empty if it is still open after the limit. */
     Optional<Status> endsWithin(Duration limit) throws InterruptedException {
         try {
             return Optional.of(ended.get(limit.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException _) {
             return Optional.empty();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the end of a stream has no other failure than its status", e);
+            throw new IllegalStateException("the stream's future never completes exceptionally", e);
         }
     }
 
@@ -39,7 +39,7 @@ final class GossipCall implements ClientResponseObserver<GossipRequest, GossipRe
 
     @Override
     public void onNext(GossipResponse response) {
-        // Has no content; the end follows.
+        // The response is empty and onCompleted follows.
     }
 
     @Override

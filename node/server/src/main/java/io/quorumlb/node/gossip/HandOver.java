@@ -1,9 +1,9 @@
 package io.quorumlb.node.gossip;
 
 /**
- * What became of a leadership that was to be given away.
+ * The result of a leadership transfer request.
  *
- * @param reached false if there was no way to the leader, or it has not answered
- * @param trouble why it goes on leading as far as is known, for people; empty if another node leads
+ * @param reached false if the leader was unreachable or did not respond
+ * @param trouble why the leader is assumed to be still leading, for operators; empty if another node now leads
  */
 record HandOver(boolean reached, String trouble) {}

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * What a node asks the leader for another one that finds no way there. Nothing of it fails exceptionally.
+ * The calls that a node relays to the leader for a peer that cannot reach it. The futures never complete exceptionally.
  *
- * @param propose proposes a command at a leader
- * @param handOver has a leader give its leadership away, to a node or to anybody else
+ * @param propose proposes a command at the given leader
+ * @param handOver requests the given leader to transfer leadership to a specific node, or to any other node
  */
 public record LeaderCalls(
         BiFunction<NodeId, Command, CompletableFuture<ProposeOutcome>> propose,

@@ -20,12 +20,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The ways to the leader. Those of a write: this node's own log, the link to the leader, and each other node, which asks the leader if it
- * reaches it.
+ * Routes requests to the leader. A write tries the local Raft replica, then the link to the leader, then each other
+ * node as a relay.
  *
- * <p>The next way is tried when the last one has said no, or when the node asked has gone silent. One that is only slow is waited for:
- * asking it in more ways would make it slower. Whichever knows what became of the write ends the search: its request id sees to it
- * that it is done once.
+ * <p>The next route is tried when the previous one rejects the write or its node stops responding. A route that is
+ * merely slow is awaited, because more copies of the request would only slow the leader down. The first definite
+ * outcome ends the search; the request ID ensures that the write is applied once.
  */
 public final class LeaderRoutes {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
@@ -36,12 +36,12 @@ public final class LeaderRoutes {
     private final LongSupplier nanoTime;
 
     /**
-     * Knows the ways from one node.
+     * Creates the routes of one node.
      *
-     * @param log this node's own part of the log
-     * @param links to the other nodes
-     * @param leadership who leads, as far as this node knows
-     * @param nanoTime the clock that ends are given by, in nanoseconds
+     * @param log the local Raft replica
+     * @param links the links to the other nodes
+     * @param leadership supplies this node's view of the leadership
+     * @param nanoTime the clock for deadlines, in nanoseconds
      */
     public LeaderRoutes(GenerationLog log, PeerLinks links, Supplier<Leadership> leadership, LongSupplier nanoTime) {
         this.log = log;
@@ -51,26 +51,26 @@ public final class LeaderRoutes {
     }
 
     /**
-     * Tries each way once. {@link ProposeOutcome.NotLeader} if nobody has written anything, {@link ProposeOutcome.Unknown} if somebody
-     * may have.
+     * Tries each route once. Returns {@link ProposeOutcome.NotLeader} if no node wrote anything, and {@link
+     * ProposeOutcome.Unknown} if one may have.
      *
-     * @param end by the clock, when it has to return
+     * @param end the deadline, on the clock given to the constructor
      */
     public ProposeOutcome propose(Command.Requested write, long end) throws InterruptedException {
         return new Search(write, end).run();
     }
 
     /**
-     * Has another node give its leadership away: this node asks it, or another one does where there is no way to it.
+     * Requests another node to transfer its leadership, directly or, if it is unreachable, through a relay.
      *
-     * @param to who is to lead; empty if anybody else may
-     * @param limit how long each may take to answer
-     * @return why it goes on leading, for people; empty if another node leads
+     * @param to the new leader; empty for any other node
+     * @param limit the timeout of each request
+     * @return why the node is still leading, for operators; empty if another node now leads
      */
     public String handOver(NodeId from, Optional<NodeId> to, Duration limit) throws InterruptedException {
         try {
             HandOver direct = links.silent(from)
-                    ? new HandOver(false, "leader %s does not answer this node".formatted(from))
+                    ? new HandOver(false, "leader %s is not responding to this node".formatted(from))
                     : links.ask(from, PeerQuestion.handOver(from, from, to), limit)
                             .get();
             if (direct.reached()) {
@@ -85,13 +85,13 @@ public final class LeaderRoutes {
                     }
                 }
             }
-            return direct.trouble() + ", nor another node for it";
+            return direct.trouble() + ", and no other node could relay the request";
         } catch (ExecutionException e) {
             throw new IllegalStateException("a transfer must not fail exceptionally", e);
         }
     }
 
-    /** One write's way, being looked for. */
+    /** The search for a working route for one write. */
     private final class Search {
         private final Command.Requested write;
         private final long end;
@@ -122,12 +122,12 @@ public final class LeaderRoutes {
                 }
                 if (isReplaced()) {
                     return new ProposeOutcome.Unknown(
-                            "node %s lost the lead before it answered".formatted(leader.orElseThrow()));
+                            "node %s lost leadership before it responded".formatted(leader.orElseThrow()));
                 }
                 long left = end - nanoTime.getAsLong();
                 if (left <= 0) {
-                    return new ProposeOutcome.Unknown(leader.map("leader %s has not answered in time"::formatted)
-                            .orElse("no majority has answered in time"));
+                    return new ProposeOutcome.Unknown(leader.map("leader %s did not respond in time"::formatted)
+                            .orElse("no quorum responded in time"));
                 }
                 await(Math.min(left, LOOK_AGAIN.toNanos()));
             }
@@ -138,7 +138,7 @@ public final class LeaderRoutes {
             askedLast = Optional.of(node);
         }
 
-        /** Returns false if everybody has been asked. */
+        /** Starts the next route. Returns false if all routes have been tried. */
         private boolean askNext() {
             if (asked.size() == 1) {
                 leader = named().filter(others::contains);
@@ -153,7 +153,7 @@ public final class LeaderRoutes {
             return next.isPresent();
         }
 
-        /** Returns who leads: as the log says, or else as this node has heard last. */
+        /** Returns the leader named by the local replica, or else the last leader known to this node. */
         private Optional<NodeId> named() {
             Optional<NodeId> byLog = asked.getFirst().getNow(new ProposeOutcome.NotLeader(Optional.empty()))
                             instanceof ProposeOutcome.NotLeader(Optional<NodeId> node)
@@ -163,8 +163,8 @@ public final class LeaderRoutes {
         }
 
         /**
-         * A leader that has frozen answers nothing: once another leads there is nothing more to wait for. What was known before does not
-         * count: the log may have named a newer leader than this node's state.
+         * Returns true once another node leads, because a frozen leader will never respond. Only a change since the
+         * start of the search counts: the replica may have named a newer leader than this node's state did.
          */
         private boolean isReplaced() {
             Leadership now = leadership.get();
@@ -194,14 +194,14 @@ public final class LeaderRoutes {
                     .findFirst();
         }
 
-        /** Waits until one of those who are still to answer has, or for so long. */
+        /** Waits until a pending attempt completes or the time has passed. */
         private void await(long nanos) throws InterruptedException {
             CompletableFuture<?>[] open =
                     asked.stream().filter(answer -> !answer.isDone()).toArray(CompletableFuture[]::new);
             try {
                 var _ = CompletableFuture.anyOf(open).get(nanos, TimeUnit.NANOSECONDS);
             } catch (TimeoutException _) {
-                // Looks who leads now.
+                // The caller checks the leadership again.
             } catch (ExecutionException e) {
                 throw new IllegalStateException("a proposal must not fail exceptionally", e);
             }

@@ -1,20 +1,20 @@
 package io.quorumlb.node.gossip;
 
-/** What is known of the way to a peer. */
+/** The state of the link to a peer. */
 sealed interface LinkState {
-    /** No attempt has ended yet. */
+    /** No connection attempt has finished yet. */
     record Unknown() implements LinkState {}
 
-    /** The peer takes our records. */
+    /** The peer accepts this node's gossip. */
     record Connected() implements LinkState {}
 
-    /** The peer cannot be reached or has stopped answering. */
+    /** The peer is unreachable or has stopped responding. */
     record Lost(String reason) implements LinkState {}
 
-    /** The peer answers and does not want us. */
+    /** The peer responds but rejects this node. */
     record Refused(String reason) implements LinkState {}
 
-    /** Returns true if an operator has nothing to learn from the change: how an attempt failed varies. */
+    /** Returns true if the change is not worth logging. The reasons of failed attempts vary, so they are ignored. */
     default boolean sameAs(LinkState other) {
         return switch (this) {
             case Lost _ -> other instanceof Lost;

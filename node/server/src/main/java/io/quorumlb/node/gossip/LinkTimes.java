@@ -3,19 +3,18 @@ package io.quorumlb.node.gossip;
 import java.time.Duration;
 
 /**
- * How patient a link is.
+ * The timeouts of a peer link.
  *
- * @param connect until an attempt that got no answer is given up. A lost SYN is sent again after a second: a fresh
- *     attempt is sooner
- * @param period from one question whether the peer lives to the next
- * @param answer until a peer that does not answer is taken for lost
- * @param backoff before the next attempt
- * @param propose until a forwarded proposal without an answer has an unknown outcome
- * @param passOn the same for one that another node passes on. Shorter: who asks does not see whether the leader still leads
+ * @param connect the connect timeout; shorter than the 1 s SYN retransmission, because a new attempt is faster
+ * @param period the interval between pings
+ * @param answer the time without a response after which the peer counts as lost
+ * @param backoff the delay before reconnecting
+ * @param propose the time after which a forwarded proposal has an unknown outcome
+ * @param passOn the same for a relayed proposal; shorter, because the sender cannot see whether the leader still leads
  */
 record LinkTimes(
         Duration connect, Duration period, Duration answer, Duration backoff, Duration propose, Duration passOn) {
-    /** Hears a returned peer within a second, and misses a dead one within two. */
+    /** Detects a returning peer within 1 s and a dead peer within 2 s. */
     static final LinkTimes PRODUCT = new LinkTimes(
             Duration.ofMillis(750),
             Duration.ofMillis(500),

@@ -24,27 +24,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Asks the others who belongs to the cluster, for a node that has no log to read it from. */
+/** Queries the other nodes for the cluster membership, for a node that has no Raft log yet. */
 public final class Membership {
     private static final Duration LIMIT = Duration.ofSeconds(2);
 
     private Membership() {}
 
     /**
-     * What a node has said.
+     * The membership reported by one node.
      *
-     * @param identity tells its cluster from others of its name; empty if it began with nothing
-     * @param nodes by id
-     * @param caughtUp it has a leader and has caught up with the log; after a restart it may say what was so long ago
+     * @param identity distinguishes the cluster from others with the same name; empty if it was bootstrapped without
+     *     state
+     * @param nodes the nodes by ID
+     * @param caughtUp true if the node has a leader and has caught up with the Raft log; otherwise its data may be
+     *     stale
      */
     public record Known(String identity, SortedMap<NodeId, ClusterNode> nodes, boolean caughtUp) {}
 
     /**
-     * Returns the nodes as the one with the longest log has them; empty if nobody answers, or if that was never committed.
+     * Returns the membership from the node with the longest Raft log; empty if no node responds or no membership was
+     * ever committed.
      *
-     * @param settings who asks
-     * @param addresses where the nodes' peer ports are; this node's own is not asked
-     * @param credentials how this node connects to another one
+     * @param settings the identity of this node
+     * @param addresses the peer addresses of all nodes; this node's own address is skipped
+     * @param credentials the channel credentials for each node
      */
     public static Optional<Known> ask(
             NodeSettings settings,
@@ -79,7 +82,7 @@ public final class Membership {
             }
             return latest.map(said -> new Known(said.getIdentity(), nodes(said), said.getCaughtUp()));
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a question to a peer must not fail exceptionally", e);
+            throw new IllegalStateException("a peer request must not fail exceptionally", e);
         } finally {
             channels.forEach(ManagedChannel::shutdownNow);
         }

@@ -13,8 +13,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * What one peer is sent: the parts of one message, and the message after it. A newer message replaces one that still
- * waits; who misses what was in that one asks for it. What waits grows older, because the receiver counts from receipt.
+ * The send queue for one peer: the parts of the current message and at most one waiting message. A newer message
+ * replaces the waiting one; a peer that misses its content requests it. Queueing time is added to a message's age,
+ * because the receiver measures age from receipt.
  */
 final class Outbox {
     private record Waiting(GossipMessage message, long sinceNanos) {}
@@ -29,9 +30,9 @@ final class Outbox {
     private Optional<ClientCallStreamObserver<GossipRequest>> stream = Optional.empty();
 
     /**
-     * Makes an empty one.
+     * Creates an empty queue.
      *
-     * @param nanoTime the clock that messages grow older by, in nanoseconds
+     * @param nanoTime the clock for message ages, in nanoseconds
      */
     Outbox(Caller caller, PeerTally tally, LongSupplier nanoTime) {
         this.caller = caller;
@@ -39,7 +40,7 @@ final class Outbox {
         this.nanoTime = nanoTime;
     }
 
-    /** Sends the message now if the peer takes it, else as soon as it does. */
+    /** Sends the message as soon as the stream is ready. */
     void put(GossipMessage message) {
         lock.lock();
         try {
@@ -53,7 +54,10 @@ final class Outbox {
         }
     }
 
-    /** Begins with a message without content, so that a peer that refuses us says so at once. */
+    /**
+     * Attaches a new stream and sends an empty message first, so that a peer that rejects this node does so
+     * immediately.
+     */
     void attach(ClientCallStreamObserver<GossipRequest> opened) {
         lock.lock();
         try {
@@ -65,7 +69,7 @@ final class Outbox {
         }
     }
 
-    /** The rest of a message whose first parts went to a lost stream leads nowhere. */
+    /** Detaches the stream and discards the remaining parts of a partly sent message, which are now useless. */
     void detach() {
         lock.lock();
         try {
@@ -76,7 +80,7 @@ final class Outbox {
         }
     }
 
-    /** Sends what waits; called when the stream takes messages again. */
+    /** Sends queued messages; called when the stream becomes ready again. */
     void flush() {
         lock.lock();
         try {

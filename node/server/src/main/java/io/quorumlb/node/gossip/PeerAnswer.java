@@ -8,10 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Waits for what a peer says of itself; never fails: without an answer there is a message with the reason.
+ * Collects the response to a unary peer call. The future never fails: without a response it completes with a fallback
+ * value that carries the reason.
  *
- * @param <R> answer on the wire
- * @param <T> what it says
+ * @param <R> the wire response
+ * @param <T> the converted result
  */
 final class PeerAnswer<R, T> implements StreamObserver<R> {
     private final Function<R, T> said;
@@ -23,7 +24,7 @@ final class PeerAnswer<R, T> implements StreamObserver<R> {
         this.none = none;
     }
 
-    /** Waits for who belongs to the cluster; empty if the peer does not say. */
+    /** Returns an observer for a membership request; its result is empty if the peer does not respond. */
     static PeerAnswer<GetMembershipResponse, Optional<GetMembershipResponse>> membership() {
         return new PeerAnswer<>(Optional::of, _ -> Optional.empty());
     }
@@ -32,7 +33,7 @@ final class PeerAnswer<R, T> implements StreamObserver<R> {
         return answer;
     }
 
-    /** Returns what stands for an answer that cannot come. */
+    /** Completes the result with the fallback value and returns it. */
     CompletableFuture<T> without(String reason) {
         answer.complete(none.apply(reason));
         return answer;
@@ -48,10 +49,10 @@ final class PeerAnswer<R, T> implements StreamObserver<R> {
         Status status = Status.fromThrowable(cause);
         var _ = without(
                 switch (status.getCode()) {
-                    case DEADLINE_EXCEEDED -> "no answer in time";
-                    case UNIMPLEMENTED -> "its version does not know the question";
+                    case DEADLINE_EXCEEDED -> "request timed out";
+                    case UNIMPLEMENTED -> "the node's version does not implement this request";
                     default ->
-                        "not answered: "
+                        "request failed: "
                                 + Optional.ofNullable(status.getDescription())
                                         .orElse(status.getCode().name());
                 });
@@ -59,7 +60,7 @@ final class PeerAnswer<R, T> implements StreamObserver<R> {
 
     @Override
     public void onCompleted() {
-        // Does nothing after onNext.
-        var _ = without("it ended the call without an answer");
+        // Has no effect after onNext.
+        var _ = without("the call ended without a response");
     }
 }

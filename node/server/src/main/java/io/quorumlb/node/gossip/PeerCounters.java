@@ -7,13 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Counts since the node's start.
+ * Peer counters since the node started.
  *
- * @param refused calls of peers that were refused, by reason; every reason is present
- * @param dropped messages to a peer that a newer one replaced before they were sent
- * @param sent messages with content sent to peers
- * @param sentBytes size of these, without what gRPC and TCP add
- * @param received messages with content taken from peers
+ * @param refused rejected peer calls, by reason; every reason is present
+ * @param dropped gossip messages replaced by a newer one before they were sent
+ * @param sent non-empty gossip messages sent
+ * @param sentBytes the size of those messages, excluding gRPC and TCP overhead
+ * @param received non-empty gossip messages received
  */
 public record PeerCounters(
         SortedMap<PeerRefusal, Long> refused, long dropped, long sent, long sentBytes, long received) {
@@ -22,7 +22,7 @@ public record PeerCounters(
         refused = Collections.unmodifiableSortedMap(new TreeMap<>(refused));
     }
 
-    /** Returns the calls that were refused by the reason's word. */
+    /** Returns the rejected calls by the lower-case name of the reason. */
     public SortedMap<String, Long> refusedByWord() {
         SortedMap<String, Long> byWord = new TreeMap<>();
         refused.forEach((reason, count) -> byWord.put(reason.name().toLowerCase(Locale.ROOT), count));

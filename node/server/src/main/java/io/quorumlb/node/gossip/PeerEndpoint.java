@@ -51,12 +51,12 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * What this node answers its peers. Every message names its caller: one of another cluster, not in the node list, or
- * of this node's own name is refused with PERMISSION_DENIED; one that cannot be read with INVALID_ARGUMENT. Both are
- * counted and end the stream.
+ * The gRPC service that this node offers to its peers. Every message names its caller. A caller from another cluster,
+ * outside the node list or with this node's own name gets PERMISSION_DENIED; a malformed message gets INVALID_ARGUMENT.
+ * Both are counted and end the stream.
  */
 public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
-    /** Largest message that is read, in bytes. */
+    /** The maximum size of an inbound message, in bytes. */
     public static final int MESSAGE_BYTES_MAX = 4 << 20;
 
     private static final int GOSSIP_BYTES_MAX = 2 * GossipParts.BYTES_MAX;
@@ -74,19 +74,19 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     private final Supplier<GetMembershipResponse> membership;
 
     /**
-     * Makes the endpoint.
+     * Creates the service.
      *
-     * @param settings who belongs to the cluster at the time
-     * @param messages takes each message and its sender; called from many threads, must not block
-     * @param log where proposals of peers go
-     * @param leader asks the leader for a peer that finds no way to it; goes no further
-     * @param counters answers what this node's switch has counted
-     * @param tracer says what this node would do with a packet; throws IllegalArgumentException for one that is wrong
-     * @param probes answers what this node's own probes have found of the member with the id
-     * @param refusals says what calls of clients this node has refused
-     * @param examiner says what this node finds wrong around itself; may take a second
-     * @param membership says who belongs to the cluster
-     * @param tally counts what comes
+     * @param settings supplies the current cluster membership
+     * @param messages receives each gossip message and its sender; called from many threads, must not block
+     * @param log receives the peers' proposals
+     * @param leader relays a request to the leader for a peer that cannot reach it; the leader never relays it further
+     * @param counters returns this node's switch counters
+     * @param tracer traces a packet through this node; throws IllegalArgumentException for an invalid packet
+     * @param probes returns this node's probe results for a member ID
+     * @param refusals returns the client calls that this node has rejected
+     * @param examiner runs this node's doctor checks; may take a second
+     * @param membership returns the committed membership
+     * @param tally counts inbound traffic
      */
     public PeerEndpoint(
             Supplier<NodeSettings> settings,
@@ -122,7 +122,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     public void propose(ProposeRequest request, StreamObserver<ProposeResponse> response) {
         admitted(response, () -> admit(request.getCaller()), () -> {
             Command command = stamped(readable(request.getCaller(), () -> EntryCodec.fromWire(request.getEntry())));
-            // The caller's deadline holds for the leader's answer, too.
+            // The caller's deadline also applies to the relayed request.
             Context call = Context.current();
             var _ = log.propose(command)
                     .thenCompose(own -> passedOn(request, own)
@@ -135,17 +135,17 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         });
     }
 
-    /** Authenticates a peer. A replaced host may still query the membership: that is how it learns to stop. */
+    /** Authenticates a peer. A replaced host may still query the membership, which is how it learns to stop. */
     private void admit(Caller caller) {
         doorkeeper.admit(caller);
         doorkeeper.rejectReplacedHost(caller, membership);
     }
 
-    /** Works for a caller that passes the door. */
+    /** Runs the work if the authentication succeeds. */
     private static <A> void admitted(StreamObserver<A> response, Runnable door, Runnable work) {
         try {
             door.run();
-            // With a handler, an answer to a caller that has given up is dropped instead of thrown back.
+            // With a cancel handler, gRPC drops a response to a cancelled call instead of throwing.
             ((ServerCallStreamObserver<A>) response).setOnCancelHandler(() -> {});
             work.run();
         } catch (StatusRuntimeException e) {
@@ -153,7 +153,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         }
     }
 
-    /** Answers a peer at once. */
+    /** Authenticates the peer and responds synchronously. */
     private <A> void answer(Caller caller, StreamObserver<A> response, Supplier<A> answer) {
         admitted(response, () -> admit(caller), () -> {
             response.onNext(answer.get());
@@ -161,7 +161,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         });
     }
 
-    /** Returns what is made of a message; one that cannot be read is counted and refused. */
+    /** Decodes a message; a malformed one is counted and rejected. */
     private <T> T readable(Caller caller, Supplier<T> reading) {
         try {
             return reading.get();
@@ -170,7 +170,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         }
     }
 
-    /** Returns the leader to ask for the caller; who asks for another one is never asked itself. */
+    /** Returns the leader to relay to, if the caller requested that. A request is never relayed back to its caller. */
     private static Optional<NodeId> passedOn(ProposeRequest request, ProposeOutcome own) {
         return request.getPassOn() && own instanceof ProposeOutcome.NotLeader(Optional<NodeId> known)
                 ? known.filter(node -> !node.value().equals(request.getCaller().getNode()))
@@ -186,7 +186,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         }
     }
 
-    /** Only a leader's proposal is committed: the time of a write is the leader's. */
+    /** Sets the time of a write. Only the leader's proposal is committed, so the leader's clock decides. */
     private static Command stamped(Command command) {
         return command instanceof Command.Requested write ? write.stamped(System.currentTimeMillis()) : command;
     }
@@ -262,8 +262,8 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         Optional<NodeId> to = request.getTo().isEmpty() ? Optional.empty() : Optional.of(new NodeId(request.getTo()));
         return request.getLeader().isEmpty()
                 ? log.handOver(to)
-                        .thenApply(
-                                done -> new HandOver(true, done ? "" : "the leader goes on: no other node took over"))
+                        .thenApply(done ->
+                                new HandOver(true, done ? "" : "leadership is unchanged: no other node took over"))
                 : leader.handOver().apply(new NodeId(request.getLeader()), to);
     }
 
@@ -283,7 +283,10 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         });
     }
 
-    /** What waits for the node's loop is bounded by its number: only a single entry may make a message longer than all send them. */
+    /**
+     * Limits the size of a message, because the inbox is bounded only by message count. Only a message with a single
+     * entry may exceed the size at which senders split.
+     */
     private static void requireParts(GossipRequest message) {
         int entries = message.getDeltasList().stream()
                 .mapToInt(GossipDelta::getEntriesCount)
@@ -291,12 +294,12 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         int size = message.getSerializedSize();
         if (entries != 1 && size > GOSSIP_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "%d bytes with %d entries: at most %d bytes in one message expected, the rest in others"
+                    "%d bytes with %d entries: a message may have at most %d bytes and must be split"
                             .formatted(size, entries, GOSSIP_BYTES_MAX));
         }
     }
 
-    /** One peer's stream of messages. */
+    /** One peer's inbound gossip stream. */
     private final class Inbound implements StreamObserver<GossipRequest> {
         private final StreamObserver<GossipResponse> response;
         private boolean refused;
@@ -308,7 +311,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         @Override
         public void onNext(GossipRequest message) {
             if (refused) {
-                // Was on its way when the stream was ended.
+                // The message was in flight when the stream was closed.
                 return;
             }
             try {
@@ -325,7 +328,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
         @Override
         public void onError(Throwable cause) {
-            // The peer went away; it opens a new stream when it is back, and its side logs the change.
+            // The peer disconnected. It logs that on its side and opens a new stream when it returns.
         }
 
         @Override

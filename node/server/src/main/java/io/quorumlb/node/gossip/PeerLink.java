@@ -30,19 +30,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to one peer: one connection with one outgoing stream, made anew whenever it fails.
+ * The link to one peer: one connection with one outgoing gossip stream, re-established after every failure.
  *
- * <p>gRPC's own keepalive asks every 10 s at most, and its reconnecting waits for the kernel's retransmissions; both
- * are too slow here. So the link asks the peer's health service itself and throws a silent connection away. That also
- * keeps a peer that wakes from a pause from being fed all that was said meanwhile as if it were new.
+ * <p>gRPC's keepalive pings at most every 10 s and its reconnect waits for the kernel's retransmissions; both are too
+ * slow here. The link therefore pings the peer's health service itself and discards a silent connection. That also
+ * prevents a peer that resumes from a pause from receiving the backlog as if it were fresh.
  */
 final class PeerLink implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
-    /** A peer words it. */
+    /** The reason comes from the peer, so its length is limited. */
     private static final int REASON_MAX = 500;
 
-    /** It is asked every half second whether it lives. */
+    /** Two ping intervals. */
     private static final Duration SILENT = Duration.ofSeconds(1);
 
     private final NodeId peer;
@@ -76,7 +76,7 @@ final class PeerLink implements Runnable {
         this.nanoTime = nanoTime;
     }
 
-    /** Never blocks; see {@link Outbox}. */
+    /** Queues a message without blocking; see {@link Outbox}. */
     void send(GossipMessage message) {
         outbox.put(message);
     }
@@ -85,7 +85,7 @@ final class PeerLink implements Runnable {
         return state instanceof LinkState.Connected;
     }
 
-    /** Returns true if it has answered nothing for a second, though the link may not be given up yet. */
+    /** Returns true if the peer has not responded for 1 s, even if the link is not yet considered lost. */
     boolean silent() {
         return nanoTime.getAsLong() - answeredAt > SILENT.toNanos();
     }
@@ -94,7 +94,7 @@ final class PeerLink implements Runnable {
         return propose(ProposeRequest.newBuilder().setEntry(EntryCodec.toWire(command)), times.propose());
     }
 
-    /** The peer may ask the leader, if it is none itself. */
+    /** Proposes at the peer, which relays to the leader if it is not the leader itself. */
     CompletableFuture<ProposeOutcome> passOn(Command command) {
         return propose(
                 ProposeRequest.newBuilder().setEntry(EntryCodec.toWire(command)).setPassOn(true), times.passOn());
@@ -127,7 +127,7 @@ final class PeerLink implements Runnable {
         return answer.answer();
     }
 
-    /** Keeps the link until its thread is interrupted. */
+    /** Maintains the link until the thread is interrupted. */
     @Override
     public void run() {
         try {
@@ -140,7 +140,7 @@ final class PeerLink implements Runnable {
         }
     }
 
-    /** Connects and stays connected until the link fails; returns what it is then. */
+    /** Connects and runs until the link fails. Returns the resulting state. */
     private LinkState session() throws InterruptedException {
         ManagedChannel channel = NettyChannelBuilder.forAddress(address, credentials)
                 .executor(executor)
@@ -159,7 +159,7 @@ final class PeerLink implements Runnable {
 
     private LinkState gossip(ManagedChannel channel) throws InterruptedException {
         GossipCall call = new GossipCall(outbox::flush);
-        // The generated stub returns the observer that it gave to beforeStart.
+        // The generated stub returns the observer that it passed to beforeStart.
         outbox.attach((ClientCallStreamObserver<io.quorumlb.proto.v1.GossipRequest>)
                 PeerServiceGrpc.newStub(channel).gossip(call));
         answeredAt = nanoTime.getAsLong();
@@ -169,7 +169,7 @@ final class PeerLink implements Runnable {
             if (end.isPresent()) {
                 return ended(end.get());
             }
-            // Only now: a peer that refuses us has said so by this time.
+            // A peer that rejects this node would have ended the stream by now.
             become(new LinkState.Connected());
             Optional<LinkState> silent = ask(channel, times.answer());
             if (silent.isPresent()) {
@@ -179,7 +179,7 @@ final class PeerLink implements Runnable {
         }
     }
 
-    /** Asks whether the peer lives; empty if it answered anything at all. */
+    /** Pings the peer. Returns empty if it sent any response, otherwise the new link state. */
     private static Optional<LinkState> ask(Channel channel, Duration limit) throws InterruptedException {
         try {
             var _ = HealthGrpc.newBlockingStub(channel)
@@ -188,11 +188,11 @@ final class PeerLink implements Runnable {
             return Optional.empty();
         } catch (StatusRuntimeException e) {
             if (Thread.interrupted()) {
-                throw new InterruptedException("interrupted while asking a peer");
+                throw new InterruptedException("interrupted while pinging a peer");
             }
             return switch (e.getStatus().getCode()) {
                 case DEADLINE_EXCEEDED ->
-                    Optional.of(new LinkState.Lost("no answer within %d ms".formatted(limit.toMillis())));
+                    Optional.of(new LinkState.Lost("no response within %d ms".formatted(limit.toMillis())));
                 case UNAVAILABLE, CANCELLED, INTERNAL, UNKNOWN -> Optional.of(ended(e.getStatus()));
                 default -> Optional.empty();
             };
@@ -210,7 +210,9 @@ final class PeerLink implements Runnable {
         };
     }
 
-    /** Returns the innermost complaint: gRPC says "io exception" where the kernel says "Connection refused". */
+    /**
+     * Returns the message of the root cause: gRPC reports "io exception" where the kernel reports "Connection refused".
+     */
     private static Optional<String> cause(Status status) {
         Optional<String> message = Optional.empty();
         for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
@@ -230,9 +232,9 @@ final class PeerLink implements Runnable {
             case LinkState.Lost(String reason) ->
                 LOG.warn("peer lost peer={} address={} reason={}", peer, address, reason);
             case LinkState.Refused(String reason) ->
-                LOG.warn("peer refuses this node peer={} address={} reason={}", peer, address, reason);
+                LOG.warn("peer rejects this node peer={} address={} reason={}", peer, address, reason);
             case LinkState.Unknown _ -> {
-                // Only before the first attempt.
+                // Only the initial state.
             }
         }
     }

@@ -22,11 +22,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways to all other nodes. A lost one is tried again about every second for ever; each change is logged once. Safe
- * for any number of threads.
+ * The links to all other nodes. A lost link is retried about once per second, indefinitely, and each state change is
+ * logged once. Thread-safe.
  */
 public final class PeerLinks implements AutoCloseable {
-    /** Whoever is asked for another node may have less time. */
+    /** An upper bound; the deadline of the peer whose request is relayed may be shorter. */
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(10);
 
     private final ExecutorService callbacks = Executors.newThreadPerTaskExecutor(
@@ -41,13 +41,13 @@ public final class PeerLinks implements AutoCloseable {
     private record OpenLink(InetSocketAddress address, PeerLink link, Thread thread) {}
 
     /**
-     * Opens a link to each node of the list but this one.
+     * Opens a link to every other node.
      *
-     * @param settings who this node is
-     * @param addresses where the nodes' peer ports are; this node's own is not used
-     * @param credentials how this node connects to another one
-     * @param tally counts what is sent
-     * @param nanoTime the clock that messages grow older by, in nanoseconds
+     * @param settings the identity of this node
+     * @param addresses the peer addresses of all nodes; this node's own address is skipped
+     * @param credentials the channel credentials for each node
+     * @param tally counts outbound traffic
+     * @param nanoTime the clock for message ages, in nanoseconds
      */
     public PeerLinks(
             NodeSettings settings,
@@ -73,7 +73,7 @@ public final class PeerLinks implements AutoCloseable {
         follow(addresses);
     }
 
-    /** From now on there are links to these nodes, but for this one, and to no others; those that were there stay. */
+    /** Opens and closes links to match the given nodes. Links whose address is unchanged stay open. */
     public synchronized void follow(SortedMap<NodeId, InetSocketAddress> addresses) {
         SortedMap<NodeId, OpenLink> next = new TreeMap<>();
         addresses.forEach((peer, address) -> {
@@ -104,8 +104,8 @@ public final class PeerLinks implements AutoCloseable {
     }
 
     /**
-     * Sends the message to a peer. Never blocks: per peer only the latest message that it does not take yet is kept, an
-     * older one is dropped and counted. A node without a link is sent nothing.
+     * Sends a gossip message without blocking. Only the latest unsent message per peer is kept; an older one is dropped
+     * and counted. Does nothing for a node without a link.
      */
     public void send(NodeId peer, GossipMessage message) {
         PeerLink link = link(peer);
@@ -114,15 +114,16 @@ public final class PeerLinks implements AutoCloseable {
         }
     }
 
-    /** Returns what this node asks the leader for others. */
+    /** Returns the calls that this node relays to the leader for its peers. */
     public LeaderCalls forOthers() {
         return new LeaderCalls(
                 this::propose, (leader, to) -> ask(leader, PeerQuestion.handOver(leader, leader, to), HAND_OVER_MAX));
     }
 
     /**
-     * Proposes a command at another node; never fails exceptionally. Ends within 4 s: without a connection to it, or
-     * refused by it, as {@link ProposeOutcome.NotLeader}; without an answer as {@link ProposeOutcome.Unknown}.
+     * Proposes a command at another node. The future completes normally within 4 s: with {@link
+     * ProposeOutcome.NotLeader} if the node is not connected or rejects the call, and with {@link
+     * ProposeOutcome.Unknown} if it does not respond.
      */
     public CompletableFuture<ProposeOutcome> propose(NodeId leader, Command command) {
         PeerLink link = link(leader);
@@ -132,8 +133,8 @@ public final class PeerLinks implements AutoCloseable {
     }
 
     /**
-     * Proposes a command at another node, which asks the leader if it is none itself; never fails exceptionally. Ends within 2 s, as
-     * {@link #propose} does: {@link ProposeOutcome.NotLeader} also if that node finds no way to the leader.
+     * Proposes a command at another node, which relays it to the leader if necessary. Completes like {@link #propose},
+     * but within 2 s, and also with {@link ProposeOutcome.NotLeader} if that node cannot reach the leader.
      */
     public CompletableFuture<ProposeOutcome> proposeThrough(NodeId peer, Command command) {
         PeerLink link = link(peer);
@@ -143,16 +144,17 @@ public final class PeerLinks implements AutoCloseable {
     }
 
     /**
-     * Asks another node; never fails exceptionally: without an answer there is what the question has for that.
+     * Sends a request to another node. The future never fails: without a response it completes with the request's
+     * fallback value.
      *
-     * @param limit how long to wait for the answer
+     * @param limit the response timeout
      */
     public <R, T> CompletableFuture<T> ask(NodeId peer, PeerQuestion<R, T> question, Duration limit) {
         PeerLink link = link(peer);
-        return link == null ? question.answerOf(peer).without("there is no way to it") : link.ask(question, limit);
+        return link == null ? question.answerOf(peer).without("no link to the node") : link.ask(question, limit);
     }
 
-    /** Returns the peers that take our records now. */
+    /** Returns the peers that currently accept this node's gossip. */
     public SortedSet<NodeId> connected() {
         SortedSet<NodeId> connected = new TreeSet<>();
         links.forEach((peer, open) -> {
@@ -163,12 +165,12 @@ public final class PeerLinks implements AutoCloseable {
         return Collections.unmodifiableSortedSet(connected);
     }
 
-    /** Returns the nodes that there is a link to, whatever its state. */
+    /** Returns all nodes that have a link, in any state. */
     public SortedSet<NodeId> peers() {
         return Collections.unmodifiableSortedSet(new TreeSet<>(links.keySet()));
     }
 
-    /** Returns true if a peer has answered nothing for a second: it is frozen or cut off, not just busy. */
+    /** Returns true if a peer has not responded for 1 s, which means frozen or partitioned rather than busy. */
     boolean silent(NodeId peer) {
         PeerLink link = link(peer);
         return link == null || link.silent();

@@ -26,22 +26,22 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * What one node asks another.
+ * A unary request to a peer.
  *
- * @param call asks it
- * @param said what an answer of a node says: it speaks for itself only
- * @param none what stands for an answer of a node that cannot come, with the reason
- * @param <R> answer on the wire
- * @param <T> what it says
+ * @param call sends the request
+ * @param said converts a node's response; a node can report only about itself
+ * @param none builds the fallback result from the reason why a node did not respond
+ * @param <R> the wire response
+ * @param <T> the converted result
  */
 public record PeerQuestion<R, T>(Call<R> call, BiFunction<NodeId, R, T> said, BiFunction<NodeId, String, T> none) {
-    /** How a question is asked. */
+    /** Sends the request on a stub. */
     @FunctionalInterface
     interface Call<R> {
         void ask(PeerServiceStub peer, Caller caller, StreamObserver<R> answer);
     }
 
-    /** Asks what the node's switch has counted. */
+    /** Requests the node's switch counters. */
     public static PeerQuestion<GetNodeCountersResponse, NodeCounters> counters(GetCountersRequest wanted) {
         return new PeerQuestion<>(
                 (peer, caller, answer) -> peer.getNodeCounters(
@@ -60,7 +60,7 @@ public record PeerQuestion<R, T>(Call<R> call, BiFunction<NodeId, R, T> said, Bi
                         .build());
     }
 
-    /** Asks what the node would do with a packet. */
+    /** Requests a trace of a packet through the node. */
     public static PeerQuestion<TraceResponse, NodeTrace> trace(TracedPacket packet) {
         return new PeerQuestion<>(
                 (peer, caller, answer) -> peer.trace(
@@ -77,7 +77,7 @@ public record PeerQuestion<R, T>(Call<R> call, BiFunction<NodeId, R, T> said, Bi
                         .build());
     }
 
-    /** Asks what the node's own probes have found of a member. */
+    /** Requests the node's probe results for a member. */
     public static PeerQuestion<GetNodeProbesResponse, NodeProbes> probes(int memberId) {
         return new PeerQuestion<>(
                 (peer, caller, answer) -> peer.getNodeProbes(
@@ -96,7 +96,7 @@ public record PeerQuestion<R, T>(Call<R> call, BiFunction<NodeId, R, T> said, Bi
                         .build());
     }
 
-    /** Asks what calls of clients the node has refused. */
+    /** Requests the client calls that the node has rejected. */
     public static PeerQuestion<ListRefusalsResponse, PeerRefusals> refusals() {
         return new PeerQuestion<>(
                 (peer, caller, answer) -> peer.listRefusals(
@@ -107,7 +107,7 @@ public record PeerQuestion<R, T>(Call<R> call, BiFunction<NodeId, R, T> said, Bi
                 (_, reason) -> new PeerRefusals.Silent(reason));
     }
 
-    /** Asks what the node finds wrong around itself. */
+    /** Requests the results of the node's doctor checks. */
     public static PeerQuestion<ExamineResponse, Examination> examination() {
         return new PeerQuestion<>(
                 (peer, caller, answer) -> peer.examine(
@@ -122,10 +122,10 @@ public record PeerQuestion<R, T>(Call<R> call, BiFunction<NodeId, R, T> said, Bi
     }
 
     /**
-     * Asks the leader to give its leadership away, or another node to ask it.
+     * Requests a leadership transfer, from the leader itself or through a relay.
      *
-     * @param asked who is asked
-     * @param to who is to lead; empty if anybody else may
+     * @param asked the node that receives the request
+     * @param to the new leader; empty for any other node
      */
     static PeerQuestion<HandOverResponse, HandOver> handOver(NodeId asked, NodeId leader, Optional<NodeId> to) {
         return new PeerQuestion<>(
@@ -137,10 +137,10 @@ public record PeerQuestion<R, T>(Call<R> call, BiFunction<NodeId, R, T> said, Bi
                                 .build(),
                         answer),
                 (_, response) -> new HandOver(true, response.getTrouble()),
-                (_, reason) -> new HandOver(false, "leader %s was not reached: %s".formatted(leader, reason)));
+                (_, reason) -> new HandOver(false, "leader %s is unreachable: %s".formatted(leader, reason)));
     }
 
-    /** Waits for a node's answer. */
+    /** Returns an observer for a node's response. */
     PeerAnswer<R, T> answerOf(NodeId node) {
         return new PeerAnswer<>(response -> said.apply(node, response), reason -> none.apply(node, reason));
     }

@@ -3,9 +3,9 @@ package io.quorumlb.node.gossip;
 import io.quorumlb.proto.v1.AuditRecord;
 import java.util.List;
 
-/** What a peer says of the calls of clients that it has refused. */
+/** A peer's report of the client calls that it has rejected. */
 public sealed interface PeerRefusals {
-    /** It has told them, in no order. */
+    /** The peer's records, in no particular order. */
     record Told(List<AuditRecord> records) implements PeerRefusals {
         /** Copies the list. */
         public Told {
@@ -13,6 +13,6 @@ public sealed interface PeerRefusals {
         }
     }
 
-    /** It has not answered, and why. */
+    /** The peer did not respond. */
     record Silent(String reason) implements PeerRefusals {}
 }

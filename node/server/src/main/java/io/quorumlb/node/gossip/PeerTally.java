@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/** Counts what passes between this node and its peers. Safe for any number of threads. */
+/** Counts the traffic between this node and its peers. Thread-safe. */
 public final class PeerTally {
     private final Map<PeerRefusal, LongAdder> refused = new EnumMap<>(PeerRefusal.class);
     private final LongAdder dropped = new LongAdder();
@@ -20,9 +20,9 @@ public final class PeerTally {
     private final Consumer<RefusedPeer> told;
 
     /**
-     * Starts at zero.
+     * Creates counters at zero.
      *
-     * @param told gets whom this node refuses; from many threads, must not block
+     * @param told receives each rejected caller; called from many threads, must not block
      */
     public PeerTally(Consumer<RefusedPeer> told) {
         this.told = told;
@@ -31,14 +31,14 @@ public final class PeerTally {
         }
     }
 
-    /** Returns the counts so far. */
+    /** Returns a snapshot of the counters. */
     public PeerCounters counters() {
         SortedMap<PeerRefusal, Long> byReason = new TreeMap<>();
         refused.forEach((reason, count) -> byReason.put(reason, count.sum()));
         return new PeerCounters(byReason, dropped.sum(), sent.sum(), sentBytes.sum(), received.sum());
     }
 
-    /** Counts a refusal and passes it on. */
+    /** Counts a rejection and notifies the listener. */
     public void refused(RefusedPeer stranger) {
         LongAdder count = refused.get(stranger.reason());
         if (count == null) {

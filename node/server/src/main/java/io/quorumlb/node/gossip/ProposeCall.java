@@ -8,7 +8,7 @@ import io.quorumlb.proto.v1.ProposeResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Waits for what became of a forwarded proposal. */
+/** Collects the outcome of a forwarded proposal. */
 final class ProposeCall implements StreamObserver<ProposeResponse> {
     private final NodeId leader;
     private final CompletableFuture<ProposeOutcome> outcome = new CompletableFuture<>();
@@ -26,7 +26,7 @@ final class ProposeCall implements StreamObserver<ProposeResponse> {
         outcome.complete(ProposeCodec.fromWire(response));
     }
 
-    /** A callee that refused has written nothing; after any other failure the entry may be on its way. */
+    /** A peer that rejected the call wrote nothing; after any other failure the entry may still be committed. */
     @Override
     public void onError(Throwable cause) {
         Status status = Status.fromThrowable(cause);
@@ -35,7 +35,7 @@ final class ProposeCall implements StreamObserver<ProposeResponse> {
                     case PERMISSION_DENIED, INVALID_ARGUMENT, RESOURCE_EXHAUSTED, UNIMPLEMENTED ->
                         new ProposeOutcome.NotLeader(Optional.empty());
                     case DEADLINE_EXCEEDED ->
-                        new ProposeOutcome.Unknown("node %s did not answer in time".formatted(leader));
+                        new ProposeOutcome.Unknown("node %s did not respond in time".formatted(leader));
                     default ->
                         new ProposeOutcome.Unknown(
                                 "the connection to node %s failed: %s".formatted(leader, status.getCode()));
@@ -44,7 +44,7 @@ final class ProposeCall implements StreamObserver<ProposeResponse> {
 
     @Override
     public void onCompleted() {
-        // Does nothing after onNext.
-        outcome.complete(new ProposeOutcome.Unknown("node %s ended the call without an answer".formatted(leader)));
+        // Has no effect after onNext.
+        outcome.complete(new ProposeOutcome.Unknown("node %s ended the call without a response".formatted(leader)));
     }
 }

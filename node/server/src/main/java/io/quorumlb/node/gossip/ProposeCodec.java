@@ -6,7 +6,7 @@ import io.quorumlb.consensus.wire.OutcomeCodec;
 import io.quorumlb.proto.v1.ProposeResponse;
 import java.util.Optional;
 
-/** Converts what became of a forwarded proposal. */
+/** Converts the outcome of a forwarded proposal to and from its wire form. */
 final class ProposeCodec {
     private ProposeCodec() {}
 
@@ -17,13 +17,13 @@ final class ProposeCodec {
                 response.setDone(OutcomeCodec.toWire(done)).build();
             case ProposeOutcome.Committed(Outcome.Refused refused) ->
                 response.setRefused(OutcomeCodec.toWire(refused)).build();
-            // A cause that every version knows. Who asks has seen the level before this node did, or would not have
-            // asked.
+            // Every version knows this cause. The caller must have applied the feature level before this node did, or
+            // it would not have proposed the command.
             case ProposeOutcome.TooNew(int needed, int committed) ->
                 response.setRefused(OutcomeCodec.toWire(new Outcome.Refused(
                                 Outcome.Cause.LIMIT,
                                 "feature_level",
-                                "needs feature level %d, the leader has applied %d only: ask again"
+                                "needs feature level %d, but the leader has only applied level %d: retry"
                                         .formatted(needed, committed))))
                         .build();
             case ProposeOutcome.NotLeader _ ->
@@ -35,7 +35,7 @@ final class ProposeCodec {
         };
     }
 
-    /** Returns the outcome; an answer that cannot be read means that the entry may be committed. */
+    /** Decodes the outcome. An unreadable response is an unknown outcome, because the entry may be committed. */
     static ProposeOutcome fromWire(ProposeResponse response) {
         try {
             return switch (response.getOutcomeCase()) {
@@ -43,10 +43,10 @@ final class ProposeCodec {
                 case REFUSED -> new ProposeOutcome.Committed(OutcomeCodec.fromWire(response.getRefused()));
                 case NOT_LEADER -> new ProposeOutcome.NotLeader(Optional.empty());
                 case UNKNOWN -> new ProposeOutcome.Unknown(response.getUnknown().getReason());
-                case OUTCOME_NOT_SET -> new ProposeOutcome.Unknown("the leader's answer has no known outcome");
+                case OUTCOME_NOT_SET -> new ProposeOutcome.Unknown("the leader's response has no known outcome");
             };
         } catch (IllegalArgumentException e) {
-            return new ProposeOutcome.Unknown("the leader's answer cannot be read: " + e.getMessage());
+            return new ProposeOutcome.Unknown("the leader's response is malformed: " + e.getMessage());
         }
     }
 }

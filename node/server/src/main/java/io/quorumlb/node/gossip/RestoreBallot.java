@@ -10,11 +10,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One node's part in choosing the identity of a restored cluster.
+ * One node's vote on the identity of a restored cluster.
  *
- * <p>Once a majority is waiting with the same backup, the waiting node with the lowest ID votes for a random identity and the others
- * copy that vote. An identity is chosen when a majority has voted for it or runs with it. Votes are kept in memory and are never copied
- * from a running node, so a node left over from an earlier restore cannot pass its identity on.
+ * <p>Once a majority is waiting with the same backup, the waiting node with the lowest ID votes for a random identity
+ * and the others copy that vote. An identity is chosen when a majority has voted for it or runs with it. Votes are kept
+ * in memory and are never copied from a running node, so a node left over from an earlier restore cannot pass its
+ * identity on.
  */
 final class RestoreBallot {
     private final NodeId self;
@@ -72,7 +73,10 @@ final class RestoreBallot {
                 .findAny();
     }
 
-    /** A cluster in which this node already had a Raft log predates this restore. */
+    /**
+     * Returns true if this node already had a Raft log in the responder's cluster, which therefore predates this
+     * restore.
+     */
     private boolean knowsEarlierLog(GetMembershipResponse response) {
         return response.getNodesList().stream()
                 .anyMatch(node ->

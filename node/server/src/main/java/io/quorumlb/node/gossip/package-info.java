@@ -1,4 +1,4 @@
-/** Exchange of node records and forwarding of proposals between the nodes, over gRPC. */
+/** Peer-to-peer gRPC: gossip, forwarded proposals and queries between nodes. */
 @NullMarked
 package io.quorumlb.node.gossip;
 

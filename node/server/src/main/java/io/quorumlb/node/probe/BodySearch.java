@@ -4,14 +4,14 @@ import io.quorumlb.net.PlainText;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import java.nio.charset.StandardCharsets;
 
-/** Looks for a text in the body of an HTTP answer, of which it keeps no more than the text is long. Not thread-safe. */
+/** Searches an HTTP response body for a text, buffering no more than the text's length. Not thread-safe. */
 final class BodySearch {
     private static final int BODY_MAX = 64 * 1024;
     private static final int SHOWN_MAX = 60;
 
     private final String wanted;
     private final String text;
-    /** The end of what has come, in which the text may have begun; one character for each byte. */
+    /** The end of the data so far, in which a match may have started; one character per byte. */
     private String tail = "";
 
     private String beginning = "";
@@ -19,9 +19,9 @@ final class BodySearch {
     private boolean found;
 
     /**
-     * Makes one.
+     * Creates the search.
      *
-     * @param text sought as UTF-8
+     * @param text the expected text, matched as UTF-8
      */
     BodySearch(String text) {
         this.text = text;
@@ -46,19 +46,19 @@ final class BodySearch {
         tail = all.substring(Math.max(0, all.length() - wanted.length() + 1));
     }
 
-    /** Returns true if more of the body can still decide. */
+    /** Returns true if more of the body can still change the result. */
     boolean isOpen() {
         return !found && length < BODY_MAX;
     }
 
-    /** Returns the result of a probe whose status was an expected one. */
+    /** Returns the result of a probe whose status code was as expected. */
     ProbeResult result(String detail) {
         return found ? new ProbeResult(true, detail) : Prober.failed(detail + ", but " + instead());
     }
 
     private String instead() {
         if (length == 0) {
-            return "the body is empty, '%s' expected".formatted(text);
+            return "the body is empty, expected '%s'".formatted(text);
         }
         String shown = new String(beginning.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).strip();
         return "'%s' is not in the %s of the body: '%s'"

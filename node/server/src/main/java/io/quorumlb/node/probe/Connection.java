@@ -14,18 +14,19 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 
 /**
- * Opens TCP connections in two steps, because the same error of the kernel means another thing in each. Before the first
- * packet has left, "permission denied" is this node's own firewall; after that it is what the other end's firewall says.
+ * Opens TCP connections in two steps, because the same kernel error has a different meaning in each. Before the SYN is
+ * sent, "permission denied" comes from this node's firewall; afterwards it comes from the remote firewall.
  */
 final class Connection {
     private Connection() {}
 
     /**
-     * Connects. The channel blocks, and closing it resets the connection unless {@link GracefulCloser} does it.
+     * Connects and returns a blocking channel. Closing it resets the connection, unless {@link GracefulCloser} closes
+     * it.
      *
      * @throws UnsentException if nothing could be sent
-     * @throws SocketTimeoutException if nobody answered in time
-     * @throws IOException whatever else came back
+     * @throws SocketTimeoutException if the connection attempt timed out
+     * @throws IOException for any other failure
      */
     static SocketChannel open(IpAddress source, MemberKey target, Deadline deadline) throws IOException {
         SocketChannel channel = begin(source, socketAddress(target.address(), target.port()));
@@ -70,7 +71,7 @@ final class Connection {
         }
     }
 
-    /** A channel that blocks has no limit of its own: it is closed when the time is over. */
+    /** Completes the connection. A blocking channel has no timeout, so a timer closes it at the deadline. */
     private static void finish(SocketChannel channel, Deadline deadline) throws IOException {
         if (channel.isConnected()) {
             return;
@@ -94,9 +95,9 @@ final class Connection {
             Thread.sleep(time);
             channel.close();
         } catch (InterruptedException _) {
-            // The connection was opened, or refused, in time.
+            // The connection was established or refused in time.
         } catch (IOException _) {
-            // Closed all the same: who waits for it is told.
+            // The channel is closed anyway, which wakes the connecting thread.
         }
     }
 }

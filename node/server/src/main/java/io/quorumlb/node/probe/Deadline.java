@@ -5,31 +5,32 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One limit for all steps of a probe.
+ * A single deadline for all steps of a probe.
  *
- * @param startNanos when the probe began, by {@link System#nanoTime()}
- * @param limit for the whole probe
+ * @param startNanos the start of the probe, from {@link System#nanoTime()}
+ * @param limit the timeout of the whole probe
  */
 record Deadline(long startNanos, Duration limit) {
-    /** Starts now. */
+    /** Returns a deadline that starts now. */
     static Deadline startingNow(Duration limit) {
         return new Deadline(System.nanoTime(), limit);
     }
 
     /**
-     * Returns the time left in whole milliseconds, rounded up, at least 1: a socket takes 0 for no limit.
+     * Returns the remaining milliseconds, rounded up. The result is at least 1, because a socket treats 0 as no
+     * timeout.
      *
-     * @throws SocketTimeoutException if none is left
+     * @throws SocketTimeoutException if the deadline has passed
      */
     int leftMillis() throws SocketTimeoutException {
         long left = limit.toNanos() - (System.nanoTime() - startNanos);
         if (left <= 0) {
-            throw new SocketTimeoutException("deadline of %d ms has passed".formatted(limit.toMillis()));
+            throw new SocketTimeoutException("deadline of %d ms exceeded".formatted(limit.toMillis()));
         }
         return Math.toIntExact(TimeUnit.NANOSECONDS.toMillis(left + TimeUnit.MILLISECONDS.toNanos(1) - 1));
     }
 
-    /** Returns the time since the start in whole milliseconds. */
+    /** Returns the milliseconds since the start. */
     long spentMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     }

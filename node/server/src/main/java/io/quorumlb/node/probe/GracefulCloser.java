@@ -11,11 +11,11 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 
 /**
- * Ends the connections of probes without a reset, in the background. Thread-safe.
+ * Closes probe connections in the background without a reset. Thread-safe.
  *
- * <p>The side that sends the first FIN keeps its port in TIME_WAIT for a minute, and Linux has 28,000 ephemeral ports for all
- * connections of the host. So the member gets a moment to close first, and the node's own first FINs are rate-limited. Beyond
- * the limit, and after a timeout, the connection is reset.
+ * <p>The side that sends the first FIN keeps its port in TIME_WAIT for a minute, and Linux has 28,000 ephemeral ports
+ * for all connections of the host. The member therefore gets a moment to close first, and the node's own first FINs are
+ * rate-limited. Beyond the limit, and after a timeout, the connection is reset.
  */
 final class GracefulCloser {
     /** With the rate of 100 per second: at most 8,000 ports in TIME_WAIT. */
@@ -36,9 +36,9 @@ final class GracefulCloser {
     }
 
     /**
-     * Takes over a channel whose close sends a reset, and returns at once.
+     * Takes ownership of a channel whose close would send a reset, and returns immediately.
      *
-     * @param shutdowns of the protocols on the connection, innermost first
+     * @param shutdowns the shutdown steps of the connection's protocols, innermost first
      */
     void close(SocketChannel channel, PlainStream wire, List<ProtocolShutdown> shutdowns) throws IOException {
         if (wire.isExhausted() || !closing.tryAcquire()) {
@@ -75,7 +75,7 @@ final class GracefulCloser {
         }
     }
 
-    /** Returns true, and counts it, if the node may send the first FIN now. */
+    /** Takes a token and returns true if the node may send the first FIN now. */
     synchronized boolean takeFin() {
         var now = new MonotonicTime(nanoTime.getAsLong());
         if (!fins.permits(now, FIN_PERIOD, FIN_BURST)) {

@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Calls grpc.health.v1.Health/Check. The library's own channels are not used: each would be a pool of connections with its
- * threads, and a connection that is already open proves no new handshake.
+ * Calls grpc.health.v1.Health/Check. It avoids gRPC's own channels: each is a connection pool with its own threads, and
+ * a reused connection would not test the handshake.
  */
 final class GrpcProbe implements Http2Call.Listener {
-    /** gRPC puts a compression flag and a length of four bytes before each message. */
+    /** gRPC prefixes each message with a compression flag and a four-byte length. */
     private static final int PREFIX = 5;
 
     private static final int MESSAGE_MAX = 1024;
@@ -31,7 +31,7 @@ final class GrpcProbe implements Http2Call.Listener {
     private int httpStatus;
     private ByteString data = ByteString.EMPTY;
 
-    /** The headers that came after all data. */
+    /** The headers received after all data. */
     private Optional<Http2Headers> trailers = Optional.empty();
 
     private GrpcProbe() {}
@@ -85,7 +85,7 @@ final class GrpcProbe implements Http2Call.Listener {
         trailers = Optional.empty();
         data = data.concat(ByteString.copyFrom(bytes));
         if (data.size() > MESSAGE_MAX) {
-            throw new ProbeFailure("not gRPC's health service: it answers more than %d bytes".formatted(MESSAGE_MAX));
+            throw new ProbeFailure("not a gRPC health service: the response exceeds %d bytes".formatted(MESSAGE_MAX));
         }
     }
 
@@ -93,7 +93,7 @@ final class GrpcProbe implements Http2Call.Listener {
         if (httpStatus != HTTP_OK) {
             return Prober.failed("HTTP status %d, not gRPC".formatted(httpStatus));
         }
-        Http2Headers last = trailers.orElseThrow(() -> new ProbeFailure("answers over HTTP/2, but not gRPC"));
+        Http2Headers last = trailers.orElseThrow(() -> new ProbeFailure("responds over HTTP/2, but not with gRPC"));
         Status.Code code = Status.fromCodeValue(last.getInt("grpc-status", Status.Code.UNKNOWN.value()))
                 .getCode();
         return switch (code) {
@@ -102,8 +102,8 @@ final class GrpcProbe implements Http2Call.Listener {
                 yield new ProbeResult(
                         status == ServingStatus.SERVING, "%s in %d ms".formatted(status, deadline.spentMillis()));
             }
-            case UNIMPLEMENTED -> Prober.failed("has no health service (UNIMPLEMENTED)");
-            case NOT_FOUND -> Prober.failed("does not know service '%s' (NOT_FOUND)".formatted(service));
+            case UNIMPLEMENTED -> Prober.failed("no health service (UNIMPLEMENTED)");
+            case NOT_FOUND -> Prober.failed("unknown service '%s' (NOT_FOUND)".formatted(service));
             default ->
                 Prober.failed(
                         "gRPC status %s: %s".formatted(code, Objects.requireNonNullElse(last.get("grpc-message"), "")));

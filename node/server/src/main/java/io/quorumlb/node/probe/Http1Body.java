@@ -32,9 +32,9 @@ final class Http1Body {
     }
 
     /**
-     * Passes the body to the search until that is decided or the body ends.
+     * Feeds the body to the search until the result is known or the body ends.
      *
-     * @param received the bytes already read, from the status line on
+     * @param received the bytes already read, starting at the status line
      */
     static void search(ProbeStream stream, int status, byte[] received, BodySearch search) throws IOException {
         if (status == NO_CONTENT || status == NOT_MODIFIED) {

@@ -35,11 +35,11 @@ final class Http2Call {
     private final byte[] buffer = new byte[BUFFER];
     private boolean started;
     private boolean ended;
-    private String closeReason = "closed without an answer";
+    private String closeReason = "closed without a response";
 
     /** Receives the parts of a response. */
     interface Listener {
-        /** Takes an interim response, the headers or the trailers. */
+        /** Receives an interim response, the headers or the trailers. */
         default void headers(Http2Headers headers) {}
 
         default void data(byte[] bytes) throws ProbeFailure {}
@@ -48,8 +48,8 @@ final class Http2Call {
     /**
      * Sends the request.
      *
-     * @param protocol the name for error messages
-     * @param body empty for none
+     * @param protocol the protocol name for error messages
+     * @param body the request body; may be empty
      */
     Http2Call(ProbeStream stream, String protocol, Http2Headers headers, byte[] body) throws IOException {
         this.stream = stream;
@@ -141,7 +141,7 @@ final class Http2Call {
             throw new ProbeFailure(WrongProtocol.TLS);
         }
         if (!started && WrongProtocol.isHttp1(buffer, length)) {
-            throw new ProbeFailure("answers over HTTP/1, not " + protocol);
+            throw new ProbeFailure("responds with HTTP/1, not " + protocol);
         }
         started = true;
         codec.receive(buffer, length);

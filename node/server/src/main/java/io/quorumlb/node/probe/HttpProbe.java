@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Asks over HTTP/1.1 and reads as much of the answer as decides. */
+/** Sends an HTTP check's request over HTTP/1.1 and reads as much of the response as the result needs. */
 final class HttpProbe {
     private static final int BAD_REQUEST = 400;
     private static final int VERSION_NOT_SUPPORTED = 505;
@@ -29,11 +29,11 @@ final class HttpProbe {
         while (true) {
             int length = stream.read(bytes);
             if (length < 0) {
-                throw new ProbeFailure("closed without an answer");
+                throw new ProbeFailure("closed without a response");
             }
             switch (line.add(bytes, length)) {
                 case StatusLine.Reading.Open _ -> {
-                    // The rest of the line is on its way, or the deadline ends it.
+                    // Keep reading until the line is complete or the deadline passes.
                 }
                 case StatusLine.Reading.NotHttp _ -> throw notHttp1(bytes, length);
                 case StatusLine.Reading.Status(int code) -> {
@@ -45,7 +45,8 @@ final class HttpProbe {
 
     private static ProbeFailure notHttp1(byte[] bytes, int length) {
         return WrongProtocol.isHttp2(bytes, length)
-                ? new ProbeFailure(ProbeFailure.Kind.WANTS_HTTP_2, "speaks HTTP/2 only, and the request over it failed")
+                ? new ProbeFailure(
+                        ProbeFailure.Kind.WANTS_HTTP_2, "supports only HTTP/2, and the HTTP/2 request failed")
                 : new ProbeFailure(WrongProtocol.isTls(bytes, length) ? WrongProtocol.TLS : "not HTTP");
     }
 
@@ -79,7 +80,7 @@ final class HttpProbe {
         return request.append("Connection: close\r\n\r\n").toString();
     }
 
-    /** Returns the request's headers for any version of HTTP, in the order in which they are sent. */
+    /** Returns the request headers for any HTTP version, in the order in which they are sent. */
     static Map<String, String> headers(ProbeTarget target, MonitorCheck.Http check) {
         HttpHeaders wanted = check.question().headers();
         Map<String, String> headers = new LinkedHashMap<>();
@@ -97,7 +98,7 @@ final class HttpProbe {
         return headers;
     }
 
-    /** Returns what a browser would say that was given the certificate's name, or the address if there is none. */
+    /** Returns the Host header that a browser would send for the TLS name, or the address if there is no name. */
     private static String host(ProbeTarget target, MonitorCheck.Http check) {
         int port = target.asked().port();
         return check.tls()

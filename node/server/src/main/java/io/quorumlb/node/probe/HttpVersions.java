@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Chooses the version of HTTP for each member. Thread-safe.
+ * Chooses the HTTP version for each member. Thread-safe.
  *
- * <p>HTTP/1.1 comes first, because a server that offers both may route all of HTTP/2 to gRPC. A member that passed over HTTP/2
- * is remembered, so that it does not see a rejected connection before every probe.
+ * <p>HTTP/1.1 comes first, because a server that offers both may route all of HTTP/2 to gRPC. A member that passed a
+ * probe over HTTP/2 is remembered, so that it does not see a rejected connection before every probe.
  */
 final class HttpVersions {
     private static final Duration REMEMBERED = Duration.ofHours(1);
@@ -50,7 +50,7 @@ final class HttpVersions {
         return Optional.ofNullable(passed.getIfPresent(Key.of(target))).orElse(Version.HTTP_1_1);
     }
 
-    /** Returns the version to try after a connection was opened and gave no status; empty if none can help. */
+    /** Returns the version to try after a connection produced no status; empty if no other version can help. */
     static Optional<Version> after(Version tried, MonitorCheck.Http check, IOException failure) {
         return switch (ProbeFailure.kindOf(failure)) {
             case CERTIFICATE -> Optional.empty();

@@ -12,8 +12,8 @@ import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 
 /**
- * Netty's codecs without its event loops: bytes go in and come out in the thread of the caller, which may block between. Its
- * memory is the garbage collector's.
+ * Runs Netty codecs without an event loop: bytes go in and out on the caller's thread, which may block in between.
+ * Buffers are on the heap and need no release.
  */
 final class InlineCodec {
     private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -32,29 +32,29 @@ final class InlineCodec {
         });
     }
 
-    /** Takes bytes that came from the other side; those after its end or after trouble are dropped. */
+    /** Feeds inbound bytes to the codecs. Bytes after the end of the connection or after an error are dropped. */
     void receive(byte[] bytes, int length) {
         if (channel.isOpen()) {
             channel.writeInbound(Unpooled.copiedBuffer(bytes, 0, length));
         }
     }
 
-    /** Returns false once a codec has ended the connection. */
+    /** Returns false once a codec has closed the connection. */
     boolean isOpen() {
         return channel.isOpen();
     }
 
-    /** Takes a message for the other side. A codec that rejects it shows that in {@link #trouble}. */
+    /** Encodes an outbound message. If a codec rejects it, {@link #trouble} returns the error. */
     void send(Object message) {
         var _ = channel.writeAndFlush(message).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
-    /** Returns the next message that came of the bytes. */
+    /** Returns the next decoded inbound message. */
     Optional<Object> next() {
         return Optional.ofNullable(channel.readInbound());
     }
 
-    /** Returns the bytes for the other side that have come up since the last call. */
+    /** Returns the outbound bytes produced since the last call. */
     byte[] toSend() {
         channel.runPendingTasks();
         var bytes = new ByteArrayOutputStream();
@@ -66,7 +66,7 @@ final class InlineCodec {
         return bytes.toByteArray();
     }
 
-    /** Returns the first thing that went wrong. */
+    /** Returns the first error. */
     Optional<Throwable> trouble() {
         return trouble;
     }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Takes a member's certificate or says in plain words what is wrong with it. */
+/** Verifies a member's certificate and describes any problem in operator terms. */
 final class MemberCertificates extends X509ExtendedTrustManager {
     private static final int DIGITAL_SIGNATURE = 0;
     private static final int KEY_ENCIPHERMENT = 2;
@@ -21,9 +21,9 @@ final class MemberCertificates extends X509ExtendedTrustManager {
     private final Optional<X509ExtendedTrustManager> authorities;
 
     /**
-     * Makes one.
+     * Creates the trust manager.
      *
-     * @param authorities that must have signed it; empty takes every certificate
+     * @param authorities verifies the chain against the trusted CAs; empty accepts every certificate
      */
     MemberCertificates(Optional<X509ExtendedTrustManager> authorities) {
         this.authorities = authorities;
@@ -47,7 +47,10 @@ final class MemberCertificates extends X509ExtendedTrustManager {
         }
     }
 
-    /** The JDK requires the key usage of the negotiated key exchange; OpenSSL and Go accept any that suits a server. */
+    /**
+     * The JDK requires the key usage of the negotiated key exchange; OpenSSL and Go accept any usage that suits a
+     * server.
+     */
     private static String permittedKeyExchange(X509Certificate certificate, String negotiated) {
         boolean[] usage = certificate.getKeyUsage();
         if (usage == null) {
@@ -64,7 +67,7 @@ final class MemberCertificates extends X509ExtendedTrustManager {
         for (X509Certificate certificate : chain) {
             String whose = certificate.equals(chain[0])
                     ? "certificate"
-                    : "certificate of authority " + certificate.getSubjectX500Principal();
+                    : "CA certificate " + certificate.getSubjectX500Principal();
             if (now.isAfter(certificate.getNotAfter().toInstant())) {
                 return "%s expired on %s"
                         .formatted(whose, day(certificate.getNotAfter().toInstant()));
@@ -79,8 +82,8 @@ final class MemberCertificates extends X509ExtendedTrustManager {
             return "certificate: " + error.getMessage();
         }
         return chain[0].getSubjectX500Principal().equals(chain[0].getIssuerX500Principal())
-                ? "certificate is signed by itself, not by a known authority"
-                : "certificate of an unknown authority: " + chain[chain.length - 1].getIssuerX500Principal();
+                ? "certificate is self-signed, not issued by a trusted CA"
+                : "certificate is issued by an untrusted CA: " + chain[chain.length - 1].getIssuerX500Principal();
     }
 
     private static LocalDate day(Instant time) {
@@ -130,6 +133,6 @@ final class MemberCertificates extends X509ExtendedTrustManager {
     }
 
     private static CertificateException noClient() {
-        return new CertificateException("these authorities vouch for members that are probed, not for clients");
+        return new CertificateException("this trust manager verifies probed members, not clients");
     }
 }

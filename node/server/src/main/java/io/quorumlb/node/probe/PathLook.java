@@ -11,9 +11,9 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.function.Function;
 
-/** Looks whether another node's switch forwards and its kernel answers; safe for any number of threads. */
+/** Checks that another node's switch forwards packets and that its kernel responds. Thread-safe. */
 public final class PathLook {
-    /** Discard: nobody listens there, and a refusal says as much as an answer. */
+    /** The discard port, normally closed; a reset is as good a response as a handshake. */
     private static final int CLOSED_PORT = 9;
 
     private static final Duration TIMEOUT = Duration.ofMillis(300);
@@ -21,19 +21,19 @@ public final class PathLook {
     private final Function<IpAddress, Attempt<Boolean>> neighbours;
 
     /**
-     * Makes one.
+     * Creates the probe.
      *
-     * @param neighbours says whether the kernel has a MAC address for an address now, blocking
+     * @param neighbours returns whether the kernel currently has a MAC address for an IP address; may block
      */
     public PathLook(Function<IpAddress, Attempt<Boolean>> neighbours) {
         this.neighbours = neighbours;
     }
 
     /**
-     * Returns true if the other node's kernel took the connection or refused it in any way within 300 ms; blocks for so long
-     * at most.
+     * Returns true if the other node's kernel accepts or rejects a connection within 300 ms. Blocks for at most that
+     * long.
      *
-     * <p>Never throws: whatever else comes of it is no answer.
+     * <p>Never throws: any other outcome counts as no response.
      */
     public Attempt<Boolean> look(NodeEffect.LookAtPath look) {
         Deadline deadline = Deadline.startingNow(TIMEOUT);
@@ -46,8 +46,8 @@ public final class PathLook {
         } catch (SocketTimeoutException _) {
             return new Attempt.Made<>(false);
         } catch (IOException _) {
-            // "No route to host" is what a firewall over there says, or what this kernel says when it finds no such
-            // neighbour.
+            // "No route to host" comes either from the remote firewall or from this kernel when neighbour resolution
+            // fails.
             return neighbours.apply(look.target());
         }
     }

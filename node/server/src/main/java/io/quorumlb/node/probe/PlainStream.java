@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 
-/** The bytes as they are on the wire. */
+/** The raw bytes of a TCP connection. */
 final class PlainStream implements ProbeStream {
-    /** Most bytes that a member can make a node read in one probe. */
+    /** The maximum number of bytes that a node reads from a member in one probe. */
     private static final int READ_MAX = 256 * 1024;
 
     private final Socket socket;
@@ -43,7 +43,7 @@ final class PlainStream implements ProbeStream {
     @Override
     public int read(byte[] into) throws IOException {
         if (read >= READ_MAX) {
-            throw new ProbeFailure("no end of the answer after %d KiB".formatted(READ_MAX / 1024));
+            throw new ProbeFailure("response is incomplete after %d KiB".formatted(READ_MAX / 1024));
         }
         try {
             socket.setSoTimeout(deadline.leftMillis());
@@ -54,7 +54,7 @@ final class PlainStream implements ProbeStream {
         } catch (SocketTimeoutException _) {
             timedOut = true;
             throw new ProbeFailure(
-                    "no answer within %d ms".formatted(deadline.limit().toMillis()));
+                    "no response within %d ms".formatted(deadline.limit().toMillis()));
         }
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 
-/** One probe's TCP connection, with TLS once that is started. Closing it does not block. Not thread-safe. */
+/** One probe's TCP connection, optionally with TLS. Closing it does not block. Not thread-safe. */
 final class ProbeConnection implements ProbeStream, AutoCloseable {
     private final SocketChannel channel;
     private final PlainStream wire;

@@ -13,7 +13,7 @@ final class ProbeFailure extends IOException {
     enum Kind {
         /** The member's certificate was rejected. */
         CERTIFICATE,
-        /** The member responded to HTTP/1.1 with frames of HTTP/2, or with status 505. */
+        /** The member responded to HTTP/1.1 with HTTP/2 frames or with status 505. */
         WANTS_HTTP_2,
         /** The member declared that it has not processed the request (RFC 9113, 8.7). */
         NOT_PROCESSED,

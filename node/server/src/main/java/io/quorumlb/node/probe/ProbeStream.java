@@ -2,17 +2,17 @@ package io.quorumlb.node.probe;
 
 import java.io.IOException;
 
-/** The bytes of one connection to a member, until the probe's deadline. */
+/** The byte stream of one connection to a member, bounded by the probe's deadline. */
 interface ProbeStream {
-    /** Sends the bytes; few enough for the empty send buffer of a new connection, so that it cannot block. */
+    /** Writes the bytes. They must fit the empty send buffer of a new connection, so that the call cannot block. */
     void write(byte[] bytes) throws IOException;
 
     /**
-     * Reads what has come, blocking until there is something.
+     * Reads the available bytes, blocking until there is at least one.
      *
-     * @param into gets the bytes
-     * @return how many, at least 1; -1 if the member has closed
-     * @throws ProbeFailure if nothing came in time, or too much altogether
+     * @param into the destination buffer
+     * @return the number of bytes read; -1 if the member has closed the connection
+     * @throws ProbeFailure if the deadline passes or the member sends too much in total
      */
     int read(byte[] into) throws IOException;
 

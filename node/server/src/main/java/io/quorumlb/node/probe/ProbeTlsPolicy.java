@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * Lifts two limits of the JDK that would fail members which curl reaches. The JDK has them only per process, so the node's own
- * ports must not rely on its default cipher suites.
+ * Lifts two JDK limits that would fail members that curl can reach. The limits are process-wide, so the node's own
+ * ports must not rely on the JDK's default cipher suites.
  */
 public final class ProbeTlsPolicy {
     private static final String DISABLED = "jdk.tls.disabledAlgorithms";

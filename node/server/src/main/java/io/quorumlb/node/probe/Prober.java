@@ -16,33 +16,33 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Probes members; safe for any number of threads.
+ * Runs health probes against members. Thread-safe.
  *
- * <p>The JDK's HTTP client is not used: it binds a source address per client, not per request, pools connections (a
- * pooled one proves an old handshake, not a new one) and has no single limit over connect, send and answer.
+ * <p>The JDK's HTTP client is unsuitable: it binds a source address per client rather than per request, it pools
+ * connections (a reused one does not test the handshake), and it has no single timeout for connect, send and receive.
  */
 public final class Prober {
-    /** As much as a line of a table can take; members choose some of the words. */
+    /** Limits the detail to a table row; part of its text comes from the member. */
     private static final int DETAIL_MAX = 200;
 
     private final TlsEngines engines = new TlsEngines();
     private final HttpVersions versions = new HttpVersions();
     private final GracefulCloser closer = new GracefulCloser(System::nanoTime);
 
-    /** Makes a prober. */
+    /** Creates a prober. */
     public Prober() {}
 
     /**
-     * Makes one probe and returns what it found; blocks for the monitor's timeout at most.
+     * Runs one probe and returns its result. Blocks for at most the monitor's timeout.
      *
-     * <p>HTTP: a request whose answer has an expected status, and text if one is asked for, in time. TLS: a handshake, and a
-     * certificate that the monitor trusts. gRPC: the health service says SERVING. TCP: a connection that opens in time; it
-     * cannot see a frozen process, because the kernel still completes handshakes until the listen backlog is full. UDP:
-     * a datagram whose answer has the expected bytes in it; a port that is unreachable fails at once, and silence fails
-     * unless the monitor asks for the opposite.
+     * <p>An HTTP probe needs an expected status and, if configured, the expected text. A TLS probe needs a handshake
+     * with a certificate that the monitor trusts. A gRPC probe needs SERVING from the health service. A TCP probe needs
+     * a connection; it cannot detect a frozen process, because the kernel completes handshakes until the listen backlog
+     * is full. A UDP probe needs a response that contains the expected bytes; an unreachable port fails immediately,
+     * and silence fails unless the monitor allows it.
      *
-     * <p>A failure on the path or at the member is a failed probe with the reason as detail. A failure before anything was
-     * sent is this node's own, and no probe.
+     * <p>A failure on the path or at the member is a failed probe, with the reason as its detail. A failure before
+     * anything was sent is a local error and does not count as a probe.
      */
     public Attempt<ProbeResult> probe(ProbeTarget target) {
         try {
@@ -63,7 +63,10 @@ public final class Prober {
         }
     }
 
-    /** Starts the timeout. Create the TLS engine first: reading the trusted CAs is not the member's time. */
+    /**
+     * Starts the timeout. Create the TLS engine first, so that loading the trusted CAs does not count against the
+     * member.
+     */
     private static Deadline start(ProbeTarget target) {
         return Deadline.startingNow(target.monitor().timeout());
     }

@@ -2,7 +2,7 @@ package io.quorumlb.node.probe;
 
 import java.io.IOException;
 
-/** A protocol's last steps on a connection. */
+/** The steps with which a protocol closes a connection. */
 interface ProtocolShutdown {
     void run() throws IOException;
 }

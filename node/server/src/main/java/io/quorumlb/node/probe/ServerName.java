@@ -21,13 +21,13 @@ import javax.net.ssl.StandardConstants;
 final class ServerName extends SNIServerName {
     private static final int DNS_NAME = 2;
 
-    /** One attribute of a name in the form of RFC 2253, whose values escape their separators. */
+    /** One attribute of a distinguished name in RFC 2253 form, where values escape their separators. */
     private static final Pattern ATTRIBUTE = Pattern.compile("([^=,+]+)=((?:[^\\\\,+]++|\\\\.)*+)");
 
     /**
      * Creates the name.
      *
-     * @param name in ASCII and lower case
+     * @param name the host name in lower-case ASCII
      */
     ServerName(String name) {
         super(StandardConstants.SNI_HOST_NAME, name.getBytes(StandardCharsets.US_ASCII));
@@ -51,7 +51,7 @@ final class ServerName extends SNIServerName {
                 .anyMatch(pattern -> matches(pattern.toLowerCase(Locale.ROOT)));
     }
 
-    /** A wildcard stands for characters of the first label only. */
+    /** A wildcard matches characters of the first label only. */
     private boolean matches(String certified) {
         String pattern = certified.endsWith(".") ? certified.substring(0, certified.length() - 1) : certified;
         String name = text();
@@ -73,7 +73,7 @@ final class ServerName extends SNIServerName {
                 .toList();
     }
 
-    /** Returns the most specific one, which RFC 2253 puts first. */
+    /** Returns the most specific common name, which RFC 2253 puts first. */
     private static Optional<String> commonName(X509Certificate certificate) {
         Matcher attributes =
                 ATTRIBUTE.matcher(certificate.getSubjectX500Principal().getName());

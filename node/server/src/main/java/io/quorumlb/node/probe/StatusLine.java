@@ -5,14 +5,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the first line of an HTTP/1 response as its bytes arrive. Interim answers (100, 103) come before it and are passed over:
- * a server may send any number of them. Not thread-safe.
+ * Parses the status line of an HTTP/1 response incrementally. Skips interim responses (100, 103), of which a server may
+ * send any number. Not thread-safe.
  */
 final class StatusLine {
-    /** Bytes after which a line that has not ended is not taken for HTTP. */
+    /** The length in bytes after which an unterminated line is not considered HTTP. */
     static final int LENGTH_MAX = 1024;
 
-    /** Most bytes of an interim answer with its headers. */
+    /** The maximum size of an interim response, including its headers. */
     private static final int INTERIM_MAX = 16 * 1024;
 
     private static final int SWITCHING_PROTOCOLS = 101;
@@ -22,21 +22,21 @@ final class StatusLine {
     private static final Pattern LINE =
             Pattern.compile("HTTP/1\\.[0-9][ \\t]+([1-5][0-9]{2})([^0-9].*)?", Pattern.DOTALL);
 
-    /** What the bytes so far mean. */
+    /** The result of parsing the bytes received so far. */
     sealed interface Reading {
-        /** The line is still open. */
+        /** The line is not complete yet. */
         record Open() implements Reading {}
 
-        /** The line is whole; {@code code} is 100..599. */
+        /** The line is complete; {@code code} is 100..599. */
         record Status(int code) implements Reading {}
 
-        /** No HTTP/1 status line can come of these bytes. */
+        /** The bytes cannot be the start of an HTTP/1 status line. */
         record NotHttp() implements Reading {}
     }
 
     private final StringBuilder text = new StringBuilder();
 
-    /** Adds bytes and returns what all bytes so far mean; what follows the line is ignored. */
+    /** Appends bytes and parses everything received so far. Data after the status line is ignored. */
     Reading add(byte[] bytes, int length) {
         text.append(new String(bytes, 0, length, StandardCharsets.ISO_8859_1));
         Reading reading = first();
@@ -51,7 +51,7 @@ final class StatusLine {
         return reading;
     }
 
-    /** Returns the bytes received so far, from the final status line on. */
+    /** Returns the bytes received so far, starting at the final status line. */
     byte[] received() {
         return text.toString().getBytes(StandardCharsets.ISO_8859_1);
     }

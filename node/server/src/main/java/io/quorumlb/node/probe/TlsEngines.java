@@ -26,12 +26,12 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Makes the TLS side of probes. What they trust is read anew every ten minutes, beside them. Safe for any number of threads. */
+/** Creates the TLS engines of probes. Trusted CAs are reloaded in the background every ten minutes. Thread-safe. */
 final class TlsEngines {
     private static final Duration FRESH = Duration.ofMinutes(10);
     private static final int CONTEXTS_MAX = 1000;
 
-    /** Where Debian, Alpine and Red Hat keep the authorities that an administrator adds to. */
+    /** The system CA bundles of Debian, Alpine and Red Hat, including CAs added by an administrator. */
     private static final List<Path> SYSTEM =
             List.of(Path.of("/etc/ssl/certs/ca-certificates.crt"), Path.of("/etc/pki/tls/certs/ca-bundle.crt"));
 
@@ -42,10 +42,10 @@ final class TlsEngines {
             .build(this::create);
 
     /**
-     * Returns one for a new connection.
+     * Returns an engine for a new connection.
      *
-     * @param protocol that is spoken inside (ALPN); empty if none is
-     * @throws TrustException if what the monitor trusts cannot be read
+     * @param protocol the ALPN protocol; empty for none
+     * @throws TrustException if the monitor's trusted CAs cannot be read
      */
     SSLEngine engine(ProbeTls tls, Optional<String> protocol) throws TrustException {
         SSLEngine engine = context(tls).createSSLEngine();
@@ -77,7 +77,7 @@ final class TlsEngines {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     new KeyManager[] {keys}, new TrustManager[] {new MemberCertificates(authorities(trust))}, null);
-            // No session is ever taken up again: each probe proves a whole handshake.
+            // Sessions are never resumed, so that each probe tests a full handshake.
             context.getClientSessionContext().setSessionCacheSize(1);
             return context;
         } catch (GeneralSecurityException e) {
@@ -98,7 +98,7 @@ final class TlsEngines {
         };
     }
 
-    /** Returns the authorities of the system; empty leaves it to the JDK's own. */
+    /** Returns the system's CAs; empty selects the JDK's default trust store. */
     private static Optional<KeyStore> system() throws GeneralSecurityException, IOException {
         for (Path file : SYSTEM) {
             if (Files.isReadable(file)) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 
-/** The bytes inside TLS. */
+/** The plaintext of a TLS connection. */
 final class TlsStream implements ProbeStream {
     private static final int BUFFER = 8 * 1024;
 
@@ -31,10 +31,10 @@ final class TlsStream implements ProbeStream {
     }
 
     /**
-     * Makes the handshake.
+     * Performs the handshake.
      *
-     * @param engine new, knows what it asks of the member
-     * @throws ProbeFailure saying what is wrong, for example with the certificate
+     * @param engine a new engine, configured with the checks for the member
+     * @throws ProbeFailure describing the problem, for example with the certificate
      */
     static TlsStream open(ProbeStream wire, SSLEngine engine) throws IOException {
         var stream = new TlsStream(wire, engine);
@@ -49,7 +49,7 @@ final class TlsStream implements ProbeStream {
         return stream;
     }
 
-    /** Returns the version that both sides speak, for example TLSv1.3. */
+    /** Returns the negotiated version, for example TLSv1.3. */
     String version() {
         return tls.engine().getSession().getProtocol();
     }
@@ -66,7 +66,7 @@ final class TlsStream implements ProbeStream {
     public void write(byte[] bytes) throws IOException {
         check(codec.trouble());
         if (!codec.isOpen() || tls.engine().isOutboundDone()) {
-            throw new ProbeFailure("closed without an answer");
+            throw new ProbeFailure("closed without a response");
         }
         codec.send(Unpooled.wrappedBuffer(bytes));
         flush();
@@ -80,7 +80,7 @@ final class TlsStream implements ProbeStream {
                 clear = (ByteBuf) next.get();
                 continue;
             }
-            // Data that arrived before an error counts.
+            // Data that arrived before an error is delivered first.
             check(codec.trouble());
             if (!codec.isOpen() || tls.engine().isInboundDone() || !receive()) {
                 return -1;
@@ -119,9 +119,9 @@ final class TlsStream implements ProbeStream {
             throw new ProbeFailure(
                     isOfCertificate(trouble.get()) ? ProbeFailure.Kind.CERTIFICATE : ProbeFailure.Kind.OTHER,
                     words.contains("no_application_protocol")
-                            ? "speaks no %s over TLS"
+                            ? "does not support %s over TLS"
                                     .formatted(String.join(
-                                            " and no ",
+                                            " or ",
                                             tls.engine().getSSLParameters().getApplicationProtocols()))
                             : words);
         }
@@ -136,7 +136,7 @@ final class TlsStream implements ProbeStream {
         Throwable last = trouble;
         for (Throwable cause = trouble; cause != null; cause = cause.getCause()) {
             if (cause instanceof NotSslRecordException) {
-                return "answers in plain text, not in TLS";
+                return "responds in plain text, not TLS";
             }
             if (cause instanceof CertificateException) {
                 return String.valueOf(cause.getMessage());

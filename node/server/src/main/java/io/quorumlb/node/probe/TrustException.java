@@ -5,13 +5,13 @@ import java.io.Serial;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 
-/** What a monitor trusts cannot be read on this node: no member is to blame. */
+/** A local failure to read a monitor's trusted CAs. It does not count against the member. */
 final class TrustException extends IOException {
     @Serial
     private static final long serialVersionUID = 1L;
 
     TrustException(UncheckedIOException cause) {
-        super("cannot read the authorities that the monitor trusts: " + cause.getMessage(), cause);
+        super("cannot read the monitor's trusted CAs: " + cause.getMessage(), cause);
     }
 
     /** Returns the reason, never null. */

@@ -11,15 +11,15 @@ import java.net.DatagramSocket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 
-/** One datagram to a member, and what comes back to a port that nobody else sends from. */
+/** Sends one datagram to a member from a dedicated port and checks the response. */
 final class UdpProbe {
-    /** Expected bytes beyond these are not found: room for a whole jumbo frame. */
+    /** Enough for a jumbo frame; expected bytes beyond this limit are not found. */
     private static final int ANSWER_BYTES_MAX = 9216;
 
     private UdpProbe() {}
 
     /**
-     * Asks once.
+     * Runs one probe.
      *
      * @throws UnsentException if the datagram cannot be sent
      * @throws IOException if the member's port or host is unreachable
@@ -41,7 +41,7 @@ final class UdpProbe {
 
     private static void send(DatagramSocket socket, ProbeTarget target, byte[] payload) throws IOException {
         try {
-            // Connected: only the member is heard, and what its kernel says of the port.
+            // A connected socket receives only from the member, and also gets its ICMP errors.
             socket.connect(Connection.socketAddress(
                     target.asked().address(), target.asked().port()));
             socket.send(new DatagramPacket(payload, payload.length));
@@ -59,14 +59,14 @@ final class UdpProbe {
             socket.receive(answer);
         } catch (SocketTimeoutException _) {
             return switch (check.silence()) {
-                case Silence.FAILURE -> Prober.failed("no answer within %d ms".formatted(limitMillis));
+                case Silence.FAILURE -> Prober.failed("no response within %d ms".formatted(limitMillis));
                 case Silence.WEAKLY_UP ->
                     new ProbeResult(
-                            true, Observation.WEAK + "no answer within %d ms counts as up".formatted(limitMillis));
+                            true, Observation.WEAK + "no response within %d ms counts as up".formatted(limitMillis));
             };
         }
         if (!check.expect().occurIn(answer.getData(), answer.getLength())) {
-            return Prober.failed("the answer of %d bytes is not the expected one".formatted(answer.getLength()));
+            return Prober.failed("the response of %d bytes lacks the expected content".formatted(answer.getLength()));
         }
         return new ProbeResult(true, "%d bytes in %d ms".formatted(answer.getLength(), deadline.spentMillis()));
     }

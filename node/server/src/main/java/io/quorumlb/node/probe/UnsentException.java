@@ -6,7 +6,7 @@ import java.io.Serial;
 import java.util.Locale;
 import java.util.Objects;
 
-/** Nothing could be sent, for a reason of this node's own: no free file, no buffer, no way, a firewall. */
+/** A local failure to send: no free file descriptor, no buffer, no route, or the node's firewall. */
 final class UnsentException extends IOException {
     @Serial
     private static final long serialVersionUID = 1L;

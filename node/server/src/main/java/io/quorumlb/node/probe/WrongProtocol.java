@@ -2,10 +2,10 @@ package io.quorumlb.node.probe;
 
 import java.nio.charset.StandardCharsets;
 
-/** Tells from an answer that the port speaks something else than was asked. */
+/** Detects from a response that a port uses a different protocol than the probe. */
 final class WrongProtocol {
-    /** What is said of a port that was asked in plain text. */
-    static final String TLS = "the port speaks TLS, not plain text";
+    /** The message for a TLS port that was probed in plain text. */
+    static final String TLS = "the port expects TLS, not plain text";
 
     private static final int ALERT = 21;
     private static final int HANDSHAKE = 22;
@@ -16,12 +16,12 @@ final class WrongProtocol {
 
     private WrongProtocol() {}
 
-    /** Returns true if the bytes begin a record of TLS: what a server makes of a question in plain text. */
+    /** Returns true if the bytes begin a TLS record: a TLS server's reaction to plain text. */
     static boolean isTls(byte[] bytes, int length) {
         return length > 1 && (bytes[0] == ALERT || bytes[0] == HANDSHAKE) && bytes[1] == VERSION_MAJOR;
     }
 
-    /** Returns true if the answer in plain text says that TLS was expected, as nginx, Apache and Go do. */
+    /** Returns true if a plain-text response reports that TLS was expected, as nginx, Apache and Go do. */
     static boolean asksForTls(byte[] bytes, int length) {
         String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
         return text.contains("HTTPS") || text.contains("SSL-enabled");
@@ -35,7 +35,7 @@ final class WrongProtocol {
                 && (bytes[5] | bytes[6] | bytes[7] | bytes[8]) == 0;
     }
 
-    /** Returns true if the bytes begin an answer of HTTP/1. */
+    /** Returns true if the bytes begin an HTTP/1 response. */
     static boolean isHttp1(byte[] bytes, int length) {
         return new String(bytes, 0, length, StandardCharsets.ISO_8859_1).startsWith("HTTP/1.");
     }

@@ -1,4 +1,4 @@
-/** Probes of members over HTTP, TCP and UDP, from the node's own address in their segment. */
+/** Health probes over HTTP, TLS, gRPC, TCP and UDP, sent from the node's local address in the member's segment. */
 @NullMarked
 package io.quorumlb.node.probe;
 

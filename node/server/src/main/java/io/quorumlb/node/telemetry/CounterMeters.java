@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Meters of what the node's parts count. */
+/** Meters for the counters of the node's components. */
 final class CounterMeters {
     private final MeterRegistry registry;
     private final NodeCounters counters;
@@ -18,50 +18,43 @@ final class CounterMeters {
     CounterMeters(MeterRegistry registry, NodeCounters counters) {
         this.registry = registry;
         this.counters = counters;
-        counter("quorumlb.gossip.sent", "Messages sent to other nodes", counters.gossipSent());
+        counter("quorumlb.gossip.sent", "Gossip messages sent to peers", counters.gossipSent());
         counter(
                 "quorumlb.gossip.sent.bytes",
-                "Size of the messages sent to other nodes, without what gRPC and TCP add",
+                "Bytes of gossip messages sent to peers, excluding gRPC and TCP overhead",
                 counters.gossipSentBytes());
         counter(
                 "quorumlb.gossip.dropped",
-                "Messages to other nodes that a newer one replaced before they were sent",
+                "Gossip messages replaced by a newer one before they were sent",
                 counters.gossipDropped());
         counter(
                 "quorumlb.events.refused",
-                "Messages of other nodes that were not taken because too many waited",
+                "Peer messages rejected because the node's inbox was full",
                 counters.eventsRefused());
-        counter(
-                "quorumlb.probes.refused",
-                "Probes that were not made because too many were under way",
-                counters.probesRefused());
+        counter("quorumlb.probes.refused", "Probes skipped because too many were in flight", counters.probesRefused());
         counter(
                 "quorumlb.rechecks.refused",
-                "Probes beyond the normal rhythm that were not made because there were too many",
+                "Out-of-schedule probes skipped because there were too many",
                 counters.rechecksRefused());
         counter(
                 "quorumlb.gateway.frames.failed",
-                "Announcements of gateway addresses that the switch did not take",
+                "Gateway address announcements that the switch did not accept",
                 counters.framesFailed());
         counter(
                 "quorumlb.rejected.packets",
-                "Packets answered by a reset or a port unreachable, because their pool has no member left",
+                "Packets rejected with a TCP reset or ICMP port unreachable because their pool has no eligible members",
                 counters.packetsRejected());
         counter(
                 "quorumlb.icmp.errors.forwarded",
-                "ICMP errors about packets from and to VIPs that were passed on to whoever had sent the packet",
+                "ICMP errors about VIP traffic that were forwarded to the sender of the original packet",
                 counters.errorsForwarded());
     }
 
-    /** Adds a meter for each reason of refusal and each kind of event that is new. */
+    /** Registers a meter for each new rejection reason and event code. */
     void refresh() {
         counters(
-                "quorumlb.peers.refused",
-                "Calls of other nodes that were refused",
-                "reason",
-                reasons,
-                counters.peersRefused());
-        counters("quorumlb.events", "What operators were told, by kind", "code", codes, counters.events());
+                "quorumlb.peers.refused", "Peer calls rejected, by reason", "reason", reasons, counters.peersRefused());
+        counters("quorumlb.events", "Operator events logged, by code", "code", codes, counters.events());
     }
 
     private void counters(

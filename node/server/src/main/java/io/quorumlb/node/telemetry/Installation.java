@@ -5,11 +5,11 @@ import java.io.File;
 import java.time.InstantSource;
 
 /**
- * Which node the meters are of, and what it runs on.
+ * The identity and host resources of the metered node.
  *
- * @param node its id
- * @param version of the program, empty if it is not known
- * @param data directory of the replicated log
+ * @param node the node ID
+ * @param version the software version; empty if unknown
+ * @param data the directory of the Raft log
  * @param wall the wall clock
  */
 public record Installation(NodeId node, String version, File data, InstantSource wall) {}

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** Meters of the node's part of the log: a slow disk and a slow majority show here first. */
+/** Meters for the local Raft replica. A slow disk or a slow quorum shows here first. */
 final class LogMeters {
     private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -20,20 +20,20 @@ final class LogMeters {
 
     static void register(MeterRegistry registry, Supplier<LogFigures> log, LongSupplier lastCommitMillis) {
         Gauge.builder("quorumlb.last.commit.seconds", lastCommitMillis, last -> last.getAsLong() / MILLIS_PER_SECOND)
-                .description("When the last change was committed that this node knows, seconds since 1970")
+                .description("Commit time of the latest change known to this node, in Unix seconds")
                 .register(registry);
         timer(
                 registry,
                 log,
                 "quorumlb.log.sync",
-                "Time until entries of the log were on this node's disk",
+                "Time to sync Raft log entries to this node's disk",
                 LogFigures::syncs,
                 LogFigures::syncTime);
         timer(
                 registry,
                 log,
                 "quorumlb.log.commit",
-                "Time until a majority had stored a write, on the leader",
+                "Time for a quorum to store a write, measured on the leader",
                 LogFigures::commits,
                 LogFigures::commitTime);
         counter(
@@ -46,13 +46,13 @@ final class LogMeters {
                 registry,
                 log,
                 "quorumlb.log.writes.refused",
-                "Writes that the leader's log did not take because too many were under way",
+                "Writes that the leader rejected because too many were pending",
                 LogFigures::writesRefused);
         counter(
                 registry,
                 log,
                 "quorumlb.log.calls.refused",
-                "Calls to the Raft port that were none of a peer",
+                "Calls to the Raft port rejected because they were not Raft calls from a peer",
                 LogFigures::callsRefused);
     }
 

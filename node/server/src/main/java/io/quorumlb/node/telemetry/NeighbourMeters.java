@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Meters of where the node sends packets to. */
+/** Meters for the node's neighbour (ARP/ND) table. */
 final class NeighbourMeters {
     private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -19,17 +19,18 @@ final class NeighbourMeters {
     static void register(MeterRegistry registry, Supplier<List<NeighbourView>> neighbours, LongSupplier changes) {
         for (NeighbourView.State state : NeighbourView.State.values()) {
             Gauge.builder("quorumlb.neighbours", neighbours, views -> count(views.get(), state))
-                    .description("Addresses that the node sends to, by how good their MAC address is")
+                    .description("Neighbour table entries, by resolution state")
                     .tag("state", state.name().toLowerCase(Locale.ROOT))
                     .strongReference(true)
                     .register(registry);
         }
         Gauge.builder("quorumlb.neighbour.age.seconds", neighbours, views -> oldest(views.get()))
-                .description("Longest time since a station last confirmed its address; of those that ever did")
+                .description(
+                        "Longest time since a neighbour last confirmed its MAC address; excludes neighbours that never did")
                 .strongReference(true)
                 .register(registry);
         FunctionCounter.builder("quorumlb.neighbour.changes", changes, LongSupplier::getAsLong)
-                .description("Addresses found at another MAC address than before")
+                .description("Times that a neighbour's MAC address changed")
                 .register(registry);
     }
 

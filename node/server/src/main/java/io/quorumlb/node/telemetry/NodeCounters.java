@@ -15,29 +15,30 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the node's parts count themselves, each since the start of the process; read at each scrape, from any thread.
+ * The counters and views of the node's components. Counters start at process start; each scrape reads them, from any
+ * thread.
  *
- * @param peersRefused calls of other nodes that were refused, by reason; the reasons are few and fixed
- * @param gossipSent messages sent to other nodes
- * @param gossipSentBytes size of these
- * @param gossipDropped messages to other nodes that a newer one replaced before they were sent
- * @param eventsRefused messages of other nodes that were not taken because too many waited
- * @param probesRefused probes that were not made because too many were under way
- * @param rechecksRefused probes beyond the normal rhythm that were not made because there were too many
- * @param neighbours where the node sends packets to
- * @param neighbourChanges addresses found at another MAC address than before
- * @param traffic what the switch has counted; empty before it was read for the first time
- * @param framesFailed announcements of gateways that the switch did not take
- * @param packetsRejected packets that were answered with a refusal, because their pool has no member left
- * @param errorsForwarded ICMP errors that members and clients were told of
- * @param pools how many members of each pool take traffic
- * @param services whose clients are served
- * @param standings who serves of each pool
- * @param nodes which nodes take their part of the traffic
- * @param tracked how many connections the switch remembers
- * @param events what operators were told, by code; the codes are few and fixed
- * @param log what the node's part of the log has done
- * @param lastCommitMillis when the last change was committed that the node knows, since 1970; 0 before the first
+ * @param peersRefused rejected peer calls, by reason; the set of reasons is small and fixed
+ * @param gossipSent gossip messages sent to peers
+ * @param gossipSentBytes the total size of those messages
+ * @param gossipDropped gossip messages replaced by a newer one before they were sent
+ * @param eventsRefused peer messages rejected because the inbox was full
+ * @param probesRefused probes skipped because too many were in flight
+ * @param rechecksRefused out-of-schedule probes skipped because there were too many
+ * @param neighbours the neighbour table
+ * @param neighbourChanges changes of a neighbour's MAC address
+ * @param traffic the switch's counters; empty until they are first read
+ * @param framesFailed gateway announcements that the switch did not accept
+ * @param packetsRejected packets rejected because their pool has no eligible members
+ * @param errorsForwarded ICMP errors forwarded to members and clients
+ * @param pools the number of eligible members in each pool
+ * @param services the status of each listener
+ * @param standings the status of each pool and its members
+ * @param nodes the forwarding status of each node
+ * @param tracked the number of conntrack entries
+ * @param events operator events, by code; the set of codes is small and fixed
+ * @param log the statistics of the local Raft replica
+ * @param lastCommitMillis the commit time of the latest known change, in Unix milliseconds; 0 before the first
  */
 public record NodeCounters(
         Supplier<SortedMap<String, Long>> peersRefused,

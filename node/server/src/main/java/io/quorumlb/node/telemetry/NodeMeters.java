@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** All meters of a node, named {@code quorumlb_*}, and those of its JVM; for Prometheus. Safe from any thread. */
+/** All Prometheus meters of a node ({@code quorumlb_*}) and of its JVM. Thread-safe. */
 public final class NodeMeters implements AutoCloseable {
     private static final Duration[] PROBE_BUCKETS = millis(1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000);
     private static final Duration[] STEP_BUCKETS = millis(1, 2, 5, 10, 20, 50, 100, 200, 500, 1000);
@@ -41,11 +41,11 @@ public final class NodeMeters implements AutoCloseable {
     private final Timer steps;
 
     /**
-     * Makes the meters.
+     * Registers the meters.
      *
-     * @param installation which node it is, and where
-     * @param report what the node says of itself now; empty before it has said anything
-     * @param counters what its parts count
+     * @param installation the node's identity and host resources
+     * @param report the node's current status report; empty before the first one
+     * @param counters the counters of the node's components
      */
     public NodeMeters(Installation installation, Supplier<Optional<NodeReport>> report, NodeCounters counters) {
         this.report = report;
@@ -63,10 +63,10 @@ public final class NodeMeters implements AutoCloseable {
         goodProbes = probeTimer("success");
         badProbes = probeTimer("failure");
         probesNotMade = Counter.builder("quorumlb.probes.not.made")
-                .description("Probes that were not made for a reason of this node's own, such as too many open files")
+                .description("Probes that could not be sent because of a local error, such as too many open files")
                 .register(registry);
         steps = Timer.builder("quorumlb.step")
-                .description("Time of one step of the node's loop, its effects handed out")
+                .description("Duration of one step of the node's event loop, including the dispatch of its effects")
                 .serviceLevelObjectives(STEP_BUCKETS)
                 .register(registry);
         new JvmMemoryMetrics().bindTo(registry);
@@ -79,18 +79,18 @@ public final class NodeMeters implements AutoCloseable {
 
     private Timer probeTimer(String result) {
         return Timer.builder("quorumlb.probe")
-                .description("Time of one probe, by what it found")
+                .description("Probe duration, by result")
                 .tag("result", result)
                 .serviceLevelObjectives(PROBE_BUCKETS)
                 .register(registry);
     }
 
-    /** Notes the time of one step of the loop. */
+    /** Records the duration of one step of the event loop. */
     public void stepTook(Duration time) {
         steps.record(time);
     }
 
-    /** Returns the same prober, with the time and the result of each probe noted, and how many were not made. */
+    /** Wraps a prober to record the duration and result of each probe, and to count the probes that were not sent. */
     public Function<ProbeTarget, Attempt<ProbeResult>> timing(Function<ProbeTarget, Attempt<ProbeResult>> prober) {
         return target -> {
             long start = System.nanoTime();
@@ -106,7 +106,7 @@ public final class NodeMeters implements AutoCloseable {
         };
     }
 
-    /** Returns all meters now, in Prometheus' text format 0.0.4. */
+    /** Returns the current values in Prometheus text format 0.0.4. */
     public synchronized String scrape() {
         reportMeters.show(report.get());
         counterMeters.refresh();
@@ -118,7 +118,7 @@ public final class NodeMeters implements AutoCloseable {
         return registry.scrape();
     }
 
-    /** Stops listening to the JVM. */
+    /** Removes the JVM's GC listeners. */
     @Override
     public void close() {
         garbageCollection.close();

@@ -9,18 +9,21 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Meters of objects that come and go. Each is made once and kept for as long as every scrape shows it. */
+/**
+ * Meters for objects that can be created and deleted. A meter is registered once and removed after the first scrape
+ * that does not update it.
+ */
 final class ObjectMeters {
     private final MeterRegistry registry;
     private final Map<Series, Kept> meters = new HashMap<>();
     private long scrape;
 
-    /** A name and what tells it from others of that name. */
+    /** A metric name and its labels. */
     private record Series(String name, Tags tags) {}
 
     private record Kept(Meter meter, Shown shown) {}
 
-    /** What a meter shows, and at which scrape it was shown last. */
+    /** A meter's value and the scrape that last updated it. */
     private static final class Shown {
         private volatile double value;
         private long scrape;
@@ -34,7 +37,7 @@ final class ObjectMeters {
         this.registry = registry;
     }
 
-    /** Shows a value that may rise and fall. */
+    /** Sets a gauge for the current scrape. */
     void gauge(String name, String description, Tags tags, double value) {
         show(
                 new Series(name, tags),
@@ -45,7 +48,7 @@ final class ObjectMeters {
                         .register(registry));
     }
 
-    /** Shows a count. */
+    /** Sets a counter for the current scrape. */
     void counter(String name, String description, Tags tags, long count) {
         show(
                 new Series(name, tags),
@@ -66,7 +69,7 @@ final class ObjectMeters {
         shown.scrape = scrape;
     }
 
-    /** Ends a scrape: removes what it has not shown, whose object is gone. */
+    /** Ends a scrape and removes the meters that it did not update, because their objects are deleted. */
     void sweep() {
         meters.values().removeIf(kept -> {
             boolean gone = kept.shown().scrape != scrape;

@@ -8,7 +8,7 @@ import io.quorumlb.ovs.pipeline.TrackedConnections;
 import java.util.List;
 import java.util.Locale;
 
-/** Meters of who is left in each pool, by its id. */
+/** Meters for the member counts of each pool, labelled by pool ID. */
 final class PoolMeters {
     private final ObjectMeters meters;
 
@@ -16,19 +16,19 @@ final class PoolMeters {
         meters = new ObjectMeters(registry);
     }
 
-    /** Shows these from now on, and no pool that is not among them. */
+    /** Updates the meters of these pools and removes those of all other pools. */
     void show(List<PoolMembers> pools, TrackedConnections connections) {
         for (PoolMembers members : pools) {
             Tags pool = Tags.of("pool", Integer.toString(members.pool().id()));
-            meters.gauge("quorumlb.pool.members", "Members that the pool has", pool, members.configured());
+            meters.gauge("quorumlb.pool.members", "Configured members of the pool", pool, members.configured());
             meters.gauge(
                     "quorumlb.pool.members.eligible",
-                    "Members of the pool that take traffic in the committed generation",
+                    "Eligible members of the pool in the committed generation",
                     pool,
                     members.eligible());
             meters.gauge(
                     "quorumlb.pool.empty",
-                    "1 while the pool has nobody for the clients of its listeners",
+                    "1 while the pool has no eligible members for its listeners",
                     pool,
                     members.empty() ? 1 : 0);
             for (Protocol protocol : Protocol.values()) {
@@ -36,7 +36,7 @@ final class PoolMeters {
                         .of(members.pool().id(), protocol)
                         .ifPresent(count -> meters.gauge(
                                 "quorumlb.pool.tracked.connections",
-                                "Connections of the pool that the switch remembers, at most " + TrackedConnections.MAX,
+                                "Conntrack entries of the pool, at most " + TrackedConnections.MAX,
                                 pool.and("protocol", protocol.name().toLowerCase(Locale.ROOT)),
                                 count));
             }

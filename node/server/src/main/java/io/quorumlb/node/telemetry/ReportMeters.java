@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/** Meters of what a node says of itself. Before the first report all but those by pool and peer are not a number. */
+/**
+ * Meters for the node's own status report. Until the first report they are NaN, and the per-pool and per-peer meters
+ * are absent.
+ */
 final class ReportMeters {
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -31,20 +34,20 @@ final class ReportMeters {
         objects = new ObjectMeters(registry);
         gauge(
                 "quorumlb.term",
-                "Highest term of the log",
+                "Highest Raft term seen by this node",
                 report -> report.leadership().term());
-        gauge("quorumlb.applied.index", "Last entry of the log that was applied", NodeReport::appliedIndex);
+        gauge("quorumlb.applied.index", "Index of the last applied Raft log entry", NodeReport::appliedIndex);
         gauge(
                 "quorumlb.announced",
                 "1 while at least one VIP is exported over an Established BGP session",
                 report -> flag(report.announced()));
         gauge(
                 "quorumlb.problems",
-                "Things that an operator should look at",
+                "Problems that need an operator's attention",
                 report -> report.problems().size());
         gauge(
                 "quorumlb.defects",
-                "Internal errors that are contained to a pool, a listener or a task",
+                "Internal errors contained to one pool, listener or task",
                 report -> report.defects().size());
         gauge(
                 "quorumlb.switch.connected",
@@ -52,30 +55,30 @@ final class ReportMeters {
                 report -> flag(report.datapath().connected()));
         gauge(
                 "quorumlb.switch.read.back.age.seconds",
-                "Time since the last good read-back",
+                "Time since the last successful read-back",
                 report -> seconds(report.datapath().readBackAge()));
         gauge(
                 "quorumlb.foreign.flows",
-                "Flows of others in the switch, never touched",
+                "Flows in the switch that belong to other controllers and are never modified",
                 report -> report.datapath().foreignFlows());
         repaired("deleted", RepairCounts::deleted);
         repaired("added", RepairCounts::added);
         repaired("altered", RepairCounts::altered);
         gauge(
                 "quorumlb.switch.contested",
-                "1 while somebody keeps changing our flows",
+                "1 while another process keeps modifying this node's flows",
                 report -> flag(report.datapath().contested()));
         gauge(
                 "quorumlb.gateways",
-                "Gateway addresses that the switch is proven to answer for, those of other nodes among them",
+                "Gateway addresses verified as installed in the switch, including those taken over from other nodes",
                 report -> report.gateways().answersFor().size());
         counter(
                 "quorumlb.switch.restarts",
-                "How often the switch was found empty",
+                "Times that the switch was found empty after a restart",
                 report -> report.datapath().restarts());
         gauge(
                 "quorumlb.switch.last.outage.seconds",
-                "How long the last restart kept the switch from forwarding: seen gone to proven",
+                "Forwarding outage caused by the last switch restart, from disconnect to verified tables",
                 report -> seconds(report.datapath().lastOutage()));
         counter(
                 "quorumlb.flow.mods",
@@ -83,11 +86,11 @@ final class ReportMeters {
                 report -> report.datapath().flowModsSent());
         counter(
                 "quorumlb.fail.closed.packets",
-                "Packets for a slot that nobody owns",
+                "Packets dropped because their slot has no member",
                 report -> report.datapath().failClosedPackets());
     }
 
-    /** Shows this report from now on; empty leaves the last one. */
+    /** Updates the meters from a report; an empty report keeps the previous values. */
     void show(Optional<NodeReport> report) {
         report.ifPresent(present -> {
             shown = report;
@@ -98,7 +101,7 @@ final class ReportMeters {
             present.peers()
                     .forEach((peer, age) -> objects.gauge(
                             "quorumlb.peer.age.seconds",
-                            "Age of the last record of each other node that was heard of",
+                            "Age of the latest gossip record from each peer",
                             Tags.of("peer", peer.value()),
                             seconds(age)));
             present.routes()
@@ -116,7 +119,7 @@ final class ReportMeters {
     private void role(String role, boolean present) {
         objects.gauge(
                 "quorumlb.role",
-                "1 for the node's part in the log, 0 for the others",
+                "1 for the node's current Raft role, 0 for the other roles",
                 Tags.of("role", role),
                 flag(present));
     }
@@ -127,12 +130,12 @@ final class ReportMeters {
                 pool.generation());
         objects.gauge(
                 "quorumlb.pool.converged",
-                "1 if the switch holds exactly the committed generation, read back",
+                "1 if the read-back shows exactly the committed generation in the switch",
                 tags,
                 flag(pool.state() == InstallState.CONVERGED));
         objects.gauge(
                 "quorumlb.pool.older.connections",
-                "1 while connections stay with members that have given their slots away",
+                "1 while connections remain on the previous owners of reassigned slots",
                 tags,
                 flag(pool.older()));
     }
@@ -140,16 +143,16 @@ final class ReportMeters {
     private void show(CertificateReport certificates) {
         end(
                 "quorumlb.certificate.not.after.seconds",
-                "When the certificate of the node's API ends, seconds since 1970",
+                "Expiry of the node's API certificate, in Unix seconds",
                 certificates.clients());
         end(
                 "quorumlb.peer.certificate.not.after.seconds",
-                "When the certificate that other nodes see ends, seconds since 1970",
+                "Expiry of the node's peer certificate, in Unix seconds",
                 certificates.peers());
         for (PeerTls tls : PeerTls.values()) {
             objects.gauge(
                     "quorumlb.peer.tls",
-                    "1 for how the node speaks with the others, 0 for the other ways",
+                    "1 for the node's current peer TLS mode, 0 for the other modes",
                     Tags.of("tls", tls.name().toLowerCase(Locale.ROOT)),
                     flag(tls == certificates.peerTls()));
         }
@@ -179,7 +182,8 @@ final class ReportMeters {
                         meters -> meters.read(
                                 report -> value.applyAsLong(report.datapath().repaired())))
                 .tag("kind", kind)
-                .description("Own flows that others had changed and that were put right, by what had been done")
+                .description(
+                        "This node's flows that were repaired after another process changed them, by kind of change")
                 .register(registry);
     }
 

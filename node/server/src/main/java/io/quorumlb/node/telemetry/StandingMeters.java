@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Meters of who takes part: pools, members and nodes, by the names that people know. */
+/** Meters for the status of pools, members and nodes, labelled by name. */
 final class StandingMeters {
     private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -22,7 +22,7 @@ final class StandingMeters {
         meters = new ObjectMeters(registry);
     }
 
-    /** Shows these from now on, and nobody who is not among them. */
+    /** Updates the meters of these objects and removes those of all other objects. */
     void show(List<PoolStanding> pools, List<NodeStanding> nodes, Optional<TrafficView> traffic) {
         Map<Integer, Double> rates = new HashMap<>();
         Map<Integer, Long> refused = new HashMap<>();
@@ -46,7 +46,7 @@ final class StandingMeters {
             Optional.ofNullable(refused.get(pool.pool().id()))
                     .ifPresent(packets -> meters.counter(
                             "quorumlb.pool.refused.packets",
-                            "Packets of clients that found no member: dropped or refused",
+                            "Client packets dropped or rejected because the pool had no eligible members",
                             tags,
                             packets));
             pool.members().forEach(member -> {
@@ -55,8 +55,7 @@ final class StandingMeters {
                 Optional.ofNullable(remaining.get(member.member().id()))
                         .ifPresent(connections -> meters.gauge(
                                 "quorumlb.member.remaining.connections",
-                                "TCP connections that a member still has which gets no new ones, as far as they have"
-                                        + " talked",
+                                "Open TCP connections of a member that receives no new ones; counts only connections that have sent packets",
                                 named,
                                 connections));
             });
@@ -73,43 +72,38 @@ final class StandingMeters {
         pool.up()
                 .ifPresent(up -> meters.gauge(
                         "quorumlb.pool.up",
-                        "1 if a member takes the pool's traffic, 0 if nobody does any more",
+                        "1 if the pool has a serving member, 0 if it no longer has one",
                         tags,
                         flag(up)));
-        meters.gauge("quorumlb.pool.members.serving", "Members that take the pool's traffic", tags, pool.serving());
+        meters.gauge("quorumlb.pool.members.serving", "Members that receive the pool's traffic", tags, pool.serving());
         meters.gauge(
-                "quorumlb.pool.members.wanted", "Members that are to take the pool's traffic", tags, pool.wanted());
+                "quorumlb.pool.members.wanted", "Members that should receive the pool's traffic", tags, pool.wanted());
         meters.gauge(
                 "quorumlb.pool.members.unobserved",
-                "Members without fresh check results from a majority of the nodes",
+                "Members without fresh probe results from a majority of the nodes",
                 tags,
                 pool.unobserved());
-        changed(
-                "quorumlb.pool.changed.seconds",
-                "the pool has been served by the same members",
-                tags,
-                pool.sinceMillis());
+        changed("quorumlb.pool.changed.seconds", "the pool's serving members", tags, pool.sinceMillis());
     }
 
     private void show(OfMember member, Tags tags, Map<Integer, Double> rates) {
         member.up()
                 .ifPresent(up -> meters.gauge(
                         "quorumlb.member.up",
-                        "1 if a majority of the nodes sees the member up, 0 if down",
+                        "1 if a majority of the nodes observes the member as up, 0 if down",
                         tags,
                         flag(up)));
-        meters.gauge("quorumlb.member.serving", "1 if the member takes traffic", tags, flag(member.serving()));
+        meters.gauge("quorumlb.member.serving", "1 if the member receives traffic", tags, flag(member.serving()));
         meters.gauge(
                 "quorumlb.member.wanted",
-                "1 if the member is to take traffic, 0 if it is drained or held down",
+                "1 if the member should receive traffic, 0 if it is drained or held down",
                 tags,
                 flag(member.wanted()));
-        changed("quorumlb.member.changed.seconds", "the member serves, or does not", tags, member.sinceMillis());
+        changed("quorumlb.member.changed.seconds", "the member's serving state", tags, member.sinceMillis());
         if (!member.wanted() && !member.serving()) {
             meters.gauge(
                     "quorumlb.member.remaining.packets.per.second",
-                    "Packets a second that a member still gets which is to get nothing new: those of connections that"
-                            + " it has",
+                    "Packet rate on the remaining connections of a member that receives no new ones",
                     tags,
                     rates.getOrDefault(member.member().id(), 0.0));
         }
@@ -119,23 +113,23 @@ final class StandingMeters {
         Tags tags = Tags.of("node", node.node().value());
         meters.gauge(
                 "quorumlb.node.serving",
-                "1 if the node takes its part of the traffic, as the node that is asked sees it",
+                "1 if the node is forwarding its share of the traffic, as seen by the scraped node",
                 tags,
                 flag(node.serving()));
         meters.gauge(
                 "quorumlb.node.maintenance",
-                "1 if an operator has taken the node out of traffic",
+                "1 if an operator has put the node into maintenance",
                 tags,
                 flag(node.maintenance()));
         meters.gauge(
                 "quorumlb.node.other.tables",
-                "Pools of which the node has built another slot table than was committed",
+                "Pools for which the node built a slot table that differs from the committed one",
                 tags,
                 node.otherTables());
         if (!node.reason().isEmpty()) {
             meters.gauge(
                     "quorumlb.node.reason",
-                    "1; what is wrong with the node",
+                    "Always 1; the label describes the node's problem",
                     tags.and("reason", ReasonLabel.of(node.reason())),
                     1);
         }
@@ -143,7 +137,11 @@ final class StandingMeters {
 
     private void changed(String name, String what, Tags tags, long sinceMillis) {
         if (sinceMillis > 0) {
-            meters.gauge(name, "Since when " + what + ", seconds since 1970", tags, sinceMillis / MILLIS_PER_SECOND);
+            meters.gauge(
+                    name,
+                    "Time of the last change to " + what + ", in Unix seconds",
+                    tags,
+                    sinceMillis / MILLIS_PER_SECOND);
         }
     }
 

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorumlb.consensus.pool.TableCache;
 import java.util.function.ToDoubleFunction;
 
-/** Meters of the tables that were asked for. */
+/** Meters for the slot table cache. */
 final class TableMeters {
     private TableMeters() {}
 
@@ -16,7 +16,7 @@ final class TableMeters {
 
     private static void register(MeterRegistry registry, String result, ToDoubleFunction<String> count) {
         FunctionCounter.builder("quorumlb.tables", result, count)
-                .description("Slot tables that somebody asked for, by whether they were there or had to be built")
+                .description("Slot table cache lookups, by result: found or built")
                 .tag("result", result)
                 .register(registry);
     }

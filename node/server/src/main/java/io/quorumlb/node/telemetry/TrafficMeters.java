@@ -9,8 +9,8 @@ import io.quorumlb.ovs.pipeline.Count;
 import java.util.Locale;
 
 /**
- * Meters of what the switch has counted. There are two for each listener and direction, two for each listener, member and
- * direction, and one for each place where packets were dropped; those of a deleted object go at the next scrape.
+ * Meters for the switch's traffic counters: two per listener and direction, two per listener, member and direction, and
+ * one per drop location. The meters of a deleted object are removed at the next scrape.
  */
 final class TrafficMeters {
     private static final String IN = "in";
@@ -22,18 +22,18 @@ final class TrafficMeters {
         meters = new ObjectMeters(registry);
     }
 
-    /** Shows what was counted by now. */
+    /** Updates the meters from the current counters. */
     void show(TrafficView view) {
         view.listeners().forEach(of -> {
             Tags tags = tags(of.listener());
             both(
                     "quorumlb.listener",
-                    "of a listener",
+                    "per listener and direction",
                     tags.and("direction", IN),
                     of.received().total());
             both(
                     "quorumlb.listener",
-                    "of a listener",
+                    "per listener and direction",
                     tags.and("direction", OUT),
                     of.returned().total());
         });
@@ -41,12 +41,12 @@ final class TrafficMeters {
             Tags tags = tags(of.listener()).and("member", of.member().name(), "pool", pool(of));
             both(
                     "quorumlb.member",
-                    "of a listener and a member",
+                    "per listener, member and direction",
                     tags.and("direction", IN),
                     of.forwarded().total());
             both(
                     "quorumlb.member",
-                    "of a listener and a member",
+                    "per listener, member and direction",
                     tags.and("direction", OUT),
                     of.returned().total());
         });
@@ -68,7 +68,7 @@ final class TrafficMeters {
                         of.dropped().total().packets()));
         meters.counter(
                 "quorumlb.echoed.packets",
-                "Echo requests that the switch answered",
+                "ICMP echo requests that the switch replied to",
                 Tags.empty(),
                 view.echoed().total().packets());
         meters.sweep();
@@ -102,6 +102,6 @@ final class TrafficMeters {
 
     private void both(String name, String of, Tags tags, Count count) {
         meters.counter(name + ".packets", "Packets " + of, tags, count.packets());
-        meters.counter(name + ".bytes", "Bytes " + of + ", with Ethernet headers", tags, count.bytes());
+        meters.counter(name + ".bytes", "Bytes " + of + ", including Ethernet headers", tags, count.bytes());
     }
 }

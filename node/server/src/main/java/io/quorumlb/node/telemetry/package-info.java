@@ -1,4 +1,4 @@
-/** Meters. */
+/** Prometheus metrics. */
 @NullMarked
 package io.quorumlb.node.telemetry;
 

@@ -18,20 +18,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The files of the page that an operator opens in a browser: {@code GET /} and {@code GET /page/FILE}. They hold nothing secret, so
- * everybody gets them; what the page shows it asks from the API, with the rights of who has opened it.
+ * Serves the static files of the web UI: {@code GET /} and {@code GET /page/FILE}. They contain no secrets and need no
+ * authentication; the UI fetches its data from the API with the user's own permissions.
  */
 public final class BrowserPage implements Function<Request, Answer> {
     private static final int OK = 200;
     private static final String START = "index.html";
     private static final Pattern FILE = Pattern.compile("/page/([a-z]+(?:-[a-z]+)*\\.([a-z]+))");
 
-    /** It asks again for what has not come, so it comes within the document. */
+    /** Inlined in the document, because this script retries the files that fail to load. */
     private static final String START_SCRIPT = text("start.js").orElseThrow();
 
     private static final String START_SCRIPT_REFERENCE = "<script src=\"/page/start.js\"></script>";
 
-    /** Nothing from anywhere else, no other script and no style within the document, and no text that becomes markup. */
+    /** Allows no other origin, no other inline script or style, and no conversion of text to markup. */
     private static final String POLICY = "default-src 'none'; script-src 'self' 'sha256-" + sha256(START_SCRIPT) + "';"
             + " style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none';"
             + " frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
@@ -41,9 +41,9 @@ public final class BrowserPage implements Function<Request, Answer> {
     private final Function<Request, Answer> others;
 
     /**
-     * Makes the page.
+     * Creates the handler.
      *
-     * @param others answers all other requests
+     * @param others handles all other requests
      */
     public BrowserPage(Function<Request, Answer> others) {
         this.others = others;
@@ -79,14 +79,14 @@ public final class BrowserPage implements Function<Request, Answer> {
                 .map(text -> guarded(Answer.of(OK, type, text.getBytes(StandardCharsets.UTF_8))));
     }
 
-    /** With the line ends that a browser makes of a document's, before it compares a script with the policy. */
+    /** Reads a resource with LF line endings, because a browser normalizes them before it checks a script's hash. */
     private static Optional<String> text(String name) {
         try (InputStream file = BrowserPage.class.getResourceAsStream(name)) {
             return file == null
                     ? Optional.empty()
                     : Optional.of(new String(file.readAllBytes(), StandardCharsets.UTF_8).replace("\r\n", "\n"));
         } catch (IOException e) {
-            throw new UncheckedIOException("the node's own jar cannot be read", e);
+            throw new UncheckedIOException("cannot read the node's jar", e);
         }
     }
 

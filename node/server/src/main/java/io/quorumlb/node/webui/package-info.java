@@ -1,4 +1,4 @@
-/** The page in the browser: its files, as they are in this package's resources. */
+/** The web UI, served from this package's resources. */
 @NullMarked
 package io.quorumlb.node.webui;
 

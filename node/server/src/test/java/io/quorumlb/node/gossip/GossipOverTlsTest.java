@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Gossip between nodes that speak TLS, or begin to. */
+/** Gossip between nodes that use TLS or are rolling it out. */
 class GossipOverTlsTest {
     @TempDir
     private static Path made;

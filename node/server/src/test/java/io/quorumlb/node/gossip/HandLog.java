@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A log that answers every proposal as the test says. */
+/** A Raft log that completes every proposal with an outcome set by the test. */
 public final class HandLog implements GenerationLog {
     private final List<Command> proposed = Collections.synchronizedList(new ArrayList<>());
     private final List<Optional<NodeId>> handedOver = Collections.synchronizedList(new ArrayList<>());

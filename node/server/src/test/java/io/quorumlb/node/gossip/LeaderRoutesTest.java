@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** n1 writes, n2 leads, n3 is the third; all over real connections. */
+/** Routing of writes over real connections: n1 writes, n2 leads and n3 can relay. */
 @Tag("slow")
 class LeaderRoutesTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);

@@ -4,7 +4,7 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What others hear of a node that reaches no leader. */
+/** The relay calls of a node that cannot reach any leader. */
 public final class NoWay {
     private NoWay() {}
 

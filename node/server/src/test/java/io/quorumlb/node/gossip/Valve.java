@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** A path between two nodes that can be shut: then bytes stay where they are and connections stay open, as in a cut. */
+/** A TCP proxy between two nodes that can stall, as in a partition: connections stay open but no bytes pass. */
 final class Valve implements AutoCloseable {
     private final ServerSocket front = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final InetSocketAddress back;

@@ -19,9 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Asks from one address for each question and prints what became of it, a line each. A question is {@code tcp}, {@code http},
- * {@code udp} or {@code path}, a source, an address and a port, separated by commas. The word {@code full} takes all files
- * that the process may still open, {@code free} gives them back.
+ * Runs one probe per argument and prints one result line for each. A probe is {@code tcp}, {@code http}, {@code udp} or
+ * {@code path}, then a source, an address and a port, separated by commas. The argument {@code full} exhausts the
+ * process's file descriptors and {@code free} releases them.
  */
 final class AskingProgram {
     private static final Duration TIMEOUT = Duration.ofMillis(1500);

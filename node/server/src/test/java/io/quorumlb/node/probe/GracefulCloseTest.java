@@ -26,7 +26,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The end of a probe as the member sees it. */
+/** The closing of probe connections, as seen by the member. */
 @Tag("slow")
 class GracefulCloseTest {
     private static final ProbeTls ANY = new ProbeTls(new Trust.Anyone(), "");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Probes of gRPC's own server and health service. */
+/** Probes against gRPC's own server and health service. */
 class GrpcProbeTest {
     private static Server server(ServerCredentials credentials, BindableService service) throws Exception {
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)

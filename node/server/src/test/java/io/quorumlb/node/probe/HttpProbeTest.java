@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a monitor can ask over HTTP, of a server that knows HTTP and of some that do not. */
+/** HTTP monitor options, against an HTTP server and against servers that use other protocols. */
 class HttpProbeTest {
     private static MonitorCheck.Http check(HttpMethod method, Map<String, String> headers, String codes, String body) {
         return new MonitorCheck.Http(

@@ -14,7 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A member on every address of this machine that behaves as told, for one connection after the other. */
+/** A scripted member that listens on every address of this host and handles one connection at a time. */
 final class LoopbackServer implements AutoCloseable {
     /** A request that came. */
     record Seen(String source, List<String> lines) {

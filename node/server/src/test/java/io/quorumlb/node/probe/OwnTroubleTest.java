@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a real process with real troubles of its own says of members that are well, and of those that are not. */
+/** Probe results of a real process that has local errors, for healthy and unhealthy members. */
 class OwnTroubleTest {
     private static final String NOT_MADE = "NotMade[trouble=cannot send from ";
 

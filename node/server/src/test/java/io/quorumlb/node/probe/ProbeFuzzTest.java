@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Members that answer with what no server should: each answer ends the probe with words, whatever the bytes. */
+/** Probes against members that send malformed responses: any bytes must end the probe with a readable result. */
 class ProbeFuzzTest {
     private static final int ROUNDS = 300;
     private static final Deadline DEADLINE = Deadline.startingNow(Duration.ofMinutes(5));

@@ -9,7 +9,7 @@ import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
 import java.time.Duration;
 
-/** Probes of ports of this machine. */
+/** Runs probes against ports on this host. */
 final class Probing {
     private static final IpAddress HERE = IpAddress.parse("127.0.0.1");
     private static final Prober PROBER = new Prober();

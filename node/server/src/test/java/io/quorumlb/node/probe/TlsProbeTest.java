@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Probes over TLS of the JDK's HTTPS server, with good certificates and bad ones. */
+/** TLS probes against the JDK's HTTPS server, with valid and invalid certificates. */
 @Tag("slow")
 class TlsProbeTest {
     private final Instant now = Instant.now();

@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** What the parts of a node say of themselves, and the meters that are made of it. */
+/** Test values for a node's reports and counters, and the meters built from them. */
 final class MeteredNode implements AutoCloseable {
     final AtomicReference<Optional<NodeReport>> report = new AtomicReference<>(Optional.empty());
     final AtomicReference<Optional<TrafficView>> traffic = new AtomicReference<>(Optional.empty());

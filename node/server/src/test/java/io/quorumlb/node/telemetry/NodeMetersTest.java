@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What is shown of a node itself: its report, its neighbours, its parts and its log. */
+/** Metrics of the node itself: its report, neighbours, components and Raft log. */
 class NodeMetersTest {
     private final MeteredNode node = new MeteredNode();
 

@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What is shown of pools, services, members and their traffic, and no longer once they are gone. */
+/** Metrics of pools, listeners, members and their traffic, and their removal when an object is deleted. */
 class ServiceMetersTest {
     private final MeteredNode node = new MeteredNode();
 
