@@ -24,7 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What a node wants of its switch in these tests: two pools in two segments, and a third without anybody to serve. */
+/** The desired switch state in these tests: two pools in two segments, and a third pool without eligible members. */
 final class ContractSite {
     static final int SLOTS = 256;
     static final Ipv4Address VIP = Ipv4Address.parse("10.99.0.10");

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.util.HashSet;
 import java.util.Set;
 
-/** A TCP connection from one node to another that can be cut: a relay on the loopback interface. */
+/** A loopback TCP proxy between two nodes that a test can cut. */
 final class CutLink implements AutoCloseable {
     private static final int BACKLOG = 16;
 

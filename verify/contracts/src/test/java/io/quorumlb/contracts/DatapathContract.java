@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What a switch promises to the controller, whoever plays it. */
+/** The guarantees that every switch implementation gives the controller. */
 abstract class DatapathContract extends EmptyPoolContract {
     private static final long FOREIGN = 0x7;
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a switch does with packets of every kind of listener, in both families. */
+/** The forwarding contract for every kind of listener, in both address families. */
 abstract class DualStackContract extends ForwardingContract {
     private static final int GRE = 47;
     private static final int CLIENTS = 1 << 16;

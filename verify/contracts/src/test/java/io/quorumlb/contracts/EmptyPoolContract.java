@@ -23,7 +23,7 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Where a switch sends packets of a listener whose pool has no member left. */
+/** The forwarding contract for listeners whose pool has no eligible members. */
 abstract class EmptyPoolContract extends DualStackContract {
     private static final int CLIENTS = 40;
 

@@ -31,7 +31,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a switch does with packets, whoever plays it. */
+/** The basic forwarding contract of every switch implementation. */
 abstract class ForwardingContract {
     private static final long FOREIGN = 0x7;
     private static final int TUPLES = 250;

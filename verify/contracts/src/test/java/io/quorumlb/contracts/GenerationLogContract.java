@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a replicated log promises, whoever keeps it. */
+/** The guarantees of every Raft log implementation. */
 abstract class GenerationLogContract {
     /** More than a log keeps that takes a snapshot every 20 entries. */
     private static final int MANY = 120;

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Three nodes of a log, model or real, as the contract handles them. */
+/** A three-node Raft log, simulated or real, under the control of a contract test. */
 interface LogCluster extends AutoCloseable {
     /** Returns the nodes, by name. */
     List<NodeId> nodes();

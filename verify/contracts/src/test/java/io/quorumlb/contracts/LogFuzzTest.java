@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever bytes are found in the log or in a snapshot, they are read or refused in the documented way. */
+/** Arbitrary bytes in the Raft log or in a snapshot are either decoded or rejected with the documented error. */
 @Tag("slow")
 class LogFuzzTest {
     private static final Duration NET = Duration.ofMinutes(1);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The newer Open vSwitch of the site's image keeps the contract of the switch. */
+/** Runs the switch contract against the newer Open vSwitch of the lab's image. */
 @Tag("cluster")
 @Tag("long")
 class NewerDatapathContractTest extends OvsContract {

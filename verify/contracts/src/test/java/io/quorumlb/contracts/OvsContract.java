@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What an Open vSwitch promises beyond the contract of the switch: the model sends every packet where it does. */
+/** Extends the switch contract for a real Open vSwitch: the simulated switch forwards every packet the same way. */
 abstract class OvsContract extends DatapathContract {
     @Override
     abstract OvsSwitchBench bench();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** This machine's Open vSwitch keeps the contract of the switch. */
+/** Runs the switch contract against this host's Open vSwitch. */
 @Tag("slow")
 class OvsDatapathContractTest extends OvsContract {
     @TempDir

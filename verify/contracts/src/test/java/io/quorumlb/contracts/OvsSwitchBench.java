@@ -21,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A real Open vSwitch as the contract handles it. */
+/** A real Open vSwitch under the control of a contract test. */
 final class OvsSwitchBench implements SwitchBench {
     private static final Duration LIMIT = Duration.ofSeconds(10);
 

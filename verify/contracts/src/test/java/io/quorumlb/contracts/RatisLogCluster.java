@@ -23,10 +23,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Three real servers in this JVM. Each reaches each other one over a link of that pair, which can be cut.
+ * Three real Ratis servers in this JVM, with one {@link CutLink} for each pair.
  *
- * <p>A server keeps the addresses of its peers as long as it runs, but a restarted one takes them from the log, as the
- * leader saw them: cut nodes only while no node has been restarted.
+ * <p>A running server keeps its peers' addresses, but a restarted one reads them from the Raft log, as the leader saw
+ * them. Partition nodes only before any node has been restarted.
  */
 final class RatisLogCluster implements LogCluster {
     private static final Duration DEADLINE = Duration.ofSeconds(40);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The product's log keeps the contract. */
+/** Runs the Raft log contract against Ratis. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class RatisLogContractTest extends GenerationLogContract {

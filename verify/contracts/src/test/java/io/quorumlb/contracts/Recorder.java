@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What the log told one process of one node. */
+/** Records the Raft log events of one process of one node. */
 final class Recorder implements Consumer<LogEvent> {
     private final NodeId node;
     private final Runnable bell;

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** The model of the log on a queue of its own, over links of 0.2 to 2 ms. */
+/** The simulated Raft log on its own event queue, with link delays of 0.2 to 2 ms. */
 final class SimulatedLogCluster implements LogCluster {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 

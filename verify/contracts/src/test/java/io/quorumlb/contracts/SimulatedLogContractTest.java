@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 
-/** The model keeps the contract of the log. */
+/** Runs the Raft log contract against the simulated log. */
 class SimulatedLogContractTest extends GenerationLogContract {
     @Override
     LogCluster cluster(Path directory) {

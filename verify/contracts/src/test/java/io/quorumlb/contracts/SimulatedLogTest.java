@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The model of the log keeps Raft's promises under every fault it can play, and plays the same from the same seed. */
+/** The simulated log keeps Raft's guarantees under every fault that it supports, and is deterministic for a seed. */
 @Tag("slow")
 class SimulatedLogTest {
     private static final LogSettings SMALL =

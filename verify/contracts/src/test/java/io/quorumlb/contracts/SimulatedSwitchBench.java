@@ -11,7 +11,7 @@ import io.quorumlb.simulated.ovs.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The model of the switch as the contract handles it. */
+/** The simulated switch under the control of a contract test. */
 final class SimulatedSwitchBench implements SwitchBench {
     private static final int LOCAL = 0xffff_fffe;
 

@@ -1,6 +1,6 @@
 package io.quorumlb.contracts;
 
-/** The model keeps the contract of the switch. */
+/** Runs the switch contract against the simulated switch. */
 class SimulatedSwitchContractTest extends DatapathContract {
     private final SwitchBench bench = new SimulatedSwitchBench();
 

@@ -8,7 +8,10 @@ import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.Verdict;
 
-/** A switch, model or real, with what others can do to it. Its ports are br0 and p1 to p6, by number. */
+/**
+ * A simulated or real switch, with operations for external changes and faults. Its ports are br0 and p1 to p6, in port
+ * number order.
+ */
 interface SwitchBench extends AutoCloseable {
     CookieOwner OURS = new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK);
 

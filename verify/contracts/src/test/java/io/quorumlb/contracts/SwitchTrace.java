@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Asks {@code ofproto/trace} and reads its answer. The flows of the path are told by table and priority, their matches
- * are left out.
+ * Runs {@code ofproto/trace} and parses its output. Flows on the path are identified by table and priority, without
+ * their matches.
  */
 final class SwitchTrace {
     private static final Pattern STEP = Pattern.compile("^ ?(\\d+)\\. (?:.*priority (\\d+),|.*(No match))");

@@ -1,6 +1,6 @@
 /**
- * Models of the replicated log and of the switch on virtual time, and the contracts that each shares with its real
- * counterpart: one abstract class of tests, run against both.
+ * Contract tests for the Raft log and the switch. Each contract is an abstract test class that runs against both the
+ * simulated and the real implementation.
  */
 @NullMarked
 package io.quorumlb.contracts;

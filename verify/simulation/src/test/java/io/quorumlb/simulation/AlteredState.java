@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
-/** Committed states as a faulty core would take them. */
+/** Corrupts committed states to imitate a faulty core. */
 final class AlteredState {
     private AlteredState() {}
 

@@ -5,7 +5,7 @@ import io.quorumlb.consensus.monitor.HealthMonitor;
 import java.time.Duration;
 import java.util.List;
 
-/** How long a healed cluster may take to converge, from what its parts may take one after the other. */
+/** The time limit for a healed cluster to converge: the sum of the worst-case times of its stages. */
 final class Bound {
     /** A proposal and a barrier that were asked for while the log could not answer end after so long. */
     private static final Duration PROPOSAL_ENDS = Duration.ofSeconds(3);

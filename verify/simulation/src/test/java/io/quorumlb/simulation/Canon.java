@@ -20,7 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the cluster has committed, as the test has seen it: the first node that applies something makes it true for all. */
+/** The reference history of committed states. The first node to apply an index defines it for all others. */
 final class Canon {
     /**
      * A committed generation.

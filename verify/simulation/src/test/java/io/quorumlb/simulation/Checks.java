@@ -16,7 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Sees everything that happens and holds it against the invariants. */
+/** Observes every event of a run and checks the invariants. */
 final class Checks {
     /** What is committed may be applied first so long after the last moment at which a majority could talk. */
     private static final Duration COMMIT_LINGERS = Duration.ofSeconds(1);

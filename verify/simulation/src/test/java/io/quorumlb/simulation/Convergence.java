@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Tells what is still missing until all nodes forward by one table that is right. */
+/** Reports the first condition that keeps the cluster from forwarding with one correct table on all nodes. */
 final class Convergence {
     private static final int PACKETS = 8;
     /** A deletion that was refused at its deadline is tried again after ten minutes: nobody waits for that. */

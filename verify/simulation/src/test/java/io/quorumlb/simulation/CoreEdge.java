@@ -31,7 +31,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** The one place that knows each event and effect of the core: performs effects in the simulated world. */
+/** Performs the core's effects in the simulated world. It is the only class that knows every event and effect. */
 final class CoreEdge {
     private static final Duration LOOK_TIMEOUT = Duration.ofMillis(300);
 

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Clients whose packets are sent through the switches. */
+/** The client packets that the checks send through the switches. */
 final class Corpus {
     static final int SIZE = 256;
 

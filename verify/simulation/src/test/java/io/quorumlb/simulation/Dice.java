@@ -3,7 +3,7 @@ package io.quorumlb.simulation;
 import java.time.Duration;
 import java.util.List;
 
-/** Numbers that look random and are a function of the seed alone (SplitMix64). */
+/** A pseudo-random generator that depends only on its seed (SplitMix64). */
 final class Dice {
     private static final long STEP = 0x9e3779b97f4a7c15L;
 

@@ -3,7 +3,9 @@ package io.quorumlb.simulation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Tells people of a seed that failed: what did not hold, how to see it again, and what came before. */
+/**
+ * Formats the report for a failed seed: the violated invariant, the command to reproduce it, and the preceding events.
+ */
 final class Failure {
     private static final int LINES = 120;
 

@@ -1,11 +1,11 @@
 package io.quorumlb.simulation;
 
 /**
- * Something that goes wrong for a while.
+ * A temporary fault.
  *
- * @param name for the transcript
- * @param on begins it
- * @param off ends it, whatever else has begun or ended meanwhile
+ * @param name its name in the transcript
+ * @param on starts it
+ * @param off ends it, regardless of other faults that started or ended meanwhile
  */
 record Fault(String name, Runnable on, Runnable off) {
     /** Something that happens at one moment. */

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
-/** Draws faults. */
+/** Generates random faults. */
 final class Faults {
     private final World world;
     private final Dice dice;

@@ -20,8 +20,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Has a node that disagrees with what is committed take its own word for that of others it does not hear any more: so it would come
- * to a majority of those that it can reach.
+ * Plants a bug: a node copies its own observations to unreachable voters, and so decides by a majority of the reachable
+ * nodes.
  */
 final class ForgedVotes {
     private static final Duration UNHEARD = Duration.ofSeconds(2);

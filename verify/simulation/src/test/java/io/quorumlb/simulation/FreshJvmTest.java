@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The trace of one seed is the same to the byte in every process. */
+/** The trace of a seed is byte-identical in every JVM. */
 @Tag("slow")
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)

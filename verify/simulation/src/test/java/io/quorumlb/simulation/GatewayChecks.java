@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Who tells that it answers for a gateway, and whose switch does. */
+/** Checks gateway advertisements and gateway flows against the committed owners. */
 final class GatewayChecks {
     private static final int ANSWER_PRIORITY = 990;
 

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The hosts that members run on, as each node's probes find them; faults put trouble on and take it off in any order. */
+/** The hosts of the members, as each node's probes find them. Faults may start and end in any order. */
 final class Hosts {
     /**
      * What a probe will find.

@@ -1,63 +1,73 @@
 package io.quorumlb.simulation;
 
-/** What must hold after every event, whatever happens to the cluster. */
+/** The invariants that must hold after every event, under any fault. */
 enum Invariant {
-    /** A generation number of a pool has one digest, on every node and for ever, and its definition builds to it. */
+    /**
+     * A pool's generation number has one digest on every node at all times, and its definition builds to that digest.
+     */
     ONE_DIGEST_PER_NUMBER,
-    /** Generation numbers grow by one: they never fall and have no gaps. */
+    /** Generation numbers increase by exactly one. */
     NUMBERS_WITHOUT_GAPS,
     /** Every node has the same state at the same index. */
     ONE_HISTORY,
-    /** What a node changes its switch to is a committed generation. */
+    /** A node installs only committed generations. */
     ONLY_COMMITTED_IS_INSTALLED,
-    /** A node says that it has proven a generation only if its switch held exactly that when it was read last. */
+    /** A node reports a generation as verified only if the last flow dump showed exactly that generation. */
     PROOF_IS_READ_FROM_THE_SWITCH,
     /** No slot leads to a member that no committed generation made eligible. */
     ONLY_ELIGIBLE_MEMBERS,
-    /** Without a majority that can talk nothing is committed. */
+    /** Nothing is committed without a connected majority. */
     NOTHING_WITHOUT_MAJORITY,
-    /** A member goes or comes by health only if a majority of all voters has freshly and consecutively seen it so. */
+    /**
+     * Health changes a member's eligibility only if a majority of all voters has fresh, consecutive results that agree.
+     */
     VERDICT_BY_MAJORITY,
-    /** One observer that sees what no other sees makes no generation. */
+    /** A single dissenting observer causes no generation. */
     BLIND_OBSERVER_CHANGES_NOTHING,
-    /** A node that cannot reach what the others can takes itself out of traffic. */
+    /** A node that cannot reach the members that the others reach leaves service. */
     BLIND_OBSERVER_LEAVES,
     /** A majority of blind observers does not take a pool down that another voter sees up. */
     BLIND_MAJORITY_IS_HELD,
-    /** A pool gets another algorithm or number of slots only when every node in service has built that table. */
+    /** A pool's algorithm or slot count changes only after every node in service has built the new table. */
     UPGRADED_WHEN_ALL_HAVE_BUILT_IT,
-    /** A write that an operator was told is done stays done. */
+    /** An acknowledged write is never lost. */
     ACKNOWLEDGED_WRITE_SURVIVES,
-    /** A write that is asked again is answered as before and not done again. */
+    /** A retried write returns its first result and is not applied again. */
     WRITE_DONE_ONCE,
     /** A packet whose slot keeps its owner goes to the same member before and after a change. */
     UNMOVED_SLOTS_KEEP_THEIR_MEMBER,
-    /** A connection from before a planned change stays with its member. */
+    /** A connection that predates a planned change stays with its member. */
     OLDER_CONNECTIONS_STAY,
-    /** A node that started or woke changes its switch only by what is at least as new as the world was then. */
+    /**
+     * After a start or pause, a node changes its switch only from a state at least as new as the Raft log was at that
+     * time.
+     */
     NOTHING_OLD_AFTER_A_PAUSE,
-    /** A node tells that it answers for a gateway only if the log gives it to the node, as of when it woke or later. */
+    /**
+     * A node advertises a gateway only if the Raft log assigns it to that node, at an index no older than its last
+     * pause.
+     */
     GATEWAYS_FOLLOW_THE_LOG,
-    /** Flows of others are never touched. */
+    /** Foreign flows are never modified. */
     FOREIGN_FLOWS_STAY,
-    /** Generations come no faster than their causes: not as a storm. */
+    /** The rate of generations stays bounded. */
     NO_STORM_OF_GENERATIONS,
-    /** No node is given an entry or a state that its version does not know. */
+    /** No node receives an entry or state above its feature level. */
     EVERY_ENTRY_IS_KNOWN,
-    /** The core takes every event in every state. */
+    /** No event makes the core throw, in any state. */
     THE_CORE_GOES_ON,
-    /** The nodes never all leave traffic by their own choice. */
+    /** The nodes never all leave service voluntarily. */
     SOMEBODY_SERVES,
-    /** While a minority of the nodes is lost the others see a member die and take it out within the bound. */
+    /** While a minority of the nodes is down, the others remove a dead member within the bound. */
     MAJORITY_GOES_ON,
     /** Under steady writes to a slow log, a dead member leaves every switch within the bound and a recovered one returns. */
     HEALTH_CHANGES_UNDER_WRITE_LOAD,
-    /** A reply says that it comes from the VIP that the client has asked, at whichever node it comes in. */
+    /** A reply's source is the VIP that the client addressed, whichever node the reply passes. */
     REPLIES_NAME_THE_VIP,
-    /** A service reported as serving is reachable, and one reported as down is not, but for stale reports. */
+    /** A service reported as serving is reachable, and one reported as down is not, except for stale reports. */
     STATUS_MATCHES_REACHABILITY,
-    /** A node in maintenance announces nothing once its routes have gone, whatever becomes of it. */
+    /** A node in maintenance announces nothing after its withdrawal, even across restarts. */
     MAINTENANCE_LASTS,
-    /** After all faults have healed the cluster converges by itself, on the truth, within the bound. */
+    /** After all faults have healed, the cluster converges to the correct state within the bound. */
     CONVERGES_WITHIN_BOUND
 }

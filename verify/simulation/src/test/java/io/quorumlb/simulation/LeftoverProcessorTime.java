@@ -5,8 +5,8 @@ import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
- * Runs this JVM's tests in what all others leave of the processors. They only compute, on virtual time, while tests with real
- * switches and packets beside them wait, and must not be late.
+ * Runs this JVM's tests at the lowest CPU priority. They only compute in virtual time, while concurrent tests with real
+ * switches and packets are sensitive to delay.
  */
 public final class LeftoverProcessorTime implements LauncherSessionListener {
     /** Said to the JVMs that run the tests: Maven's own looks through the classes by a session, too. */

@@ -34,7 +34,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Stands between the core and its world and does there what a faulty core would do; {@link Planted} says what. */
+/** Imitates a faulty core by altering its events and effects. {@link Planted} selects the bug. */
 final class Mischief {
 
     private static final Duration OLD = Duration.ofSeconds(1);

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Puts faults on the world and takes each off again, several at a time, in any order. */
+/** Starts and ends faults, several at a time and in any order. */
 final class Nemesis {
     private static final Duration FOR_GOOD = Duration.ofHours(1);
 

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** What the links between nodes do to a message; one for gossip, one for the log. */
+/** The delay, loss and duplication on the links between nodes. Gossip and the Raft log each have their own instance. */
 final class Network {
     /** Longest time that a message may be under way. */
     static final Duration DELAY_MAX = Duration.ofMillis(300);

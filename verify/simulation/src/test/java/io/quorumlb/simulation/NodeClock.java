@@ -4,10 +4,10 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 
 /**
- * A node's own clock that never steps: it starts anywhere and runs a little fast or slow.
+ * A node's monotonic clock, with an arbitrary origin and a small drift.
  *
- * @param offsetNanos what it shows when the world begins
- * @param driftPpm parts per million that it runs too fast; negative if too slow
+ * @param offsetNanos its value at the start of the run
+ * @param driftPpm the drift in parts per million; negative if the clock is slow
  */
 record NodeClock(long offsetNanos, long driftPpm) {
     private static final long MILLION = 1_000_000;

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Holds that a change of a switch moves no connection from before it, but for those of members that are lost. */
+/** Checks that a flow change moves no existing connection, except those of failed members. */
 final class OlderConnections {
     /** Of a handover with more generations the first are forgotten. */
     private static final int KEPT = 60;

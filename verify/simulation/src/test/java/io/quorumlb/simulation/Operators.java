@@ -24,7 +24,10 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Writes through any node, which forwards to the leader as the peer links do; remembers what it was told is done. */
+/**
+ * Sends writes through any node, which forwards them to the leader like the peer links, and records the acknowledged
+ * ones.
+ */
 final class Operators {
     private static final Duration RETRY = Duration.ofMillis(100);
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Operators take a node out of traffic as the API does, restart its machine, and give it back. */
+/** Puts a node into maintenance as the API does, restarts its host, and returns it to traffic. */
 final class PlannedWork {
     private static final Duration LEAVES = Duration.ofSeconds(3);
     private static final Duration AGAIN = Duration.ofMillis(300);

@@ -1,50 +1,50 @@
 package io.quorumlb.simulation;
 
-/** Faults put in on purpose at the edge between the core and its world, to see that the simulation finds them. */
+/** Bugs that are injected between the core and the simulated world, to show that the simulation detects them. */
 enum Planted {
-    /** The product as it is. */
+    /** No bug. */
     NOTHING,
-    /** The switch is not read: the node is told that it holds what it was sent. */
+    /** The switch is not read back: the node is told that it holds the flows that were sent. */
     TRUSTS_MEMORY,
-    /** A relayed record is as young as the moment it is relayed. */
+    /** A relayed record's age restarts at the relay. */
     FORGETS_AGE_WHEN_RELAYING,
-    /** An old record goes on under new sequence numbers. */
+    /** A stale record is republished under new sequence numbers. */
     COUNTS_STALE_OBSERVATIONS,
-    /** Who cannot be reached is taken to agree with the node itself. */
+    /** Unreachable voters are assumed to agree with the local node. */
     MAJORITY_OF_THE_REACHABLE,
     /** Fewer than three successes between failures do not count. */
     COUNTS_NOT_CONSECUTIVELY,
-    /** The leader numbers generations by its clock, and the state machine takes it. */
+    /** The leader numbers generations by its clock, and the state machine accepts that. */
     NUMBERS_BY_CLOCK,
-    /** A node that starts again is not told apart from its earlier life. */
+    /** A restarted node keeps its previous incarnation. */
     FORGETS_INCARNATIONS,
-    /** Each node takes the members in the order of a hash set of its own. */
+    /** Each node orders the members by its own hash set. */
     ORDER_OF_A_HASH_SET,
     /** A proposed generation is installed before it is committed. */
     INSTALLS_BEFORE_COMMIT,
-    /** A node that wakes believes itself up to date. */
+    /** A node skips the read barrier after a pause. */
     NO_BARRIER_AFTER_A_PAUSE,
-    /** A node does not hear that its gateways have gone to others. */
+    /** A node does not learn that its gateways have failed over. */
     GATEWAYS_STAY_AT_HOME,
-    /** A node takes no notice of handovers. */
+    /** A node ignores handovers. */
     CONNECTIONS_GO_WITH_SLOTS,
-    /** One node builds another table than the others for what a pool is to get. */
+    /** One node builds a different table than the others for a pool upgrade. */
     BUILDS_ANOTHER_COMING_TABLE,
-    /** An outcome that is not known is reported as done. */
+    /** An unknown outcome is reported as success. */
     UNKNOWN_IS_DONE,
-    /** A write that is asked again is done again. */
+    /** A retried write is applied again. */
     FORGETS_REQUESTS,
-    /** No leader has the log's time pass: what is held stays held. */
+    /** No leader advances the replicated clock, so holds never expire. */
     HOLDS_NEVER_END,
-    /** A switch gives packets to all enabled members though some are up. */
+    /** A switch fails open although some members are up. */
     OPENS_WITHOUT_NEED,
     /** Routes count as exported although the BGP session is down. */
     IGNORES_BGP_SESSIONS,
     /** Exported routes are not seen. */
     MISSES_EXPORTS,
-    /** A bundle is applied in part. */
+    /** A bundle is applied only in part. */
     HALF_A_BUNDLE,
-    /** A node of an older version is taken for one of this. */
+    /** A node of an older version is treated as current. */
     OLD_VERSIONS_PASS_FOR_NEW,
     /** The log commits with less than a majority. */
     LOG_WITHOUT_MAJORITY

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A test of the test: each fault that is put in on purpose is found within 500 seeds, by the invariant it breaks. */
+/** Tests the simulation itself: each planted bug is detected within 500 seeds, by the invariant that it breaks. */
 @Tag("slow")
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the probes of every node really found, and what that amounts to by the test's own counting: so many of one kind
- * in a row, in the order in which they started, with nothing else between.
+ * Records the real result of every probe and derives each node's expected observation independently of the core:
+ * strictly consecutive results, in start order.
  */
 final class ProbeBook {
     private static final int KEPT = 200;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The pages name the tests that hold invariants and limits: they exist, and no invariant is left out. */
+/** Every test that the protocol and architecture pages name exists, and every simulation invariant is documented. */
 class ProtocolPageTest {
     private static final Path ROOT = Repository.ROOT;
     private static final Pattern NAMED = Pattern.compile("`(\\w+Test)?(?:\\.(\\w+))?`");

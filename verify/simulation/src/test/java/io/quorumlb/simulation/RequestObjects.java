@@ -20,7 +20,9 @@ import io.quorumlb.proto.v1.Segment;
 import java.util.List;
 import java.util.Map;
 
-/** Draws the objects of write requests. Names and addresses are few, so that deleted objects are often created again. */
+/**
+ * Generates the objects of write requests. There are few names and addresses, so deleted objects are often re-created.
+ */
 final class RequestObjects {
     static final List<String> POOLS = List.of("a", "b", "c");
     static final List<String> LISTENERS = List.of("l1", "l2", "l3", "l4");

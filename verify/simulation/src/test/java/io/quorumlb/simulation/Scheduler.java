@@ -4,7 +4,7 @@ import io.quorumlb.simulated.log.VirtualTime;
 import java.time.Duration;
 import java.util.PriorityQueue;
 
-/** Virtual time of the whole world: events run in order of their time, those of one time in order of their making. */
+/** The virtual time of a run. Events run in time order, and simultaneous events in creation order. */
 final class Scheduler implements VirtualTime {
     private record Planned(long at, long order, Runnable event) implements Comparable<Planned> {
         @Override

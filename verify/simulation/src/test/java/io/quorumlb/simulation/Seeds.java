@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Runs many seeds on all processors; each world has one thread. */
+/** Runs many seeds on all CPUs, one thread per run. */
 final class Seeds {
     private Seeds() {}
 

@@ -18,25 +18,25 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What a seed draws before its world begins.
+ * The parameters of a run, drawn from its seed.
  *
- * @param seed what all chance comes from
- * @param nodes how many nodes
- * @param members how many members the pool starts with; the other hosts can be added by operators
- * @param algorithm recipe of the tables
- * @param slots number of slots M
- * @param monitor how members are probed
- * @param guards how the pool's table is kept from changing too much or too often
- * @param tick longest time between two steps of a node
- * @param electionMin shortest silence of a leader after which a follower asks for votes
- * @param electionMax longest such silence
- * @param faults how long faults begin
- * @param kind what happens in this world
- * @param whenEmpty what the listener does while no member is left
- * @param minEligible how many members end that
- * @param old how many nodes are of an earlier release until they are upgraded, one by one, while there are faults
+ * @param seed the source of all randomness
+ * @param nodes the number of nodes
+ * @param members the pool's initial member count; operators may add the other hosts
+ * @param algorithm the slot table algorithm
+ * @param slots the slot count M
+ * @param monitor the members' health monitor
+ * @param guards the pool's safety limits
+ * @param tick the longest time between two steps of a node
+ * @param electionMin the shortest election timeout
+ * @param electionMax the longest election timeout
+ * @param faults the length of the period in which faults start
+ * @param kind the scenario
+ * @param whenEmpty the listener's policy for an empty pool
+ * @param minEligible the number of eligible members that ends the empty state
+ * @param old the number of nodes that start on an earlier release and are upgraded one by one during the faults
  * @param oldLevel the feature level of that release
- * @param load what the writes change in a world of kind {@link Kind#WRITE_LOAD}
+ * @param load the target of the writes in a run of kind {@link Kind#WRITE_LOAD}
  */
 record Settings(
         long seed,

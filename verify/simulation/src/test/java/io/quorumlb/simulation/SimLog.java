@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The model of the replicated log in this world: each controller has its replica in its process. */
+/** The simulated Raft log of a run. Each controller process has its own replica. */
 final class SimLog {
     private static final long SNAPSHOT_ENTRIES = 12;
     private static final long KEPT_ENTRIES = 6;

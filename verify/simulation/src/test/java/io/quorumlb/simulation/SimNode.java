@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** One node: the real core, its inbox and its loop, which faults can stop, freeze and start again. */
+/** One node: the real core with its inbox and loop. Faults can stop, pause and restart it. */
 final class SimNode {
     /** As in the node's inbox: what is refused is asked for again. */
     private static final int GOSSIP_WAITING_MAX = 256;

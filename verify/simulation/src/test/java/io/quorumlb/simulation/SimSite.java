@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Names and addresses of the simulated site: segments p2 and p3, hosts in both, pool web, one listener. */
+/** The names and addresses of the simulated cluster: segments p2 and p3, hosts in both, pool web and one listener. */
 final class SimSite {
     static final String POOL = "web";
     static final Ipv4Address VIP = Ipv4Address.parse("10.99.0.10");

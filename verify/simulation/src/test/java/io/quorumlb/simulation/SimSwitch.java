@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A node's switch: the model, reached with delays, with all that befalls it. */
+/** A node's simulated switch, with call latency and injectable faults. */
 final class SimSwitch {
     /** Longest time of one call. */
     static final Duration CALL_MAX = Duration.ofMillis(3_200);

@@ -9,8 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The simulation for people: {@code SEED [--nodes N] [--planted FAULT]} prints what happens in one world,
- * {@code --seeds COUNT [--from SEED] [--nodes N]} runs many and tells of those that fail.
+ * The simulation's command line. {@code SEED [--nodes N] [--planted FAULT]} prints the transcript of one run, and
+ * {@code --seeds COUNT [--from SEED] [--nodes N]} runs many seeds and reports the failures.
  */
 final class Simulate {
     private static final long REPORT_EVERY_NANOS = 2_000_000_000L;

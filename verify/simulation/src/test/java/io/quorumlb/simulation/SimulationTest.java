@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 
-/** Many worlds: every invariant holds after every event. */
+/** Runs many seeds and checks every invariant after every event. */
 @Tag("slow")
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)

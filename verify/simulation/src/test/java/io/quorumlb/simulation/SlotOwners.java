@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Which member owns each slot, read from a table or, by the test's own reading, from the flows of a switch. */
+/** The owner of each slot, from a slot table or decoded independently from a switch's flows. */
 final class SlotOwners {
     private static final int SLOTS_TABLE = 11;
     private static final int HANDOVER_TABLE = 12;

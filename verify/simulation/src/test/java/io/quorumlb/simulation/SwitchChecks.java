@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** Holds what switches are told, hold and forward against what is committed. */
+/** Checks the flow changes, installed flows and forwarding of each switch against the committed state. */
 final class SwitchChecks {
     static final int MARKER_TABLE = 250;
     private static final int LISTENER_TABLE = 8;

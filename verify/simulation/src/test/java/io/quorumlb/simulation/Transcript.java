@@ -7,7 +7,10 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What happened, one line per event: time, node, what. Off, it costs nothing: a seed that fails is run again with it. */
+/**
+ * The event log of a run, with time, node and event on each line. It is disabled by default, and a failing seed is run
+ * again with it enabled.
+ */
 final class Transcript {
     private static final int LENGTH_MAX = 220;
 

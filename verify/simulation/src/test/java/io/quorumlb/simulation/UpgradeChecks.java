@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Remembers what every node has built beside its tables, and holds the leader's upgrades of pools against that. */
+/** Records the upgrade tables that each node built, and checks the leader's pool upgrades against them. */
 final class UpgradeChecks {
     private final SortedMap<NodeId, TreeSet<String>> built = new TreeMap<>();
 

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** Holds each proposed generation against what the probes really found. */
+/** Checks each proposed generation against the real probe results. */
 final class VerdictChecks {
     private static final Duration FRESH_MIN = Duration.ofMillis(1500);
 

@@ -2,7 +2,7 @@ package io.quorumlb.simulation;
 
 import java.io.Serial;
 
-/** An invariant did not hold. */
+/** Thrown when an invariant does not hold. */
 final class Violation extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The site moves to another VIP: for a while both serve, over the same ports of the members. Clients' connections go through the switches of
- * all nodes, requests by one and replies by another.
+ * Migrates the service to another VIP. For a while both VIPs use the same member ports. Requests and replies of a
+ * connection pass through the switches of different nodes.
  */
 final class VipMove {
     static final Ipv4Address NEXT_VIP = Ipv4Address.parse("10.99.0.11");

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Events and effects in a few words; those that are long are told by what matters in them. */
+/** Formats events and effects for the transcript, and abbreviates long ones. */
 final class Words {
     private Words() {}
 

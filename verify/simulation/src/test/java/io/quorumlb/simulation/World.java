@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Everything that one seed makes: nodes, network, log, hosts, operators, faults, and the checks. */
+/** All parts of one run: nodes, network, Raft log, hosts, operators, faults and checks. */
 final class World {
     private static final Duration STALLS_COUNT_FOR = Duration.ofSeconds(10);
 

@@ -55,9 +55,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Draws requests of every write RPC. Many are rejected; that is part of the test.
+ * Generates requests for every write RPC. Many are rejected, which is part of the test.
  *
- * <p>The site's segments, its pool and its listener are never deleted: the checks send their packets through them.
+ * <p>The initial segments, pool and listener are never deleted, because the checks send their packets through them.
  */
 final class WriteRequests {
     /** Node operations add, change and remove this node. It never starts: the simulated log has fixed voters. */

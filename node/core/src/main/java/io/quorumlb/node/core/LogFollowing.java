@@ -26,9 +26,11 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Follows the log, and knows when what it has applied may be old. */
+/**
+ * Tracks the applied Raft log and the leadership, and requests a read barrier whenever the applied state may be stale.
+ */
 final class LogFollowing {
-    /** A process that stood still for so long knows nothing of the world, which went on. */
+    /** If the process does not run for longer than this, the node treats all its state as stale. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private static final Duration BARRIER_RETRY = Duration.ofMillis(200);
@@ -41,7 +43,7 @@ final class LogFollowing {
             step.say(
                     Severity.WARNING,
                     "node-paused",
-                    "node stood still for %d ms: waits for the log before it acts",
+                    "process paused for %d ms; making no changes until a read barrier confirms the Raft log is current",
                     stoodStill.toMillis());
             step.log = step.log.with(unanswered(step) ? Barrier.OUTDATED : Barrier.NEEDED, step.now);
             TableInstallation.readAnew(step);
@@ -82,13 +84,13 @@ final class LogFollowing {
                 step.say(
                         Severity.INFO,
                         "feature-level-raised",
-                        "entries may need a higher feature level, no node may be of a version before it level=%d",
+                        "feature level raised; nodes that do not support it can no longer join level=%d",
                         cluster.featureLevel());
             }
         }
     }
 
-    /** Who belongs to the cluster is what is committed, from the first time on that it is. */
+    /** Replaces the configured membership with the committed one, once a membership has been committed. */
     private static void follow(StepContext step, ClusterState cluster) {
         NodeSettings present = step.settings.following(cluster.nodes());
         if (!present.equals(step.settings)) {
@@ -99,14 +101,14 @@ final class LogFollowing {
             step.say(
                     Severity.INFO,
                     "nodes-changed",
-                    "the cluster has other nodes nodes=%s voters=%s",
+                    "cluster membership changed nodes=%s voters=%s",
                     present.nodes(),
                     present.voters());
             if (stayed && step.log.caughtUp() && !present.nodes().contains(present.self())) {
                 step.say(
                         Severity.WARNING,
                         "node-removed",
-                        "this node was removed from the cluster: it withdraws its routes and ends");
+                        "this node was removed from the cluster; withdrawing its routes and exiting");
             }
         }
     }
@@ -117,17 +119,20 @@ final class LogFollowing {
         scarce.forEach(kind -> step.say(
                 Severity.WARNING,
                 "ids-scarce",
-                "four fifths of all ids are used: delete what is not needed kind=%s",
+                "80%% of the available IDs are in use; delete unused objects kind=%s",
                 kind));
     }
 
-    /** What happened while this node was away is no news, others have said it: one line tells where that has led. */
+    /**
+     * Logs one summary line. Replayed entries are not logged individually: other nodes logged them when they were
+     * committed.
+     */
     private static void sayCaughtUp(StepContext step) {
         ClusterState cluster = step.log.cluster();
         step.say(
                 Severity.INFO,
                 "caught-up",
-                "log is applied as far as anybody's index=%d generations=%s empty=%s out_of_service=%s maintenance=%s"
+                "caught up with the Raft log index=%d generations=%s empty=%s out_of_service=%s maintenance=%s"
                         + " gateways_away=%s",
                 step.log.appliedIndex(),
                 cluster.model().pools().values().stream()
@@ -154,7 +159,12 @@ final class LogFollowing {
     private static void sayEmpty(StepContext step, ClusterState old, ClusterState cluster) {
         cluster.emptySince().forEach((pool, since) -> {
             if (!old.empty(pool)) {
-                step.say(Severity.WARNING, "pool-empty", "pool has no member left pool=%d generation=%d", pool, since);
+                step.say(
+                        Severity.WARNING,
+                        "pool-empty",
+                        "pool has no eligible members pool=%d generation=%d",
+                        pool,
+                        since);
             }
         });
         old.emptySince().keySet().stream()
@@ -162,7 +172,7 @@ final class LogFollowing {
                 .forEach(pool -> step.say(
                         Severity.INFO,
                         "pool-filled",
-                        "pool is no longer empty pool=%d generation=%d",
+                        "pool has eligible members again pool=%d generation=%d",
                         pool,
                         cluster.generationNumber(pool)));
     }
@@ -184,7 +194,7 @@ final class LogFollowing {
                 step.say(
                         Severity.INFO,
                         "maintenance-began",
-                        "node is taken out of traffic node=%s reason=\"%s\" by=\"%s\"",
+                        "node entered maintenance node=%s reason=\"%s\" by=\"%s\"",
                         node,
                         maintenance.reason(),
                         maintenance.by());
@@ -192,8 +202,7 @@ final class LogFollowing {
         });
         old.nodes().maintenance().keySet().stream()
                 .filter(node -> cluster.nodes().maintenance(node).isEmpty())
-                .forEach(node ->
-                        step.say(Severity.INFO, "maintenance-ended", "node may carry traffic again node=%s", node));
+                .forEach(node -> step.say(Severity.INFO, "maintenance-ended", "node left maintenance node=%s", node));
     }
 
     private static void sayGateways(StepContext step, ClusterState old, ClusterState cluster) {
@@ -205,7 +214,7 @@ final class LogFollowing {
                 step.say(
                         home ? Severity.INFO : Severity.WARNING,
                         home ? "gateway-returned" : "gateway-moved",
-                        "gateway goes from one node to another addresses=%s home=%s from=%s to=%s",
+                        "gateway owner changed addresses=%s home=%s from=%s to=%s",
                         cluster.addressesOf(gateway),
                         gateway.home(),
                         from,
@@ -249,9 +258,12 @@ final class LogFollowing {
         step.log = step.log.with(step.log.health().with(pace));
         step.news = true;
         if (pace == DiskPace.WELL) {
-            step.say(Severity.INFO, "disk-fast", "the disk of the log has stored all within a second for a minute");
+            step.say(
+                    Severity.INFO,
+                    "disk-fast",
+                    "Raft log disk recovered: every write in the last minute took less than 1 s");
         } else if (pace == DiskPace.STUCK) {
-            step.say(Severity.WARNING, "disk-stuck", "the disk of the log has not stored an entry for two seconds");
+            step.say(Severity.WARNING, "disk-stuck", "Raft log disk stalled: a write has been pending for 2 s");
         } else if (before == DiskPace.WELL) {
             step.say(Severity.WARNING, "disk-slow", "%s", LogHealth.SLOW_DISK);
         }
@@ -260,7 +272,11 @@ final class LogFollowing {
     static void failed(StepContext step, String reason) {
         step.log = step.log.with(step.log.health().failed(reason));
         step.news = true;
-        step.say(Severity.WARNING, "log-failed", "this node ends, its switch goes on forwarding: %s", reason);
+        step.say(
+                Severity.WARNING,
+                "log-failed",
+                "Raft log failed; the controller is exiting and the switch keeps forwarding: %s",
+                reason);
     }
 
     static void barrierFinished(StepContext step, boolean caughtUp) {

@@ -41,27 +41,28 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The node's decisions: one function from state, events and time to state and effects. An exception in an event handler or a task
- * is {@linkplain Containment contained}.
+ * The node's decision logic: a pure function from state, events and time to the next state and its effects. An
+ * exception in an event handler or a task is {@linkplain Containment contained}.
  */
 public final class NodeCore {
     private NodeCore() {}
 
     /**
-     * Takes one step.
+     * Runs one step.
      *
-     * @param state before
-     * @param events what happened since, in order; may be empty: time alone makes things due
-     * @param now the present, never before that of the last step
+     * @param state the state after the previous step
+     * @param events the events since the previous step, in order; may be empty, because timers expire without events
+     * @param now the current time, never earlier than that of the previous step
      */
     public static Step step(NodeState state, List<NodeEvent> events, MonotonicTime now) {
         return step(state, events, now, now.since(state.steppedAt()));
     }
 
     /**
-     * Takes one step of a node that may have been at work since the last one.
+     * Runs one step, given the measured process pause.
      *
-     * @param stoodStill the longest time since the last step in which nothing of the process ran; a long step is none
+     * @param stoodStill the longest time since the previous step during which no thread of the process ran; a slow step
+     *     does not count as a pause
      */
     public static Step step(NodeState state, List<NodeEvent> events, MonotonicTime now, Duration stoodStill) {
         var step = new StepContext(state, now);
@@ -103,11 +104,12 @@ public final class NodeCore {
     }
 
     private static void receive(StepContext step, NodeEvent event) {
-        // Single probe results are many and rarely matter: those that change a health are news, as is the log.
+        // Probe results are frequent and trigger planning only if they change a member's health. Raft log changes set
+        // the dirty flag.
         step.heard |= event instanceof NodeEvent.GossipReceived || event instanceof NodeEvent.ProposalFinished;
         switch (event) {
             case NodeEvent.Tick _ -> {
-                // Time is looked at in every step.
+                // Every step checks the timers.
             }
             case NodeEvent.ProbeFinished(int memberId, long number, ProbeResult result) ->
                 MemberProbing.probeFinished(step, memberId, number, result);

@@ -1,4 +1,7 @@
-/** The step: one pure function from a node's state, events and time to its next state and effects. The packages below decide. */
+/**
+ * The node's step function: from state, events and time to the next state and its effects. The subpackages hold the
+ * features.
+ */
 @NullMarked
 package io.quorumlb.node.core;
 

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A node lacks one version of IP and carries the other. */
+/** A node that lacks one address family still forwards the other. */
 class AttachmentCheckTest {
     private static final SortedMap<IpFamily, IpAddress> BOTH = new TreeMap<>(Map.of(
             IpFamily.IPV4, IpAddress.parse("10.10.0.1"),

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A path that no member serves is an operator's mistake, not the end of the service. */
+/** A monitor change that fails every member is treated as a mistake and does not take the service down. */
 class ChangedMonitorTest {
     private static final List<Integer> ALL = List.of(Site.BE1, 2, 3, 4);
 

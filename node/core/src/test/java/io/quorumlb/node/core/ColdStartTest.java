@@ -10,7 +10,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Members that pass their first checks one after the other. */
+/** A new pool whose members pass their first checks one after another. */
 @Tag("slow")
 class ColdStartTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);

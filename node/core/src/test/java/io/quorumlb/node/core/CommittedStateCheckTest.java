@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Copies of all that is committed that are not the same. */
+/** Detection of a node whose committed state differs from the majority's. */
 @Tag("slow")
 class CommittedStateCheckTest {
     private static final Duration LOOKED = Duration.ofSeconds(8);

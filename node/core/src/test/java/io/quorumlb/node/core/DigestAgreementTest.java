@@ -35,7 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Who is wrong when tables differ. One real node; what the others have built is said in their records. */
+/** Majority voting on table digests, with one real node and scripted records for the others. */
 class DigestAgreementTest {
     private static final Duration TICK = Duration.ofMillis(20);
     private static final Digest OTHER = new Digest("ab".repeat(32));

@@ -18,7 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A load balancer takes over the only VIP of a site and is disabled. */
+/** A load balancer takes over the cluster's only VIP and is disabled. */
 class DisabledLoadBalancerTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 

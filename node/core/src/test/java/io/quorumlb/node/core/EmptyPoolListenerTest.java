@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A pool without members has no generation. The flows of its listeners follow the configuration all the same. */
+/** A pool without members has no generation, but the flows of its listeners still follow the configuration. */
 @Tag("slow")
 class EmptyPoolListenerTest {
     private static final Ipv4Address VIP = Ipv4Address.parse("10.99.0.77");

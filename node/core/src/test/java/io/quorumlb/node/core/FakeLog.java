@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** The replicated log of all nodes in one: a command is committed and applied the moment it is proposed. */
+/** One in-memory Raft log shared by all nodes. It commits and applies a command as soon as it is proposed. */
 public final class FakeLog {
     /** Nodes that hear nothing of the log and cannot write to it. */
     final SortedSet<NodeId> cutOff = new TreeSet<>();

@@ -19,7 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A switch in memory; it outlives the controllers that use it and can fail on request. */
+/** An in-memory switch that outlives its controllers and can fail on request. */
 public final class FakeSwitch {
     final SortedMap<FlowKey, Flow> flows = new TreeMap<>();
     final SortedMap<String, SwitchPort> ports = new TreeMap<>();

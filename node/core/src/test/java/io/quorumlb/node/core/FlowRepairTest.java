@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Somebody else changes flows, and the switch or its database says so; the switch goes away and comes back. */
+/** External flow changes, OVSDB configuration problems and switch restarts. */
 @Tag("slow")
 class FlowRepairTest {
     private static final Duration TICK = Duration.ofMillis(20);

@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The same four servers serve two ports, which fail by themselves. */
+/** A linked pool: the same four servers serve two ports, which fail independently. */
 class FollowingPoolTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final int TLS = 2;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Gateways of a node that is lost go to others and come home, in a cluster led by n1. */
+/** Gateway failover and failback, in a cluster led by n1. */
 @Tag("slow")
 class GatewaysTest {
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -29,7 +29,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The guards with time, gossip and leaders that change. */
+/** The pool guards in a running cluster, with timers, gossip and leader changes. */
 @Tag("slow")
 class GuardingTest {
     private static final List<Integer> ALL = List.of(1, 2, 3, 4);

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Nodes whose switches hash otherwise, or cannot do what is committed. */
+/** Nodes whose switch hashes differently or does not support the committed slot function. */
 class HashFingerprintTest {
     private static final Fingerprint OTHER =
             new Fingerprint(Fingerprint.digest(List.of(1)), Fingerprint.digest(List.of(2)));

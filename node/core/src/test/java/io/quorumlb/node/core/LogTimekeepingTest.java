@@ -19,7 +19,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The leader has the log's time pass when something waits for it. */
+/** The leader advances the replicated clock while member timers are pending. */
 @Tag("slow")
 class LogTimekeepingTest {
     private static final long START = Duration.ofDays(20_000).toMillis();

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** More pools change than are looked at in one go. */
+/** More pools change at once than fit into one reconciliation batch. */
 @Tag("slow")
 class ManyPoolsTest {
     private static final int POOLS = 100;

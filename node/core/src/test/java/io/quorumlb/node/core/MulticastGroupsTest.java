@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The kernel is in the group of each IPv6 address that its node answers for, and of no other. */
+/** The kernel joins the multicast group of exactly those IPv6 addresses for which the switch responds. */
 class MulticastGroupsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 

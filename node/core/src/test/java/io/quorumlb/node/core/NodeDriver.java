@@ -37,8 +37,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Runs one real core against a switch, a kernel and a log in memory; answers to effects come with the next step. An
- * effect of a muted kind is recorded and never answered.
+ * Runs one real core against an in-memory switch, kernel and Raft log. The results of effects arrive with the next
+ * step. An effect of a muted kind is recorded and gets no result.
  */
 public final class NodeDriver {
     final NodeId self;

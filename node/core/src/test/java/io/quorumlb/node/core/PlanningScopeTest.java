@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A leader of more members than it looks at each time. */
+/** Incremental planning on a leader with more members than a full scan covers. */
 @Tag("slow")
 class PlanningScopeTest {
     private static final int POOLS = 22;

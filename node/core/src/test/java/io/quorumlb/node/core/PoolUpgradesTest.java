@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Another table of a pool comes into use when all nodes have built the same, and not before. */
+/** A pool's upgraded table is activated only after all nodes have built the same one. */
 @Tag("slow")
 class PoolUpgradesTest {
     private static final Duration SOON = Duration.ofSeconds(4);

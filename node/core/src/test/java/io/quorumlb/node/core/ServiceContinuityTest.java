@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node that forwards by an earlier generation still serves. */
+/** A node that forwards with an earlier generation still counts as serving. */
 @Tag("slow")
 class ServiceContinuityTest {
     private static final Duration TICK = Duration.ofMillis(20);

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
-/** The site's nodes on one virtual clock. */
+/** The fixture's nodes on one virtual clock. */
 final class SimCluster {
     private static final Duration TICK = Duration.ofMillis(20);
 

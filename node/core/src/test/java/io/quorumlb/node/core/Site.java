@@ -27,7 +27,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The site of the tests: three nodes, segments p2 and p3, pool web with be1..be4, one listener. */
+/** The test topology: three nodes, segments p2 and p3, pool web with be1..be4, and one listener. */
 public final class Site {
     public static final NodeId N1 = new NodeId("n1");
     public static final NodeId N2 = new NodeId("n2");

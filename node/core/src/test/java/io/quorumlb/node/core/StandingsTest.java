@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Pools, members and nodes as the metrics have them, beside what is said of the service. */
+/** The status of pools, members and nodes for the metrics agrees with the service status. */
 class StandingsTest {
     private final SimCluster cluster = SimCluster.converged();
 

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** What is planted in a running cluster is a symptom of the node that has it. */
+/** A fault injected into a running cluster is reported by the affected node. */
 class SymptomsTest {
     private final SimCluster cluster = SimCluster.converged();
     private final NodeDriver n2 = cluster.node(Site.N2);

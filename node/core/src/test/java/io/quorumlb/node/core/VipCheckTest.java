@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which addresses any node refuses as a new VIP, and in which words. */
+/** The addresses that a node rejects as a new VIP, and the error messages. */
 @Tag("slow")
 class VipCheckTest {
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -6,26 +6,26 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The wall clock beside the monotonic one, look by look.
+ * Detects steps of the wall clock by comparing it with the monotonic clock.
  *
- * @param last the last look; empty before the first
+ * @param last the last sample; empty before the first
  * @param step the last step; empty if there was none
  */
 record ClockTrack(Optional<Look> last, Optional<Step> step) {
-    /** No clock is slewed by so much between two looks. */
+    /** Slewing never moves a clock this much between two samples. */
     static final Duration STEP_MIN = Duration.ofMillis(500);
 
     static final ClockTrack START = new ClockTrack(Optional.empty(), Optional.empty());
 
     /**
-     * Both clocks at once.
+     * A reading of both clocks.
      *
-     * @param wall by the wall clock
-     * @param nanos by the monotonic one, in nanoseconds
+     * @param wall the wall clock
+     * @param nanos the monotonic clock, in nanoseconds
      */
     record Look(Instant wall, long nanos) {}
 
-    /** Returns the track after a look. */
+    /** Returns the state after a sample. */
     ClockTrack after(Look look) {
         Optional<Step> stepped = last.map(before -> new Step(
                         look.wall(),

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/** Looks at both clocks every second, for as long as it is open. */
+/** Samples the wall clock and the monotonic clock every second until it is closed. */
 final class ClockWatch implements AutoCloseable {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
-    /** Whoever stood still between the two clocks has read nothing. */
+    /** A sample is discarded if the thread was paused between reading the two clocks. */
     private static final Duration READING_MAX = Duration.ofMillis(100);
 
     private final InstantSource wall;
@@ -24,10 +24,10 @@ final class ClockWatch implements AutoCloseable {
     }
 
     /**
-     * Begins to look.
+     * Starts sampling.
      *
      * @param wall the wall clock
-     * @param nanoTime the monotonic one, in nanoseconds
+     * @param nanoTime the monotonic clock, in nanoseconds
      */
     static ClockWatch start(InstantSource wall, LongSupplier nanoTime) {
         var watch = new ClockWatch(wall, nanoTime);
@@ -36,7 +36,7 @@ final class ClockWatch implements AutoCloseable {
         return watch;
     }
 
-    /** Looks now and returns what was seen so far. */
+    /** Takes a sample and returns the detector's state. */
     synchronized ClockTrack look() {
         long before = nanoTime.getAsLong();
         var look = new Look(wall.instant(), nanoTime.getAsLong());
@@ -53,7 +53,7 @@ final class ClockWatch implements AutoCloseable {
         }
     }
 
-    /** Returns the last step that was seen. */
+    /** Returns the last detected step. */
     Optional<Surroundings.Step> step() {
         return look().step();
     }

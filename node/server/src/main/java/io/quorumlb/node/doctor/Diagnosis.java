@@ -29,10 +29,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Puts together what nodes found around themselves, and what shows only beside each other. Reads no clock. */
+/** Merges the findings of all nodes and adds those that need a comparison between nodes. Reads no clock. */
 public final class Diagnosis {
     static final Duration CLOCKS_APART_MAX = Duration.ofSeconds(1);
-    /** Nodes publish every half second. */
+    /** Nodes send a heartbeat every 500 ms. */
     static final Duration HEARD = Duration.ofSeconds(5);
 
     private final NodeId self;
@@ -47,22 +47,22 @@ public final class Diagnosis {
     }
 
     /**
-     * What a node answered, and between which times.
+     * One node's response, with the times that bracket it.
      *
-     * @param node who was asked
-     * @param examination what it answered
-     * @param askedMillis the asking node's wall clock before, in milliseconds since 1970
-     * @param answeredMillis and after
+     * @param node the examined node
+     * @param examination its response
+     * @param askedMillis the requesting node's wall clock before the request, in milliseconds since the epoch
+     * @param answeredMillis the same clock after the response
      */
     public record Answer(NodeId node, Examination examination, long askedMillis, long answeredMillis) {}
 
     /**
-     * Returns the whole cluster's findings.
+     * Returns the findings of the whole cluster.
      *
-     * @param self the node that asked
-     * @param view what it has heard
-     * @param services whether clients are served, as it sees them
-     * @param answers of every node of the cluster
+     * @param self the requesting node
+     * @param view its view of the cluster
+     * @param services the status of each listener
+     * @param answers one response for every node
      */
     public static DiagnoseResponse of(
             NodeId self, ClusterView view, List<ServiceStanding> services, List<Answer> answers) {
@@ -84,7 +84,7 @@ public final class Diagnosis {
         return response.build();
     }
 
-    /** A leader tells of others what they may tell of themselves. */
+    /** Drops duplicates: the leader reports some conditions that the affected node reports too. */
     private void take(Finding finding) {
         if (finding.getCode().equals(FindingCode.NO_QUORUM.code())) {
             takeNoQuorum(finding);
@@ -102,7 +102,7 @@ public final class Diagnosis {
         }
     }
 
-    /** Lists a lost quorum once and first, because it explains most other findings. A known leader refutes it. */
+    /** Lists a lost quorum once and first, because it explains most other findings. A known leader overrides it. */
     private void takeNoQuorum(Finding finding) {
         if (QuorumFindings.leader(view).isEmpty()
                 && found.stream().noneMatch(other -> other.getCode().equals(finding.getCode()))) {
@@ -146,7 +146,7 @@ public final class Diagnosis {
         }
     }
 
-    /** Whoever cannot be asked may still be heard. */
+    /** Uses gossip, which may still arrive from a leader that did not respond to the request. */
     private void deafLeaders() {
         int voters = view.nodes().size();
         for (NodeView node : view.nodes()) {
@@ -163,7 +163,7 @@ public final class Diagnosis {
                     add(
                             node.node().value(),
                             FindingCode.DEAF_LEADER,
-                            "the leader hears %d of %d voters, a majority is %d"
+                            "the leader receives gossip from %d of %d voters (%d required)"
                                     .formatted(heard, voters, voters / 2 + 1));
                 }
             });
@@ -173,7 +173,7 @@ public final class Diagnosis {
     private void versions() {
         SortedMap<String, SortedSet<NodeId>> programs = new TreeMap<>();
         examined().forEach(answer -> note(programs, answer.examination().getProgramVersion(), answer.node()));
-        mixed(FindingCode.MIXED_VERSIONS, "nodes run different versions of the program", programs);
+        mixed(FindingCode.MIXED_VERSIONS, "nodes run different quorumlb versions", programs);
         SortedMap<String, SortedSet<NodeId>> levels = new TreeMap<>();
         SortedMap<String, SortedSet<NodeId>> switches = new TreeMap<>();
         SortedMap<String, SortedSet<NodeId>> tables = new TreeMap<>();
@@ -192,14 +192,14 @@ public final class Diagnosis {
         }
         mixed(
                 FindingCode.MIXED_VERSIONS,
-                "nodes know different feature levels, and what needs more than the lowest is refused",
+                "nodes support different feature levels, so features above the lowest level are rejected",
                 levels);
-        mixed(FindingCode.MIXED_SWITCHES, "nodes have different versions of Open vSwitch", switches);
-        mixed(FindingCode.MIXED_SLOTS, "the flow tables of nodes hash differently", tables);
-        mixed(FindingCode.MIXED_SLOTS, "the datapaths of nodes hash differently", datapaths);
+        mixed(FindingCode.MIXED_SWITCHES, "nodes run different Open vSwitch versions", switches);
+        mixed(FindingCode.MIXED_SLOTS, "the nodes' switches have different flow table hash fingerprints", tables);
+        mixed(FindingCode.MIXED_SLOTS, "the nodes' switches have different datapath hash fingerprints", datapaths);
     }
 
-    /** A cluster that has not begun is left alone; one that has is told the next step until it is done. */
+    /** Reports the next step of a migration to peer TLS. A cluster that has not started one gets no finding. */
     private void peerTls() {
         SortedMap<PeerTls, SortedSet<NodeId>> steps = new TreeMap<>();
         for (NodeView node : view.nodes()) {
@@ -217,7 +217,7 @@ public final class Diagnosis {
         PeerTls least = steps.firstKey();
         String behind = names(steps.firstEntry().getValue());
         String next = switch (least) {
-            case OFF -> "give %s a section 'peers' with tls: accept".formatted(behind);
+            case OFF -> "add a 'peers' section with tls: accept on %s".formatted(behind);
             case ACCEPT -> "set peers.tls to speak on %s".formatted(behind);
             case SPEAK, REQUIRE -> "set peers.tls to require on %s".formatted(behind);
         };
@@ -225,15 +225,15 @@ public final class Diagnosis {
         add(
                 "",
                 FindingCode.PEER_TLS,
-                "nodes do not require TLS of each other yet: peers.tls is %s; %snext: %s"
-                        .formatted(all, apart ? "nodes more than one step apart do not hear each other; " : "", next));
+                "the migration to peer TLS is incomplete: peers.tls is %s; %snext: %s"
+                        .formatted(all, apart ? "nodes more than one step apart cannot communicate; " : "", next));
     }
 
     private static String word(PeerTls tls) {
         return tls.name().toLowerCase(Locale.ROOT);
     }
 
-    /** What is not known of a node does not differ. */
+    /** Unknown values are not compared. */
     private static void note(SortedMap<String, SortedSet<NodeId>> who, String what, NodeId node) {
         if (!what.isEmpty()) {
             who.computeIfAbsent(what, _ -> new TreeSet<>()).add(node);
@@ -261,7 +261,7 @@ public final class Diagnosis {
     private List<Finding> sorted() {
         SortedMap<String, Integer> worst = new TreeMap<>();
         found.forEach(finding -> worst.merge(finding.getNode(), rank(finding), Integer::min));
-        // Stable: what was found first of a kind of severity stays first.
+        // The sort is stable, so findings of equal severity keep their order.
         return found.stream()
                 .sorted(Comparator.<Finding>comparingInt(
                                 finding -> finding.getNode().isEmpty() ? 0 : 1)

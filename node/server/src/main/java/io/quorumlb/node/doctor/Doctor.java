@@ -24,7 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Examines one node and its surroundings whenever it is asked, and watches its clock meanwhile. Safe from any thread. */
+/** Examines one node and its host on request, and monitors the wall clock in between. Thread-safe. */
 public final class Doctor implements AutoCloseable {
     private final Supplier<NodeState> state;
     private final Places places;
@@ -34,29 +34,31 @@ public final class Doctor implements AutoCloseable {
     private final ClockWatch clock;
     private final ReentrantLock examining = new ReentrantLock(true);
 
-    /** How many looks have begun. */
+    /** The number of examinations started. */
     private final AtomicLong looks = new AtomicLong();
 
     private Optional<Examination> last = Optional.empty();
 
     /**
-     * Where to look.
+     * The parts of the host that the doctor examines.
      *
-     * @param interfaces the node's own interfaces
-     * @param ports those of the switch that the machine's own network stack must not hear
-     * @param packetPorts those of them that the switch takes frames from by packet sockets
-     * @param data directory of the replicated log
+     * @param interfaces the node's internal ports
+     * @param ports the switch ports whose traffic the host's network stack must not receive
+     * @param packetPorts those ports that the switch reads through packet sockets
+     * @param data the data directory
      * @param birdSocket BIRD's control socket
-     * @param lease file by which the watchdog sees that the announcement is confirmed
-     * @param sysctl the kernel's settings, {@code /proc/sys}
+     * @param lease the route lease file that the watchdog monitors
+     * @param sysctl the sysctl root, {@code /proc/sys}
      * @param conntrackSysctls the sysctls that the datapath depends on; none for the userspace datapath
-     * @param unheard asks the kernel whether it has nobody to hand new packets to
-     * @param differences asks the switch how the bridge is made otherwise than configured; throws if it does not answer
-     * @param zoneConflicts lists the other bridges that use conntrack zones of this node; throws if the database is unreachable
-     * @param certificates says until when the node's certificates are good
-     * @param strangers says who was refused where only nodes speak with each other, in no order
-     * @param readableSecrets says which files with secrets everybody on the machine may read
-     * @param programVersion of this program, empty if it is not known
+     * @param unheard returns true if the kernel datapath has no upcall handler for new packets
+     * @param differences lists the differences between the bridge and its configuration; throws if the switch does not
+     *     respond
+     * @param zoneConflicts lists the other bridges that use conntrack zones of this node; throws if OVSDB is
+     *     unreachable
+     * @param certificates supplies the expiry of the node's certificates
+     * @param strangers supplies the rejected connections to the peer and Raft ports, unordered
+     * @param readableSecrets supplies the world-readable files that contain secrets
+     * @param programVersion the quorumlb version; empty if unknown
      */
     public record Places(
             SortedSet<String> interfaces,
@@ -74,7 +76,6 @@ public final class Doctor implements AutoCloseable {
             Supplier<List<AuditRecord>> strangers,
             Supplier<List<Path>> readableSecrets,
             String programVersion) {
-        /** Copies the sets. */
         public Places {
             interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
             conntrackSysctls = List.copyOf(conntrackSysctls);
@@ -93,20 +94,20 @@ public final class Doctor implements AutoCloseable {
     }
 
     /**
-     * Begins to watch the clock.
+     * Creates a doctor and starts monitoring the clock.
      *
-     * @param state the node's present state
-     * @param places where to look
+     * @param state supplies the node's current state
+     * @param places the parts of the host to examine
      * @param wall the wall clock
-     * @param nanoTime the clock that the state's times come from, in nanoseconds
+     * @param nanoTime the monotonic clock of the state's timestamps, in nanoseconds
      */
     public static Doctor start(Supplier<NodeState> state, Places places, InstantSource wall, LongSupplier nanoTime) {
         return new Doctor(state, places, wall, nanoTime);
     }
 
     /**
-     * Looks at everything now; takes some milliseconds, and as long as a second and a half if the switch or BIRD are silent. Who asks
-     * while it is being done gets what the next look finds, with all others who ask.
+     * Runs all checks. This takes a few milliseconds, or up to 1.5 s if the switch or BIRD does not respond. Callers
+     * that arrive during a run share the result of the next run.
      */
     public Examination examine() {
         long before = looks.get();
@@ -155,7 +156,7 @@ public final class Doctor implements AutoCloseable {
         return examination.setWallMillis(wall.millis()).build();
     }
 
-    /** Examines a node that has no machine around it: only what it knows itself. */
+    /** Examines only the node's state, for a node that has no host of its own. */
     public static Examination withoutSurroundings(NodeState state, MonotonicTime now) {
         return examination(state.settings().self().value(), "", ofState(state, now), InstantSource.system());
     }

@@ -3,7 +3,7 @@ package io.quorumlb.node.doctor;
 import io.quorumlb.proto.v1.Finding;
 import io.quorumlb.proto.v1.FindingSeverity;
 
-/** Findings on the wire. */
+/** Converts findings to their protobuf form. */
 final class FindingCodec {
     private FindingCodec() {}
 

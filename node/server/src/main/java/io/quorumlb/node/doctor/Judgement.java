@@ -1,10 +1,10 @@
 package io.quorumlb.node.doctor;
 
 /**
- * Something that is wrong.
+ * One problem that the doctor found.
  *
- * @param node who has it; empty if it is about the cluster as a whole
- * @param code what kind it is
- * @param problem what was found, a sentence with the value
+ * @param node the affected node; empty if the problem concerns the whole cluster
+ * @param code the kind of problem
+ * @param problem a description with the observed value
  */
 record Judgement(String node, FindingCode code, String problem) {}

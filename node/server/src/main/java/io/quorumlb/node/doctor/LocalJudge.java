@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
-/** Says what is wrong with a node, from what was read. */
+/** Derives findings from the readings of a node's host. */
 final class LocalJudge {
     static final long USABLE_MIN = 256L << 20;
     static final int USABLE_PERCENT_MIN = 10;
     private static final int STRANGERS_MAX = 5;
-    /** A step longer ago is history. */
+    /** Older events are no longer reported. */
     static final Duration RECENT = Duration.ofHours(1);
 
     private final String node;
@@ -31,7 +31,7 @@ final class LocalJudge {
         this.node = node;
     }
 
-    /** Returns what is wrong around the node. */
+    /** Returns the findings for the node's host. */
     static List<Judgement> of(String node, Surroundings surroundings) {
         var judge = new LocalJudge(node);
         surroundings
@@ -47,7 +47,7 @@ final class LocalJudge {
         surroundings.watchdog().ifPresent(trouble -> judge.add(FindingCode.WATCHDOG_MISSING, trouble));
         judge.unheard(surroundings.unheard());
         if (surroundings.differences() instanceof Read.Known<List<String>>(var differences)) {
-            // A switch that cannot be asked is told by the node's own state.
+            // An unreachable switch has its own finding.
             differences.forEach(sentence -> judge.add(FindingCode.DATAPLANE_DIFFERS, sentence));
         }
         if (surroundings.zoneConflicts() instanceof Read.Known<List<String>>(var conflicts)) {
@@ -55,14 +55,13 @@ final class LocalJudge {
             conflicts.forEach(message -> judge.add(FindingCode.CONNTRACK_ZONES_SHARED, message));
         }
         CertificateReport certificates = surroundings.certificates();
-        certificates.clients().ifPresent(end -> judge.certificate("clients", end, surroundings.now()));
-        certificates.peers().ifPresent(end -> judge.certificate("other nodes", end, surroundings.now()));
+        certificates.clients().ifPresent(end -> judge.certificate("API", end, surroundings.now()));
+        certificates.peers().ifPresent(end -> judge.certificate("peer", end, surroundings.now()));
         judge.strangers(surroundings.strangers(), surroundings.now());
         surroundings
                 .readableSecrets()
                 .forEach(file -> judge.add(
-                        FindingCode.SECRETS_READABLE,
-                        "everybody on this machine may read %s, which has secrets in it".formatted(file)));
+                        FindingCode.SECRETS_READABLE, "%s contains secrets and is world-readable".formatted(file)));
         surroundings
                 .step()
                 .filter(step ->
@@ -115,7 +114,7 @@ final class LocalJudge {
     }
 
     private void unknown(String what, String reason) {
-        add(FindingCode.NOT_EXAMINED, "%s is not known: %s".formatted(what, reason));
+        add(FindingCode.NOT_EXAMINED, "could not check %s: %s".formatted(what, reason));
     }
 
     private void offload(FindingCode code, String what, Read<Boolean> offload) {
@@ -158,11 +157,10 @@ final class LocalJudge {
                 if (so) {
                     add(
                             FindingCode.SWITCH_UNHEARD,
-                            "the kernel has nobody to hand new packets to: the switch forwards nothing");
+                            "the kernel datapath has no upcall handler, so the switch forwards no new flows");
                 }
             }
-            case Read.Unknown<Boolean>(String reason) ->
-                unknown("whether the kernel hands new packets to the switch", reason);
+            case Read.Unknown<Boolean>(String reason) -> unknown("the kernel datapath's upcall handler", reason);
         }
     }
 
@@ -173,9 +171,8 @@ final class LocalJudge {
                         .filter(port -> !guarded.contains(port))
                         .forEach(port -> add(
                                 FindingCode.GUARD_MISSING,
-                                "no nftables chain of policy drop is at the ingress hook of port %s".formatted(port)));
-            case Read.Unknown<SortedSet<String>>(String reason) ->
-                unknown("whether the ingress guard is loaded", reason);
+                                "port %s has no nftables ingress chain with policy drop".formatted(port)));
+            case Read.Unknown<SortedSet<String>>(String reason) -> unknown("the nftables ingress guard", reason);
         }
     }
 
@@ -209,7 +206,7 @@ final class LocalJudge {
                 if (nearlyFull(room)) {
                     add(
                             FindingCode.DISK_NEARLY_FULL,
-                            "the file system of %s has %d MiB of %d MiB usable, at least %d %% and %d MiB must be"
+                            "the file system of %s has %d of %d MiB free; at least %d %% and %d MiB are required"
                                     .formatted(
                                             room.directory(),
                                             room.usable() >> 20,
@@ -218,7 +215,8 @@ final class LocalJudge {
                                             USABLE_MIN >> 20));
                 }
             }
-            case Read.Unknown<Surroundings.Space>(String reason) -> unknown("the room for the data directory", reason);
+            case Read.Unknown<Surroundings.Space>(String reason) ->
+                unknown("the free space of the data directory", reason);
         }
     }
 
@@ -228,16 +226,16 @@ final class LocalJudge {
 
     private void certificate(String who, Instant end, Instant now) {
         if (!end.isAfter(now)) {
-            add(FindingCode.CERTIFICATE_ENDED, "the certificate that %s see has ended at %s".formatted(who, end));
+            add(FindingCode.CERTIFICATE_ENDED, "the %s certificate expired at %s".formatted(who, end));
         } else if (end.isBefore(now.plus(CertificateReport.SOON))) {
             add(
                     FindingCode.CERTIFICATE_ENDS,
-                    "the certificate that %s see ends at %s, in %d days"
+                    "the %s certificate expires at %s, in %d days"
                             .formatted(who, end, Duration.between(now, end).toDays()));
         }
     }
 
-    /** The latest first; who tries much, or from many places, must not fill the page. */
+    /** Lists the most recent first and limits their number, so that a port scan cannot flood the output. */
     private void strangers(List<AuditRecord> strangers, Instant now) {
         strangers.stream()
                 .filter(stranger ->
@@ -246,7 +244,7 @@ final class LocalJudge {
                 .limit(STRANGERS_MAX)
                 .forEach(stranger -> add(
                         FindingCode.PEER_REFUSED,
-                        "%s, port %s, was refused, for the %d. time at %s: %s"
+                        "rejected %s on port %s (count %d, last at %s): %s"
                                 .formatted(
                                         stranger.getAddress(),
                                         stranger.getMethod(),
@@ -260,7 +258,7 @@ final class LocalJudge {
                 FindingCode.CLOCK_STEP,
                 String.format(
                         Locale.ROOT,
-                        "the wall clock was moved %s by %.1f s, seen at %s",
+                        "the wall clock stepped %s by %.1f s at %s",
                         step.by().isNegative() ? "back" : "forward",
                         step.by().abs().toMillis() / 1000.0,
                         step.seen()));

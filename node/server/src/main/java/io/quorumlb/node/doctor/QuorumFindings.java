@@ -11,13 +11,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Detects a lost Raft quorum. An ordinary election is over before it counts as one. */
+/** Detects a lost Raft quorum. A normal election finishes before it is reported. */
 final class QuorumFindings {
     private QuorumFindings() {}
 
     /**
-     * Returns the finding of a node that has had no leader for longer than an election takes: about the cluster if no
-     * node that it hears leads, otherwise about this node alone.
+     * Returns the finding for a node that has had no leader for longer than an election takes. It concerns the cluster
+     * if no reachable node leads, and otherwise only this node.
      */
     static Optional<Judgement> of(NodeState state, MonotonicTime now) {
         Duration leaderless = LastCommit.leaderless(state, now);
@@ -30,7 +30,7 @@ final class QuorumFindings {
             return Optional.of(new Judgement(
                     state.settings().self().value(),
                     FindingCode.NO_LEADER,
-                    "the node has had no Raft leader for %d s, although %s leads"
+                    "the node has had no Raft leader for %d s, although %s is the leader"
                             .formatted(leaderless.toSeconds(), leader.get().node())));
         }
         String silent = view.nodes().stream()
@@ -40,7 +40,7 @@ final class QuorumFindings {
         return Optional.of(new Judgement(
                 "",
                 FindingCode.NO_QUORUM,
-                "no Raft leader for %d s as seen from %s, and an election needs %d of %d voters: writes fail and a member that dies keeps its traffic%s"
+                "no Raft leader for %d s as seen from %s; an election needs %d of %d voters. Writes fail and failed members keep receiving traffic%s"
                         .formatted(
                                 leaderless.toSeconds(),
                                 state.settings().self(),

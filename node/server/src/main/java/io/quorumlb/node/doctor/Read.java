@@ -1,10 +1,10 @@
 package io.quorumlb.node.doctor;
 
-/** What came of reading something of the machine. */
+/** The result of reading one property of the host. */
 sealed interface Read<T> {
-    /** It was read. */
+    /** The value was read. */
     record Known<T>(T value) implements Read<T> {}
 
-    /** It could not be read, and why. */
+    /** The value could not be read. */
     record Unknown<T>(String reason) implements Read<T> {}
 }

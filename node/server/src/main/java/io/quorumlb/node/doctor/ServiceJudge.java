@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Says which services are not served as they should be, by the rule that {@code lbctl status} follows. */
+/** Derives findings for listeners that are down or degraded, by the same rule as {@code lbctl status}. */
 final class ServiceJudge {
     private static final int NAMED = 3;
 
-    /** What has one state for the same reasons is one finding. */
+    /** Listeners with the same status and reasons share one finding. */
     private record Kind(State state, List<String> reasons) {}
 
     private ServiceJudge() {}
 
-    /** Returns the findings; a pool without members is found by every node itself. */
+    /** Returns the findings. Empty pools are omitted, because every node reports them itself. */
     static List<Judgement> of(List<ServiceStanding> services) {
         Map<Kind, List<String>> byKind = new LinkedHashMap<>();
         services.stream()

@@ -16,25 +16,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What was read around a node.
+ * The readings of a node's host.
  *
- * @param offloads by own interface: true if the interface is to compute checksums
- * @param merging by port whose frames the switch takes by a packet socket: its active receive offloads
- * @param ports those of the switch that the machine's own network stack must not hear
- * @param guarded interfaces whose packets the kernel's own stack does not see
- * @param forwarding by name of the setting: its text
- * @param conntrackSysctls values of the sysctls that the datapath depends on
- * @param space room of the file system with the data directory
- * @param bird why BIRD cannot be spoken to; empty if it can
- * @param watchdog why nobody would take the routes back if the controller died; empty if somebody would
- * @param unheard true if the kernel has nobody to hand new packets to
- * @param differences how the bridge is made otherwise than configured
+ * @param offloads by internal port: true if TX checksum offload is on
+ * @param merging by port that the switch reads through a packet socket: its active receive offloads
+ * @param ports the switch ports whose traffic the host's network stack must not receive
+ * @param guarded the interfaces that have an nftables ingress guard
+ * @param forwarding the IP forwarding sysctls, by name
+ * @param conntrackSysctls the values of the sysctls that the datapath depends on
+ * @param space the free space of the data directory's file system
+ * @param bird the reason why BIRD is unreachable; empty if it responds
+ * @param watchdog the reason why no watchdog would act if the controller died; empty if one would
+ * @param unheard true if the kernel datapath has no upcall handler for new packets
+ * @param differences the differences between the bridge and its configuration
  * @param zoneConflicts other bridges that use conntrack zones of this node
- * @param certificates until when they are good
- * @param strangers who was refused where only nodes speak with each other
- * @param readableSecrets files with secrets that everybody on the machine may read
+ * @param certificates the expiry of the node's certificates
+ * @param strangers the rejected connections to the peer and Raft ports
+ * @param readableSecrets the world-readable files that contain secrets
  * @param step the last step of the wall clock; empty if there was none
- * @param now the wall clock
+ * @param now the wall clock time
  */
 record Surroundings(
         SortedMap<String, Read<Boolean>> offloads,
@@ -65,19 +65,19 @@ record Surroundings(
     }
 
     /**
-     * Room of a file system.
+     * The capacity of a file system.
      *
-     * @param directory in it
-     * @param usable bytes that may be written
-     * @param total bytes
+     * @param directory a directory in it
+     * @param usable the free bytes available to this process
+     * @param total the size in bytes
      */
     record Space(String directory, long usable, long total) {}
 
     /**
      * A step of the wall clock.
      *
-     * @param seen when it was seen, by the new time
-     * @param by how far it went forward, negative if it went back
+     * @param seen the time of detection, by the new clock
+     * @param by the size of the step; negative if the clock went back
      */
     record Step(Instant seen, Duration by) {}
 }

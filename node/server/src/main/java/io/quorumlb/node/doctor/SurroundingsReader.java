@@ -19,7 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
-/** Reads what is around a node; changes nothing. */
+/** Reads the state of a node's host. Changes nothing. */
 final class SurroundingsReader {
     private static final Duration BIRD_LIMIT = Duration.ofMillis(500);
     /** The watchdog writes every second. */
@@ -33,7 +33,7 @@ final class SurroundingsReader {
         this.places = places;
     }
 
-    /** Returns what there is now. */
+    /** Returns the current readings. */
     Surroundings read(Optional<Surroundings.Step> step, Instant now) {
         SortedMap<String, Read<Boolean>> offloads = new TreeMap<>();
         places.interfaces().forEach(name -> offloads.put(name, asked(() -> Offload.TX_CHECKSUMS.on(name))));
@@ -71,7 +71,7 @@ final class SurroundingsReader {
         }
     }
 
-    /** A kernel without a version of IP has no setting for it, and forwards nothing of it. */
+    /** A kernel without an address family has no such sysctl and forwards none of its packets. */
     private Optional<Read<String>> forwarding(String name) {
         Path file = places.sysctl().resolve(name.replace('.', '/'));
         if (!Files.exists(file)) {
@@ -108,9 +108,9 @@ final class SurroundingsReader {
                     Duration.between(Files.getLastModifiedTime(watched).toInstant(), now);
             return silence.compareTo(WATCHDOG_SILENCE_MAX) <= 0
                     ? Optional.empty()
-                    : Optional.of("the watchdog of %s has been silent for %d s".formatted(lease, silence.toSeconds()));
+                    : Optional.of("the watchdog for %s has not run for %d s".formatted(lease, silence.toSeconds()));
         } catch (IOException _) {
-            return Optional.of("no watchdog watches %s".formatted(lease));
+            return Optional.of("no watchdog is monitoring %s".formatted(lease));
         }
     }
 

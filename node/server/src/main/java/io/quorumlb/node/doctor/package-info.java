@@ -1,4 +1,6 @@
-/** What is wrong with a node's surroundings and between nodes: read where it is, judged as plain values. */
+/**
+ * The checks behind {@code lbctl doctor}: reads a node's state and host, and derives findings from the plain values.
+ */
 @NullMarked
 package io.quorumlb.node.doctor;
 

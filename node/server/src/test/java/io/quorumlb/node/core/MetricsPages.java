@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** What the nodes of simulated clusters answer a scraper. A page stays as it was made; only its clock goes on. */
+/** The metrics pages of simulated clusters. A page is a snapshot in which only the clock advances. */
 final class MetricsPages {
     private static final double MILLIS_PER_SECOND = 1e3;
     private static final Pattern CLOCK = Pattern.compile("(?m)^quorumlb_clock_seconds .*$");

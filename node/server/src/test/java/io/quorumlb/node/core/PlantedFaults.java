@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Clusters with something wrong, each as the pages of its nodes. What runs long enough for a fault to be seen is virtual time. */
+/** Simulated clusters with one injected fault each, as the metrics pages of their nodes. They run in virtual time. */
 final class PlantedFaults {
     private static final Duration SEEN = Duration.ofSeconds(12);
     private static final Disk ROOM = new Disk(50 << 20, 100 << 20);

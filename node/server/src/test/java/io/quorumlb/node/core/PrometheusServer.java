@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A real Prometheus of this test alone, and the pages that it scrapes, on loopback. */
+/** A private Prometheus process and the pages that it scrapes, on loopback. */
 final class PrometheusServer implements AutoCloseable {
     private static final Duration ANSWER_MAX = Duration.ofMinutes(1);
     private static final Duration INTERVAL = Duration.ofSeconds(1);

@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that has just started, on this machine. */
+/** Examines a node that has just started on this host. */
 class DoctorTest {
     private static final NodeId N1 = new NodeId("n1");
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One thing wrong at a time: it is named, with its value, and nothing else is. */
+/** Each fault produces exactly one finding, which includes the observed value. */
 class LocalJudgeTest {
     private static final Instant NOW = Instant.parse("2030-01-02T03:04:05Z");
     private static final long MIB = 1L << 20;

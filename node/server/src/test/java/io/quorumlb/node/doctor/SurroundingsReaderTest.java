@@ -20,7 +20,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files, directories and sockets of the test's own. */
+/** Reads files, directories and sockets that the test creates. */
 class SurroundingsReaderTest {
     @TempDir
     Path directory = Path.of("");

@@ -20,14 +20,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Members that were deleted and that a pool's generation still has, or whose connections go on. The replicated state sees to it that the
- * replies of its members can be told apart; those of a departed one may collide with what was configured since. Then what is configured
- * goes first.
+ * Resolves reply conflicts of deleted members that are still in a pool's generation or still have connections. The
+ * state machine guarantees that the replies of configured members are distinguishable. A deleted member may conflict
+ * with an object created later, and then the configured object wins.
  */
 final class DeletedMembers {
     private DeletedMembers() {}
 
-    /** Returns the pools without the departed members whose replies could not be told from others'. */
+    /** Returns the pools without the deleted members whose replies are indistinguishable from another member's. */
     static List<ServedPool> without(Model model, Collection<ServedPool> pools) {
         boolean none =
                 pools.stream().flatMap(pool -> pool.members().stream()).allMatch(member -> present(model, member));
@@ -64,7 +64,10 @@ final class DeletedMembers {
         return taken.computeIfAbsent(address, _ -> new RepliesOfAddress());
     }
 
-    /** Returns true if the departed member's replies are nobody else's, and takes their keys. */
+    /**
+     * Claims the reply keys of a deleted member. Returns false, and claims nothing, if they conflict with another
+     * member's.
+     */
     private static boolean fits(Model model, ServedPool pool, ServedMember member, RepliesOfAddress taken) {
         boolean stranger = model.listenersReaching(pool.id()).stream()
                 .anyMatch(
@@ -88,7 +91,7 @@ final class DeletedMembers {
         return true;
     }
 
-    /** What was deleted and is created again keeps its connections: its replies need not be told apart. */
+    /** A member that is deleted and re-created keeps its connections, so its replies do not conflict with its own. */
     private static boolean isSame(Member departed, Member other) {
         return departed.poolId() == other.poolId() && departed.key().equals(other.key());
     }

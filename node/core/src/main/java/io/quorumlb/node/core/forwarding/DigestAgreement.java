@@ -21,16 +21,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides by count who is wrong when nodes build different tables from one generation: the many are right.
+ * Resolves by majority vote a disagreement between nodes that build different tables from one generation.
  *
- * <p>If a majority of all voters has built the committed digest, a node that has not is diverged and leaves. If a majority
- * has built one other digest, the leader that committed was wrong: nobody leaves, a leader that does not build what they
- * do plans nothing and hands the leadership over, and one that does commits their digest as a new generation.
+ * <p>If a majority of all voters built the committed digest, any other node has diverged and leaves service. If a
+ * majority built the same different digest, the committing leader was wrong and no node leaves. A leader outside that
+ * majority then stops planning and transfers leadership; a leader inside it commits the majority's digest as a new
+ * generation.
  */
 public final class DigestAgreement {
     private DigestAgreement() {}
 
-    /** Returns what each voter has built from exactly this generation, as far as this node has heard. */
+    /** Returns the digest that each voter last reported for this generation. */
     static SortedMap<NodeId, Digest> built(NodeState state, PoolGeneration generation) {
         SortedMap<NodeId, Digest> built = new TreeMap<>();
         for (NodeId node : state.settings().voters()) {
@@ -64,7 +65,7 @@ public final class DigestAgreement {
                 .findFirst();
     }
 
-    /** Returns what is wrong if this node is the one that is. */
+    /** Returns a description of the divergence if a majority built the committed digest and this node did not. */
     public static Optional<String> diverged(NodeState state, Pool pool, PoolGeneration generation) {
         Optional<Digest> own = own(state, generation);
         if (own.isEmpty() || own.get().equals(generation.expected())) {
@@ -72,15 +73,16 @@ public final class DigestAgreement {
         }
         return majority(state, generation)
                 .filter(generation.expected()::equals)
-                .map(many -> "diverged: built %s from generation %d of pool %s, a majority built the committed %s"
-                        .formatted(own.get(), generation.number(), pool.name(), many));
+                .map(many ->
+                        "diverged: this node built digest %s from generation %d of pool %s, but a majority built the committed digest %s"
+                                .formatted(own.get(), generation.number(), pool.name(), many));
     }
 
     /**
-     * A leader that builds another table than a majority does.
+     * The finding that this node builds a different table than the majority.
      *
-     * @param reason for people
-     * @param better nodes that build what the majority does, other than this one
+     * @param reason a human-readable description
+     * @param better the other nodes that built the majority's digest
      */
     public record Refuted(String reason, SortedSet<NodeId> better) {
         public Refuted {
@@ -88,7 +90,7 @@ public final class DigestAgreement {
         }
     }
 
-    /** Returns why this node must not plan, if a majority builds other tables than it does. */
+    /** Returns the disagreement if a majority builds a different table than this node, which must then not plan. */
     public static Optional<Refuted> refuted(NodeState state) {
         if (nobodyDiffers(state)) {
             return Optional.empty();
@@ -103,7 +105,7 @@ public final class DigestAgreement {
         return Optional.empty();
     }
 
-    /** Almost always everybody builds what is committed, and there is nothing to count. */
+    /** Returns true if every node built the committed digests. This is the common case and needs no vote. */
     public static boolean nobodyDiffers(NodeState state) {
         return state.datapath().built().values().stream().allMatch(BuiltTable::asExpected)
                 && state.gossip().held().values().stream()
@@ -123,15 +125,15 @@ public final class DigestAgreement {
                         }
                     });
                     return new Refuted(
-                            "built %s from generation %d of pool %s, a majority built %s"
+                            "this node built digest %s from generation %d of pool %s, but a majority built %s"
                                     .formatted(own.get(), generation.number(), pool.name(), many),
                             better);
                 });
     }
 
     /**
-     * Returns the generation that replaces the committed digest by the one that a majority, this node among it, has built
-     * from the same members; empty if there is nothing to replace.
+     * Returns a generation that replaces the committed digest with the one that a majority, including this node, built
+     * from the same members; empty if no correction is needed.
      */
     public static Optional<Command.CommitGeneration> correction(NodeState state, Pool pool) {
         return state.cluster()
@@ -165,7 +167,7 @@ public final class DigestAgreement {
                 weights,
                 TableCache.of(PoolDefinition.of(pool.algorithm(), pool.id(), pool.slots(), members))
                         .digest(),
-                "digest %s of generation %d is not what a majority built from it"
+                "a majority built a different digest than %s from generation %d"
                         .formatted(generation.expected(), generation.number()),
                 GenerationCause.UNKNOWN,
                 Command.CommitGeneration.Footing.CONFIGURED,

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The table over all enabled members of a pool, whatever their health: what a listener that fails open uses while the pool
- * is empty. A function of what is committed alone, so that all nodes have the same.
+ * Builds the slot table over all enabled members of a pool, regardless of health. Fail-open listeners use it while the
+ * pool is empty. It depends only on committed state, so all nodes build the same table.
  */
 final class FailOpenTable {
     private FailOpenTable() {}
 
     /**
-     * Returns the table; empty if no listener of the pool fails open, or if its weights give no table.
+     * Returns the table; empty if no listener of the pool fails open or the weights yield no table.
      *
-     * @param generation whose members, weights and number of slots it has
-     * @param before what the pool forwarded by so far: its table is taken if it is the same, for building one costs
+     * @param generation supplies the members, weights and slot count
+     * @param before the pool as served so far; its table is reused if unchanged, because building is expensive
      */
     static Optional<SlotTable> table(ClusterState cluster, PoolGeneration generation, Optional<ServedPool> before) {
         boolean needed = cluster.model().listenersOf(generation.poolId()).stream()
@@ -39,7 +39,7 @@ final class FailOpenTable {
                 .or(() -> Optional.of(TableCache.of(definition)));
     }
 
-    /** Returns what the table is built from: the members of the generation, each with its weight if it is enabled. */
+    /** Returns the table definition: the generation's members, with weight 0 for those that are not enabled. */
     static PoolDefinition definition(ClusterState cluster, PoolGeneration generation) {
         List<TableMember> members = generation.members().stream()
                 .map(member -> new TableMember(

@@ -27,10 +27,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides whether this node's routes are announced: on after the first proof, off when it cannot forward as committed.
+ * Decides whether this node announces its VIP routes. It announces once its flows are verified and withdraws when it
+ * cannot forward as committed.
  *
- * <p>After a start nothing is said until the first proof: the routes of an earlier life of the controller stay, and if
- * the proof does not come the watchdog takes them away.
+ * <p>After a start the node makes no request until the first verification. The routes of the previous controller
+ * process stay, and the watchdog demotes them if the verification never comes.
  */
 public final class RouteAnnouncement {
     private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -51,7 +52,7 @@ public final class RouteAnnouncement {
             step.network = step.network.readingAt(step.now);
         }
         if (!before.problem().equals(problem) && !problem.isEmpty()) {
-            step.say(Severity.WARNING, "announcer-problem", "announcer has a problem: %s", problem);
+            step.say(Severity.WARNING, "announcer-problem", "route announcer failed: %s", problem);
             step.news = true;
         }
     }
@@ -99,8 +100,8 @@ public final class RouteAnnouncement {
 
     public static void due(StepContext step) {
         decide(step);
-        // The watchdog takes the routes away if nothing is confirmed for long: a node that has just woken, or that is
-        // changing its switch, is silent until it has proven its tables again.
+        // The watchdog acts if the route lease is not renewed. A node that has just resumed from a pause, or is
+        // changing its switch, does not renew it until its tables are verified again.
         boolean proven = step.log.caughtUp() && step.datapath.proven().isPresent();
         Optional<NodeEffect> keeping = step.announcement.wish() == Wish.UNDECIDED ? keeping(step) : Optional.empty();
         if (keeping.isPresent() && step.now.reached(step.announcement.nextAsk())) {
@@ -121,11 +122,15 @@ public final class RouteAnnouncement {
     }
 
     /**
-     * Returns how the routes are kept by a controller that found its switch forwarding when it started, and cannot prove
-     * anything of it yet: because nobody leads, so no newer state can be had, and none can have come about among those that
-     * know as little; or because it still asks what the switch's hashes give, which an earlier controller of this switch has
-     * proven. Without it no node would be left once all controllers had been restarted, and a machine under load would lose
-     * its routes. Where nobody leads a start that took longer than the watchdog waits is made up for, too.
+     * Returns the effect that keeps the routes of a controller that found its switch forwarding at startup but cannot
+     * verify it yet. There are two such cases:
+     *
+     * <ul>
+     *   <li>There is no leader, so no newer state is available. Without this rule, restarting all controllers would
+     *       take every node out of traffic. Routes lost during a start that outlasted the watchdog are restored too.
+     *   <li>The hash fingerprint is still being taken. The previous controller verified it for this switch, and a
+     *       loaded host would otherwise lose its routes.
+     * </ul>
      */
     private static Optional<NodeEffect> keeping(StepContext step) {
         boolean leaderless = !step.log.caughtUp() && step.log.frozen(step.now);
@@ -186,19 +191,23 @@ public final class RouteAnnouncement {
             } else if (withheld.isPresent()) {
                 want(step, Wish.WITHDRAW, vips, withheld.get());
             } else if (proven.listeners().stream().anyMatch(listener -> disabled.contains(listener.vip()))) {
-                want(step, Wish.WITHDRAW, vips, "no VIP is left that is not of a disabled load balancer");
+                want(step, Wish.WITHDRAW, vips, "all VIPs belong to disabled load balancers");
             } else if (proven.listeners().stream().anyMatch(listener -> withdraws(proven, listener))) {
-                want(step, Wish.WITHDRAW, vips, "no VIP has a listener with a member left");
+                want(step, Wish.WITHDRAW, vips, "no listener has an eligible member");
             } else if (proven.listeners().isEmpty()) {
                 want(step, Wish.WITHDRAW, vips, "no listener is configured");
             } else if (step.announcement.wish() != Wish.UNDECIDED) {
-                // Right after a start an earlier life's routes stay while a pool still waits, for example for a MAC.
-                want(step, Wish.WITHDRAW, vips, "no listener has a pool that could be installed");
+                // After a start, the previous process's routes stay while a pool is still waiting, for example for a
+                // MAC address.
+                want(step, Wish.WITHDRAW, vips, "no listener's pool could be installed");
             }
         });
     }
 
-    /** Returns the VIPs with a listener whose pool is in the switch, and that does not withdraw because that is empty. */
+    /**
+     * Returns the VIPs of the listeners whose pool is installed, except listeners that withdraw because their pool is
+     * empty.
+     */
     private static SortedSet<IpAddress> provenVips(SwitchIntent proven) {
         SortedSet<Integer> pools = new TreeSet<>();
         proven.pools().forEach(pool -> pools.add(pool.id()));
@@ -216,7 +225,7 @@ public final class RouteAnnouncement {
                         .isPresent();
     }
 
-    /** Takes out the VIPs of a version of IP that this node cannot carry, and returns why. */
+    /** Removes the VIPs of each address family that this node cannot forward, and returns the first reason. */
     private static Optional<String> withhold(StepContext step, SwitchIntent proven, SortedSet<IpAddress> vips) {
         Optional<String> first = Optional.empty();
         for (IpFamily family : IpFamily.values()) {
@@ -231,7 +240,7 @@ public final class RouteAnnouncement {
         return first;
     }
 
-    /** Returns what keeps this node from carrying traffic of a version of IP, for each that a listener needs. */
+    /** Returns one message for each address family that a listener needs and this node cannot forward. */
     public static List<String> problems(NodeState state) {
         return state.datapath().proven().stream()
                 .flatMap(proven -> provenVips(proven).stream()
@@ -250,7 +259,7 @@ public final class RouteAnnouncement {
                         family)
                 .or(() -> proven.nextHop(family).isPresent()
                         ? Optional.empty()
-                        : Optional.of("next hop %s has no MAC address"
+                        : Optional.of("the MAC address of next hop %s is unresolved"
                                 .formatted(state.settings().nextHops().get(family))));
     }
 
@@ -258,7 +267,7 @@ public final class RouteAnnouncement {
         return step.log.cluster().nodes().maintenance(step.settings.self()).isPresent();
     }
 
-    /** Returns why this node must not be sent traffic, if it knows a reason. */
+    /** Returns the reason why this node must not receive traffic; empty if there is none. */
     private static Optional<String> trouble(StepContext step, boolean leaves) {
         if (step.log.caughtUp() && !step.settings.nodes().contains(step.settings.self())) {
             return Optional.of("this node was removed from the cluster");

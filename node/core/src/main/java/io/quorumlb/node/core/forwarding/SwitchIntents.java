@@ -40,14 +40,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Works out what the switch should do from what is committed and what this node's network looks like. */
+/** Computes the desired switch state from the committed state and this node's network state. */
 public final class SwitchIntents {
     private SwitchIntents() {}
 
     /**
-     * Brings {@code built} and {@code serving} up to the committed generations, as far as they can be installed.
+     * Advances {@code built} and {@code serving} to the committed generations that can be installed.
      *
-     * @param scope pools for which that may have another result than the last time; those that are gone are among them
+     * @param scope the pools whose result may have changed since the last call, including deleted pools
      */
     public static void serve(StepContext step, SortedSet<Integer> scope) {
         SortedMap<Integer, BuiltTable> built = new TreeMap<>(step.datapath.built());
@@ -80,10 +80,10 @@ public final class SwitchIntents {
                         serving.put(poolId, now);
                     }
                     built.put(poolId, table);
-                    // The leader waits for it.
+                    // The leader waits for this digest.
                     step.news |= table.coming().isPresent();
                 } catch (RuntimeException e) {
-                    // The pool keeps forwarding by its previous generation.
+                    // The pool keeps forwarding with its previous generation.
                     Defect defect = Defect.of(Defect.Scope.POOL, poolId, "slot table computation", e);
                     unbuilt.put(poolId, defect);
                     if (!failedBefore) {
@@ -108,7 +108,7 @@ public final class SwitchIntents {
                 .toList();
     }
 
-    /** Returns what the pool would forward by under the built table. */
+    /** Returns the pool as it would be served with the built table. */
     public static ServedPool served(
             StepContext step,
             BuiltTable table,
@@ -136,7 +136,10 @@ public final class SwitchIntents {
                 Optional.of(handover(table, gone)));
     }
 
-    /** Whoever was drained when the generation was made, and deleted since, keeps nothing: the slots' owners reset what it had. */
+    /**
+     * A member that was drained when the generation was committed, and deleted since, keeps no connections: the current
+     * slot owners reset them.
+     */
     private static Handover handover(BuiltTable table, List<TableMember> gone) {
         SortedMap<Integer, PoolSettings.OfMember> settings =
                 table.generation().settings().members();
@@ -155,13 +158,16 @@ public final class SwitchIntents {
         return new Handover(elders.table(), elders.lost(), elders.remembered() == Remembered.NOTHING);
     }
 
-    /** A retired member that keeps no connections has a place in the base, nothing else: its address may serve elsewhere by now. */
+    /**
+     * A retired member without connections only keeps its position in the base table. Its address may be in use
+     * elsewhere.
+     */
     private static boolean gone(StepContext step, TableMember member) {
         Member configured = step.log.cluster().model().members().get(member.id());
         return configured != null && configured.retired() && member.effectiveWeight() == 0;
     }
 
-    /** A MAC address that was found in the switch is the best there is until another one is heard. */
+    /** Falls back to the MAC address read from the switch until neighbour resolution provides one. */
     private static ServedMember member(
             StepContext step,
             TableMember member,
@@ -169,7 +175,7 @@ public final class SwitchIntents {
             SortedMap<Integer, MacAddress> installedMacs) {
         IpAddress address = member.key().address();
         String segment = segment(step, member);
-        // Without an attachment to its segment no flow leads to the member, whatever is known about its MAC address.
+        // Without an attachment to the segment no flow can reach the member, even if its MAC address is known.
         Optional<MacAddress> mac = Optional.ofNullable(step.settings.segments().get(segment))
                 .flatMap(attachment -> step.neighbours
                         .mac(attachment.interfaceName(), address)
@@ -194,7 +200,7 @@ public final class SwitchIntents {
                 .orElse("");
     }
 
-    /** Returns what the switch should do; empty while an own port or interface is missing. */
+    /** Returns the desired switch state; empty while a required port or interface is missing. */
     public static Optional<SwitchIntent> intent(StepContext step, SwitchSnapshot snapshot) {
         Optional<Port> uplink = port(step, snapshot, step.settings.uplink());
         if (uplink.isEmpty()) {
@@ -224,7 +230,7 @@ public final class SwitchIntents {
                                 ReadBack.nextHopMacs(snapshot.ownFlows().values())
                                         .get(family)))
                         .ifPresent(mac -> nextHops.put(family, mac)));
-        // Also those whose pool cannot be served yet: it may still forward by what was found in the switch.
+        // Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch.
         List<ServedListener> listeners = step.log.cluster().model().listeners().values().stream()
                 .map(listener -> served(step.log.cluster().model(), listener))
                 .toList();
@@ -253,7 +259,7 @@ public final class SwitchIntents {
                 listener.affinity() == Affinity.REMEMBERED);
     }
 
-    /** Returns the attachment as the switch and the kernel have it; empty while either has not. */
+    /** Returns the attachment's ports and addresses; empty while the switch or the kernel lacks them. */
     public static Optional<Port> port(StepContext step, SwitchSnapshot snapshot, Attachment attachment) {
         SwitchPort external = snapshot.ports().get(attachment.port());
         SwitchPort internal = snapshot.ports().get(attachment.interfaceName());

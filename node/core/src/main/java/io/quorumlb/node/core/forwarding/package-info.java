@@ -1,4 +1,4 @@
-/** Decides what the switch should do, and which routes are announced. */
+/** Computes the desired switch state and decides which routes are announced. */
 @NullMarked
 package io.quorumlb.node.core.forwarding;
 

@@ -22,35 +22,39 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Publishes this node's record and relays what it has heard of the others, so that one cut link hides nobody.
+ * Publishes this node's record and relays the records of other nodes, so that one broken link hides no node.
  *
- * <p>Changes of the own record go to every peer at once, on the assumption that earlier ones have arrived. Every
- * {@link GossipState#PERIOD} all beats heard go to every peer, and one peer at random is told how much of each record is held
- * here. Whoever finds that he lacks something asks for it; nobody waits for an answer.
+ * <p>Changes to the local record are pushed to every peer at once, assuming that earlier changes arrived. Every {@link
+ * GossipState#PERIOD}, all known heartbeats go to every peer, and one pseudo-randomly chosen peer receives the version
+ * of every record held here (anti-entropy). A node that detects a gap requests the missing entries. No sender waits for
+ * a response.
  */
 public final class GossipExchange {
-    /** What a beat speaks of may be under way from its owner itself. */
+    /** Delays a request, because the owner's delta for a heartbeat may still be in flight. */
     private static final Duration PATIENCE = Duration.ofMillis(100);
 
-    /** What is kept of one node: several times what the largest cluster gives it to say. */
+    /** The entry limit per record: several times the size of a record in the largest supported cluster. */
     static final int ENTRIES_MAX = 1 << 18;
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
 
-    /** Between two steps lies at most a tick; with more, what comes in may have waited outside for as long. */
+    /**
+     * Steps are normally at most one tick apart. After a longer gap, incoming messages may have been queued for as
+     * long.
+     */
     private static final Duration STALL = Duration.ofMillis(200);
 
     private static final Duration STALL_COUNTS = Duration.ofSeconds(1);
 
     /**
-     * An incarnation is the wall time of a start in milliseconds, or a little more: clocks may be wrong by decades. What is
-     * further ahead is no life of anybody, and to go above it would soon end at the greatest number there is.
+     * An incarnation is the start time in milliseconds since the epoch, or slightly more, and clocks may be wrong by
+     * decades. A value further ahead than this is invalid. Raising the local incarnation above it could overflow.
      */
     private static final long AHEAD_MAX = Duration.ofDays(200L * 365).toMillis();
 
     private GossipExchange() {}
 
-    /** Takes the time that has passed since the last step for waiting time of what comes in. */
+    /** Records a long gap since the previous step as the possible queueing delay of incoming messages. */
     public static void noticeStall(StepContext step) {
         Duration gap = step.now.since(step.before);
         if (gap.compareTo(STALL) > 0) {
@@ -59,7 +63,7 @@ public final class GossipExchange {
         }
     }
 
-    /** Returns how long a message may have waited before this step, at most. */
+    /** Returns an upper bound on the time that a message was queued before this step. */
     private static Duration waited(StepContext step) {
         Duration gap = step.now.since(step.before);
         Duration stall = step.now.reached(step.gossip.stallCounts()) ? Duration.ZERO : step.gossip.stall();
@@ -109,7 +113,7 @@ public final class GossipExchange {
         } else if (isPeer(step, delta.owner())) {
             PeerRecord old = held(step, delta.owner());
             if (old.content().entries().size() + delta.entries().size() > ENTRIES_MAX) {
-                // Its owner is heard no more, which shows.
+                // Dropping the delta makes the owner appear unreachable, which operators notice.
                 return;
             }
             if (old.content().takes(delta)) {
@@ -120,7 +124,9 @@ public final class GossipExchange {
         }
     }
 
-    /** Looks once at what those doubt of whom something new was heard, however many messages it were. */
+    /**
+     * Processes the suspicions of each peer whose record changed, once per step regardless of the number of messages.
+     */
     public static void doubts(StepContext step) {
         for (NodeId owner : step.heardOf) {
             SuspicionHandling.heard(step, owner, held(step, owner).suspects(step.now));
@@ -151,7 +157,9 @@ public final class GossipExchange {
         }
     }
 
-    /** Records of an earlier life of this node would hide its new ones. */
+    /**
+     * Raises the local incarnation if a record from an earlier process of this node would supersede its current one.
+     */
     private static void goAbove(StepContext step, RecordVersion heard, long sequence) {
         RecordVersion own = step.gossip.own().content().stamp(step.settings.self());
         boolean hides = own.before(heard)
@@ -161,7 +169,7 @@ public final class GossipExchange {
             step.say(
                     Severity.WARNING,
                     "incarnation-raised",
-                    "heard of a later life of this node: incarnation %d becomes %d",
+                    "a peer holds a newer record of this node; raising incarnation from %d to %d",
                     own.incarnation(),
                     heard.incarnation() + 1);
             step.gossip = step.gossip.livingOn(heard.incarnation() + 1);
@@ -223,7 +231,7 @@ public final class GossipExchange {
         });
     }
 
-    /** Asks for what is missing, one peer at a time. */
+    /** Requests missing entries, from one peer at a time. */
     private static void ask(StepContext step, SortedMap<NodeId, GossipMessageBuilder> letters) {
         var owners = new TreeSet<>(step.lacks.keySet());
         step.gossip.held().forEach((owner, held) -> {
@@ -245,7 +253,7 @@ public final class GossipExchange {
         }
     }
 
-    /** The one who brought the news first, then the owner, then the others in turn. */
+    /** Tries the peer that relayed the heartbeat first, then the owner, then the other peers in turn. */
     private static NodeId whom(StepContext step, NodeId owner, PeerRecord held) {
         List<NodeId> candidates = new ArrayList<>(List.of(held.via()));
         candidates.add(owner);

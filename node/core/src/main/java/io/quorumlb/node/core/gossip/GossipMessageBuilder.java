@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What one peer is sent in this step. */
+/** Collects the gossip message for one peer during a step. */
 final class GossipMessageBuilder {
     private final StepContext step;
     private final NodeId peer;
@@ -37,7 +37,7 @@ final class GossipMessageBuilder {
         last.ifPresent(heard -> beats.put(owner, heard.asOf(step.now)));
     }
 
-    /** Adds all that is held of a record after the stamp. */
+    /** Adds the entries of a record that are newer than the given version. */
     void since(RecordVersion stamp) {
         VersionedRecord document = step.gossip.document(step.settings.self(), stamp.owner());
         Optional<RecordDelta> delta = document.since(stamp);

@@ -28,18 +28,21 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Makes this node's own record: gives what has changed a new version, and a beat to all of it. */
+/**
+ * Builds this node's own record: assigns a new version to each changed entry and creates a heartbeat for the whole
+ * record.
+ */
 final class RecordPublication {
     /**
-     * An observation that would look old to others before the next beat reaches them is withdrawn: it would make all
-     * others with the same interval look as old.
+     * An observation that would expire before the next heartbeat arrives is withdrawn. Its age would otherwise make all
+     * observations with the same interval appear stale.
      */
     private static final Duration BEFORE_OLD = Duration.ofMillis(700);
 
-    /** So often within an interval all observations of its probes are looked at, but not more often than a beat comes. */
+    /** The number of full scans per probe interval, limited to one per heartbeat. */
     private static final int LOOKS_AN_INTERVAL = 16;
 
-    /** So many removed entries are remembered for those who have not heard; then the record begins anew. */
+    /** The number of tombstones kept for peers that missed a removal. Beyond it the record starts a new incarnation. */
     static final int GONE_MAX = 4096;
 
     private final NodeState state;
@@ -56,11 +59,11 @@ final class RecordPublication {
     }
 
     /**
-     * Returns the own record as of now, with a new beat.
+     * Returns the current local record with a new heartbeat.
      *
-     * @param state of which it speaks
-     * @param beats true if a beat is due, at which every observation's age is looked at if one may have become too old;
-     *     else those that changed are looked at only
+     * @param state the state to publish
+     * @param beats true if a periodic heartbeat is due, which also rescans observations that may have expired;
+     *     otherwise only changed observations are scanned
      */
     static OwnRecord next(NodeState state, MonotonicTime now, boolean beats) {
         var publishing = new RecordPublication(state, now);
@@ -68,8 +71,8 @@ final class RecordPublication {
     }
 
     /**
-     * Returns the intervals of probes whose observations have to be looked at: their ages are known too loosely, one may have
-     * become too old, or be of probes at another interval than it says.
+     * Returns the probe intervals whose observations need a full scan: their age bound is too loose, one of them may
+     * have expired, or a monitor's interval may have changed.
      */
     private SortedSet<Duration> stale() {
         SortedMap<Integer, Pool> pools = state.cluster().model().pools();
@@ -153,8 +156,8 @@ final class RecordPublication {
     }
 
     /**
-     * Looks at the members whose probes have changed. The others are no older than the bounds and the time since, if
-     * they were there when all were looked at, and else no older than the time since.
+     * Scans the members whose probes changed. Any other observation is no older than its bound at the last full scan
+     * plus the time since.
      */
     private SortedMap<Duration, Duration> changedMembers() {
         SortedMap<Duration, Duration> changedOnly = new TreeMap<>();
@@ -168,7 +171,7 @@ final class RecordPublication {
         return bounds;
     }
 
-    /** Returns what the bounds must have been when all were looked at, so that they are what they are now. */
+    /** Converts current bounds to their equivalent at the time of the last full scan. */
     private SortedMap<Duration, Duration> boundsThen(SortedMap<Duration, Duration> bounds) {
         SortedMap<Duration, Duration> then = new TreeMap<>();
         bounds.forEach((interval, bound) -> then.put(interval, bound.minus(now.since(last.boundsAt()))));
@@ -179,7 +182,7 @@ final class RecordPublication {
         return one.compareTo(other) >= 0 ? one : other;
     }
 
-    /** Looks at all members that are probed at one of the intervals. */
+    /** Scans all members that are probed at one of the intervals. */
     private SortedMap<Duration, Duration> membersOf(SortedSet<Duration> intervals) {
         SortedMap<Duration, Duration> bounds = new TreeMap<>();
         Model model = state.cluster().model();
@@ -206,7 +209,7 @@ final class RecordPublication {
         put(EntryKey.member(id), new EntryContent.OfMember(seen.get().withAge(Duration.ZERO), interval));
     }
 
-    /** Returns how old an observation of probes at an interval may be when it is published. */
+    /** Returns the maximum age at which an observation with this probe interval is still published. */
     static Duration goodFor(Duration interval) {
         Duration fresh = Verdicts.freshFor(interval);
         Duration good = fresh.minus(BEFORE_OLD);

@@ -1,4 +1,4 @@
-/** Exchanges records with the other nodes. */
+/** Exchanges node records with peers by gossip. */
 @NullMarked
 package io.quorumlb.node.core.gossip;
 

@@ -22,19 +22,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds observers that see everything of a pool down while a majority of the voters sees it up. Such a node changes no
- * table, for it has one vote; it is named, because its cable and not the members want repair.
+ * Detects blind observers: nodes that see every member of a pool down while a majority of the voters sees them up. A
+ * blind node has one vote and changes no table. It is reported because its own link needs repair, not the members.
  */
 final class BlindObservers {
-    /** One member down may be that member's path; in a pool of one it is all there is. */
+    /** A single unreachable member may be a fault on that member's path, unless the pool has only one member. */
     private static final int MEMBERS_MIN = 2;
 
     private BlindObservers() {}
 
     /**
-     * Looks, and says it once of this node itself and, if this node leads, of the others. Who was found blind stays so
-     * until it sees something itself: when a second observer goes blind there is no majority left to compare with,
-     * which gives nobody the sight back.
+     * Updates the set of blind nodes and logs each once: this node always, other nodes only on the leader. A node stays
+     * blind until it sees a member up. A second blind observer removes the majority to compare with, which must not
+     * clear the first.
      */
     static void look(StepContext step) {
         NodeState state = step.state();
@@ -49,7 +49,7 @@ final class BlindObservers {
         }
         find(state, step.now).forEach((node, found) -> {
             if (spokenOf(step, node) && blind.putIfAbsent(node, found) == null) {
-                step.say(Severity.WARNING, "blind-observer", "observer is blind: %s", found.text());
+                step.say(Severity.WARNING, "blind-observer", "blind observer: %s", found.text());
                 step.news = true;
             }
         });
@@ -75,13 +75,13 @@ final class BlindObservers {
                                 && seen.age().compareTo(Verdicts.freshFor(pool.monitor())) <= 0)
                         .forEach(seen -> seers.add(seen.observer())));
         if (seers.contains(node)) {
-            step.say(Severity.INFO, "blind-observer-sees", "observer sees again: %s", node);
+            step.say(Severity.INFO, "blind-observer-sees", "node %s reaches members again", node);
             step.news = true;
         } else if (seers.isEmpty()) {
             step.say(
                     Severity.INFO,
                     "blind-observer-confirmed",
-                    "observer is not alone: nobody sees a member of pool %s up any more, as %s does",
+                    "no node sees a member of pool %s up any more, which confirms the observations of node %s",
                     pool.name(),
                     node);
             step.news = true;
@@ -89,7 +89,7 @@ final class BlindObservers {
         return !seers.isEmpty() && !seers.contains(node);
     }
 
-    /** Returns the nodes that are blind, as far as this node has heard. */
+    /** Returns the nodes that are blind according to the latest observations. */
     private static SortedMap<NodeId, BlindObserver> find(NodeState state, MonotonicTime now) {
         SortedMap<NodeId, BlindObserver> blind = new TreeMap<>();
         SortedMap<Integer, SortedSet<NodeId>> candidates = candidates(state);
@@ -108,14 +108,14 @@ final class BlindObservers {
                                 node,
                                 new BlindObserver(
                                         pool.id(),
-                                        "%s sees all %d members of pool %s down that a majority sees up"
+                                        "node %s cannot reach any of the %d members of pool %s that a majority sees up"
                                                 .formatted(node, up.size(), pool.name()))));
             }
         });
         return blind;
     }
 
-    /** Returns what was seen of each member of the pool that a majority sees up; nothing if these are too few. */
+    /** Returns the observations of each member that a majority sees up; empty if there are too few such members. */
     private static List<List<Observation>> seenUp(NodeState state, Pool pool, Observations observations) {
         List<Member> members = state.cluster().model().presentMembersOf(pool.id());
         List<List<Observation>> up = members.stream()
@@ -125,7 +125,7 @@ final class BlindObservers {
         return up.size() >= MEMBERS_MIN || up.size() == members.size() ? up : List.of();
     }
 
-    /** Returns by pool the nodes that see members of it down and none up. Almost always nobody does. */
+    /** Returns, by pool, the nodes that see some members down and none up. The result is almost always empty. */
     private static SortedMap<Integer, SortedSet<NodeId>> candidates(NodeState state) {
         SortedMap<Integer, SortedSet<NodeId>> candidates = new TreeMap<>();
         boolean seesDown = state.probes().values().stream()

@@ -31,9 +31,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Probes the members from this node's own addresses. */
+/** Schedules health probes of the members, sent from this node's local addresses. */
 public final class MemberProbing {
-    /** A pool without members is looked at when it gets some. */
+    /** A pool without members is rescheduled as soon as it gains one. */
     private static final Duration IDLE = Duration.ofHours(1);
 
     private MemberProbing() {}
@@ -47,7 +47,10 @@ public final class MemberProbing {
         }
     }
 
-    /** It says nothing of the member: the next one follows in the rhythm. */
+    /**
+     * Discards a probe that failed locally. It gives no evidence about the member, and the next probe follows on
+     * schedule.
+     */
     public static void probeNotMade(StepContext step, int memberId, long number, String trouble) {
         NetworkPolling.cannotAsk(step, trouble);
         MemberProbe probe = step.probes.get(memberId);
@@ -56,7 +59,7 @@ public final class MemberProbing {
         }
     }
 
-    /** After a pause: an answer that came too late, or not at all, may have come while nobody listened. */
+    /** Discards the probes in flight after a pause: a response may have arrived while the process was not running. */
     public static void woken(StepContext step) {
         Model model = step.log.cluster().model();
         for (int id : model.members().keySet()) {
@@ -67,7 +70,7 @@ public final class MemberProbing {
         }
     }
 
-    /** Counts, in the order of their start, the results that nothing earlier is waited for. */
+    /** Counts the results that no longer wait for an earlier probe, in start order. */
     private static MemberProbe settled(StepContext step, int memberId, MemberProbe probe, HealthMonitor monitor) {
         MemberProbe after = probe;
         while (after.queue().settled(step.now, monitor)) {
@@ -92,7 +95,7 @@ public final class MemberProbing {
             say(step, "member-health", memberId, word(before.health()), word(after.health()), after.detail());
         } else if (after.suspicion() != before.suspicion()) {
             step.news = true;
-            // What a flapping member does is counted by its observations; it is not told each time.
+            // Rate-limits the log line for a flapping member. Its observations still show every change.
             if (begins && before.recheck().allowance().permits(step.now, monitor.interval(), monitor.fall())) {
                 say(step, "member-suspect", memberId, word(before.health()), "SUSPECT", after.detail());
             }
@@ -109,7 +112,7 @@ public final class MemberProbing {
         step.say(
                 Severity.INFO,
                 code,
-                "member health seen here member=%s address=%s from=%s to=%s detail=\"%s\"",
+                "local health check changed member=%s address=%s from=%s to=%s detail=\"%s\"",
                 member == null ? memberId : member.name(),
                 member == null ? "" : member.key(),
                 from,
@@ -129,7 +132,7 @@ public final class MemberProbing {
         step.agenda = new ProbeAgenda(model, step.probes, wakes);
     }
 
-    /** Returns the pools whose probes have to be looked at now. */
+    /** Returns the pools whose probes need scheduling now. */
     private static SortedSet<Integer> poolsDue(StepContext step) {
         Model before = step.agenda.model();
         Model now = step.log.cluster().model();
@@ -164,14 +167,14 @@ public final class MemberProbing {
         }
     }
 
-    /** Looks at all members of a pool, and returns when to look again at the latest. */
+    /** Schedules the probes of all members of a pool, and returns the next deadline. */
     private static MonotonicTime due(StepContext step, Pool pool) {
         MonotonicTime wake = step.now.plus(IDLE);
         for (Member member : step.log.cluster().model().membersOf(pool.id())) {
             if (!member.retired()) {
                 due(step, member, pool.monitor());
                 MemberProbe probe = step.probes.get(member.id());
-                // Without an address to probe from there is none: it is looked for at every step.
+                // A member has no probe state until there is a source address, so every step retries.
                 MonotonicTime next = probe == null ? step.now : ProbeAgenda.wake(probe, pool, step.now);
                 wake = wake.reached(next) ? next : wake;
             }
@@ -187,7 +190,7 @@ public final class MemberProbing {
             probe = probe.withRecheck(probe.recheck().forgotten());
         }
         boolean fast = probe.failing() || (doubted && probe.recheck().bought() > 0 && probe.up());
-        // A probe that times out must not slow the fast rhythm.
+        // A probe that times out must not delay the fast probes.
         int inFlightMax = fast ? inFlightMax(monitor) : 1;
         boolean spaced = step.now.reached(probe.recheck().next());
         boolean normal = probe.due(step.now, inFlightMax) && (spaced || !fast);
@@ -208,7 +211,7 @@ public final class MemberProbing {
         }
     }
 
-    /** Makes a probe beyond the normal rhythm, if this node has not made too many of all members. */
+    /** Starts an extra probe, unless the node-wide budget for extra probes is exhausted. */
     private static void recheck(StepContext step, Member member, HealthMonitor monitor, MemberProbe probe) {
         Optional<IpAddress> source = source(step, member);
         if (source.isEmpty()) {
@@ -229,19 +232,19 @@ public final class MemberProbing {
                 new ProbeTarget(member.id(), started.queue().lastNumber(), member.key(), monitor, source)));
     }
 
-    /** Returns how many probes of the fast rhythm may overlap: as many as fit into a timeout, and one. */
+    /** Returns the limit on overlapping fast probes: the number that fits into one timeout, plus one. */
     private static int inFlightMax(HealthMonitor monitor) {
         long fast = monitor.fastInterval().toNanos();
         return Math.toIntExact((monitor.timeout().toNanos() + fast - 1) / fast) + 1;
     }
 
     /**
-     * Returns the address to probe from; empty while the switch does not carry this node's own traffic there. A probe
-     * through an empty switch says nothing of the member: after a restart of everything, every node would call every
+     * Returns the source address for a probe; empty while the switch does not forward this node's local traffic on the
+     * segment. A probe through an empty switch gives no evidence: after a full restart every node would report every
      * member down.
      */
     private static Optional<IpAddress> source(StepContext step, Member member) {
-        // Hundreds of probes may start in one step, from the same few addresses.
+        // Cached per step: hundreds of probes may start from the same few addresses.
         return step.sources.computeIfAbsent(
                 new StepContext.Way(member.segmentId(), member.key().address().family()), _ -> find(step, member));
     }

@@ -30,14 +30,15 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * Finds out whether this node should be sent traffic: not while it cannot do what is committed. It only wishes; the leader
- * grants, so that never all nodes leave, and the node acts on what is committed.
+ * Decides whether this node is fit to receive traffic, which requires it to forward as committed. The node only
+ * requests a change. The leader grants it, so that the nodes never all leave, and the node acts on the committed
+ * result.
  *
- * <p>A contradiction must last: a member that has just come up is seen by one node up to an interval later than by another.
+ * <p>A fault must persist before it counts: one node may see a recovered member up to one interval later than another.
  */
 public final class ServiceReadiness {
     private static final Duration PERIOD = Duration.ofMillis(200);
-    /** A look is at all members: of thousands it must not take the processor from what is new. Far less than the patience. */
+    /** A check scans all members, so large clusters run it less often. The period stays far below the grace period. */
     private static final Duration PERIOD_A_THOUSAND = Duration.ofMillis(100);
 
     private static final Duration PATIENCE_MIN = Duration.ofSeconds(3);
@@ -64,7 +65,7 @@ public final class ServiceReadiness {
             step.service = step.service.returned(false);
         }
         if (!in && step.service.wantsOut().isEmpty() && !step.service.returning()) {
-            // An earlier life of this node left: the rounds that bring it back are counted anew.
+            // The previous process of this node left service, so the recovery period starts again.
             step.service =
                     step.service.leaving(step.log.cluster().outOfService().getOrDefault(step.settings.self(), ""));
         }
@@ -84,14 +85,17 @@ public final class ServiceReadiness {
         boolean lasts = good.filter(since -> step.now.since(since).compareTo(goodRounds(step)) >= 0)
                 .isPresent();
         if (lasts && !step.service.wantsOut().isEmpty()) {
-            step.say(Severity.INFO, "service-wish", "wants to serve again: sees what is committed");
+            step.say(
+                    Severity.INFO,
+                    "service-wish",
+                    "requesting return to service: local checks match the committed state");
             step.service = step.service.returned(!in);
             step.news = true;
         }
     }
 
     private static void leave(StepContext step, String reason) {
-        step.say(Severity.WARNING, "service-wish", "wants to leave service reason=\"%s\"", reason);
+        step.say(Severity.WARNING, "service-wish", "requesting to leave service reason=\"%s\"", reason);
         step.service = step.service.leaving(reason);
         step.news = true;
     }
@@ -104,7 +108,7 @@ public final class ServiceReadiness {
         return longest.compareTo(PATIENCE_MIN) > 0 ? longest : PATIENCE_MIN;
     }
 
-    /** A node returns after as many good rounds as make a member up. */
+    /** Returns the time for which a node must be healthy before it returns: the longest rise period of any pool. */
     private static Duration goodRounds(StepContext step) {
         return monitors(step).stream()
                 .map(monitor -> monitor.interval().multipliedBy(monitor.rise()))
@@ -118,7 +122,7 @@ public final class ServiceReadiness {
                 .toList();
     }
 
-    /** Returns what this node cannot do of what is committed, if it knows something. */
+    /** Returns a reason why this node cannot forward as committed; empty if none is known. */
     private static Optional<String> contradiction(StepContext step) {
         NodeState state = step.state();
         Optional<String> differs = HashFingerprint.contradiction(state);
@@ -126,7 +130,7 @@ public final class ServiceReadiness {
             return differs;
         }
         if (withoutRouter(step)) {
-            return Optional.of("no router answers on " + step.settings.uplink().interfaceName());
+            return Optional.of("no router responds on " + step.settings.uplink().interfaceName());
         }
         for (Pool pool : step.log.cluster().model().pools().values()) {
             Optional<PoolGeneration> generation = step.log.cluster().generation(pool.id());
@@ -144,7 +148,7 @@ public final class ServiceReadiness {
         return Optional.empty();
     }
 
-    /** Clients' packets come by other nodes then, but members still send a part of their replies to this one. */
+    /** Client packets then arrive through other nodes, but members still send some replies to this one. */
     private static boolean withoutRouter(StepContext step) {
         return step.settings.nextHops().values().stream()
                 .map(router -> step.neighbours
@@ -153,7 +157,7 @@ public final class ServiceReadiness {
                 .allMatch(router -> router != null && router.fellSilent());
     }
 
-    /** In panic members take traffic though they are seen down: that contradicts nothing. */
+    /** In panic mode members receive traffic although they are down, which is not a fault of this node. */
     private static boolean chosenByHealth(PoolGeneration generation) {
         return generation.cause() != GenerationCause.PANIC;
     }
@@ -169,7 +173,7 @@ public final class ServiceReadiness {
             return Optional.empty();
         }
         String shown = String.join(", ", down.subList(0, Math.min(SHOWN_MAX, down.size())));
-        return Optional.of("sees %d of %d members of pool %s down that are committed as eligible: %s%s"
+        return Optional.of("cannot reach %d of the %d eligible members of pool %s: %s%s"
                 .formatted(down.size(), eligible.size(), pool.name(), shown, down.size() > SHOWN_MAX ? ", ..." : ""));
     }
 
@@ -186,8 +190,8 @@ public final class ServiceReadiness {
     }
 
     /**
-     * Returns true if a majority sees a member down and nobody sees it up. If it takes traffic all the same a guard keeps it,
-     * as after a slip in its health check: no node sees it better than this one.
+     * Returns true if a majority sees the member down and no voter sees it up. If it is still eligible, a guard retains
+     * it, for example after a mistake in its health check, and no other node reaches it either.
      */
     private static boolean allAgree(StepContext step, Pool pool, TableMember member) {
         SortedSet<NodeId> voters = step.settings.voters();
@@ -197,7 +201,7 @@ public final class ServiceReadiness {
         return verdict instanceof Verdict.Down && !Verdicts.disputed(votes, verdict);
     }
 
-    /** An operator's word is no news of this node's cable. */
+    /** A member that an operator holds up gives no evidence about this node's link. */
     private static boolean heldUp(StepContext step, TableMember member) {
         return step.log.cluster().held(member.id()).equals(Optional.of(Health.UP));
     }
@@ -218,7 +222,10 @@ public final class ServiceReadiness {
                 : Optional.empty();
     }
 
-    /** Returns true if this node itself sees every eligible member up that anybody does: only that makes a round a good one. */
+    /**
+     * Returns true if this node sees every eligible member up that any node sees up. Only then does the recovery period
+     * run.
+     */
     private static boolean seesAll(StepContext step) {
         return step.log.cluster().model().pools().values().stream()
                 .allMatch(pool -> step.log.cluster().generation(pool.id()).stream()

@@ -19,19 +19,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Listens to what other nodes doubt: a new doubt about a member that is up here buys {@code fall} quick looks at it, so
- * that the phases of all observers add up to one fast detector.
+ * Reacts to the suspicions of other nodes. A new suspicion about a member that is up here grants {@code fall} fast
+ * probes, so the staggered probes of all observers act as one fast failure detector.
  *
- * <p>An observer that lies or a member that flaps cannot multiply probes: one observer's doubt pays once per interval, and
- * a member's {@link MemberRecheck#allowance} bounds all of them together.
+ * <p>A faulty observer or a flapping member cannot multiply probes: each observer grants probes at most once per
+ * interval, and the member's {@link MemberRecheck#allowance} bounds the total.
  */
 public final class SuspicionHandling {
     private SuspicionHandling() {}
 
     /**
-     * Takes in what another node doubts now.
+     * Records the current suspicions of another node.
      *
-     * @param suspects observations of the members that the observer doubts, ages as of now
+     * @param suspects the observer's observations of the members that it suspects, with current ages
      */
     public static void heard(StepContext step, NodeId observer, List<Observation> suspects) {
         if (suspects.isEmpty() && step.suspicions.isEmpty()) {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says when the routes of a node in maintenance go: as soon as the others know what to do with its connections. Where slots have
- * just moved the leader has them told first.
+ * Schedules the route withdrawal of a node in maintenance for the moment when the other nodes can take over its
+ * connections. If slots moved recently, the leader first completes the learning phase of the handover.
  */
 public final class TrafficExit {
     private static final Duration OTHERS_READY_MAX = Duration.ofSeconds(5);

@@ -1,4 +1,4 @@
-/** Probes members, and finds out whether this node should be sent traffic. */
+/** Probes members and decides whether this node is fit to receive traffic. */
 @NullMarked
 package io.quorumlb.node.core.health;
 

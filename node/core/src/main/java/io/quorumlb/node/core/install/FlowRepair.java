@@ -14,25 +14,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts right what others have done to our flows: at once when it is rare, slower when somebody fights us, so that two
- * controllers cannot keep a switch busy, and says so.
+ * Repairs flows that another program changed. Rare changes are repaired at once. Repeated changes are reported and
+ * rate-limited, so that two competing controllers cannot overload the switch.
  */
 public final class FlowRepair {
-    /** Many changes in a row are one reading. */
+    /** Coalesces a burst of changes into one flow dump. */
     private static final Duration BETWEEN_READINGS = Duration.ofMillis(200);
 
     private static final Duration BETWEEN_READINGS_IN_A_FIGHT = Duration.ofSeconds(1);
 
     private FlowRepair() {}
 
-    /** Somebody else has changed flows: the switch is read soon, not at the next audit. */
+    /** Schedules a flow dump ahead of the next audit, because another program changed flows. */
     public static void touched(StepContext step) {
         if (step.datapath.snapshot().isEmpty()) {
             return;
         }
         Duration pause =
                 step.datapath.repairs().contested().isPresent() ? BETWEEN_READINGS_IN_A_FIGHT : BETWEEN_READINGS;
-        // A reading that is under way may have passed the flow already.
+        // A dump in progress may already have passed the changed flow.
         MonotonicTime last =
                 step.datapath.phase() == Phase.IDLE ? step.datapath.reading().at() : step.now;
         MonotonicTime at = last.plus(pause);
@@ -40,9 +40,9 @@ public final class FlowRepair {
     }
 
     /**
-     * Counts and tells the difference if somebody else made it.
+     * Counts and logs the difference if another program caused it.
      *
-     * @return false if that was put right so often that it has to wait
+     * @return false if the repair is rate-limited and must wait
      */
     static boolean putRight(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent, FlowDelta delta) {
         if (!step.datapath.comparison().held().equals(Optional.of(intent))) {
@@ -60,7 +60,7 @@ public final class FlowRepair {
             step.say(
                     Severity.WARNING,
                     "flows-repaired",
-                    "somebody changed our flows: repairs %d: %s",
+                    "another program changed quorumlb flows; repairing %d: %s",
                     found.size(),
                     RepairState.shown(found));
             step.datapath
@@ -69,7 +69,7 @@ public final class FlowRepair {
                     .ifPresent(flow -> step.say(
                             Severity.WARNING,
                             "switch-contested",
-                            "somebody keeps changing our flows: repairs are made every %d ms from now on flow=\"%s\"",
+                            "another program keeps changing quorumlb flows; limiting repairs to one every %d ms flow=\"%s\"",
                             RepairState.ONE_PER.toMillis(),
                             flow));
         }
@@ -82,7 +82,7 @@ public final class FlowRepair {
             step.say(
                     Severity.INFO,
                     "switch-contest-over",
-                    "nobody has changed our flows for a while repaired=%d",
+                    "external flow changes have stopped repaired=%d",
                     step.datapath.repairs().counts().total());
             step.news = true;
         }

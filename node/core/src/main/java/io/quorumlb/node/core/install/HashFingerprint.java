@@ -29,15 +29,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Makes sure that this node's switch gives every connection the slot that the others' give it. Equal tables do not prove
- * that: how a switch hashes depends on how it was built.
+ * Verifies that this node's switch hashes every connection to the same slot as the other switches. Equal tables do not
+ * guarantee this, because the hash depends on the Open vSwitch build.
  *
- * <p>A node installs nothing before its first fingerprint is known and that of the majority, or nobody has objected for a
- * while; until then the switch forwards by what was found in it. One whose fingerprint is later found to differ leaves
+ * <p>A node installs nothing until its first fingerprint matches the majority's, or a grace period passes without a
+ * mismatch. Until then the switch forwards with its existing flows. A node whose fingerprint differs later leaves
  * service.
  */
 public final class HashFingerprint {
-    /** Longer than the others take to report. */
+    /** Longer than the other nodes need to report their fingerprints. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private static final Duration GIVEN_UP = Duration.ofSeconds(30);
@@ -59,7 +59,7 @@ public final class HashFingerprint {
             step.say(
                     Severity.INFO,
                     "fingerprint-taken",
-                    "slot functions of the switch table=%s datapath=%s%s",
+                    "hash fingerprint taken table=%s datapath=%s%s",
                     fingerprint.table(),
                     fingerprint.datapath().map(Digest::toString).orElse("none"),
                     fingerprint.trouble().isEmpty() ? "" : " reason=\"" + fingerprint.trouble() + "\"");
@@ -73,7 +73,7 @@ public final class HashFingerprint {
             return;
         }
         if (!step.fingerprint.trouble().equals(reason)) {
-            step.say(Severity.WARNING, "fingerprint-failed", "cannot take the fingerprint reason=\"%s\"", reason);
+            step.say(Severity.WARNING, "fingerprint-failed", "cannot take the hash fingerprint reason=\"%s\"", reason);
             step.news = true;
         }
         step.fingerprint = step.fingerprint.failed(reason, step.now.plus(RETRY));
@@ -115,10 +115,7 @@ public final class HashFingerprint {
             if (differs.isPresent()) {
                 step.say(Severity.WARNING, "fingerprint-differs", "%s", trouble);
             } else {
-                step.say(
-                        Severity.INFO,
-                        "fingerprint-agrees",
-                        "the slot functions of the switch are those of the others");
+                step.say(Severity.INFO, "fingerprint-agrees", "the hash fingerprint matches the other nodes again");
             }
             step.news = true;
         }
@@ -132,18 +129,23 @@ public final class HashFingerprint {
                 .isPresent();
     }
 
-    /** Returns what is wrong with this node's slot function, if something is known to be. */
+    /**
+     * Returns a description of the mismatch between this switch and the committed slot function or the majority; empty
+     * if none is known.
+     */
     public static Optional<String> contradiction(NodeState state) {
         SlotFunction function = state.cluster().slotFunction();
         return state.fingerprint().known().flatMap(own -> {
             if (!own.has(function)) {
-                return Optional.of("fingerprint-differs: slot function %s is committed, this switch has none: %s"
-                        .formatted(function, own.trouble()));
+                return Optional.of(
+                        "fingerprint-differs: this switch does not support the committed slot function %s: %s"
+                                .formatted(function, own.trouble()));
             }
             return majority(state, function)
                     .filter(many -> !many.agrees(own, function))
-                    .map(many -> "fingerprint-differs: slot function %s gives %s here and %s on most nodes"
-                            .formatted(function, digest(own, function), digest(many, function)));
+                    .map(many ->
+                            "fingerprint-differs: slot function %s has fingerprint %s on this node and %s on the majority"
+                                    .formatted(function, digest(own, function), digest(many, function)));
         });
     }
 
@@ -151,7 +153,7 @@ public final class HashFingerprint {
         return fingerprint.of(function).orElseThrow();
     }
 
-    /** Returns the fingerprint that a majority of all voters has under the slot function, as far as was heard. */
+    /** Returns the fingerprint that a majority of all voters reports for the slot function. */
     static Optional<Fingerprint> majority(NodeState state, SlotFunction function) {
         SortedMap<NodeId, Fingerprint> voting = of(state, function);
         voting.keySet().retainAll(state.settings().voters());
@@ -164,7 +166,7 @@ public final class HashFingerprint {
                 .findFirst();
     }
 
-    /** Returns each voter's fingerprint, as far as it was heard and its switch can do the slot function. */
+    /** Returns the reported fingerprint of each node whose switch supports the slot function. */
     static SortedMap<NodeId, Fingerprint> of(NodeState state, SlotFunction function) {
         SortedMap<NodeId, Fingerprint> fingerprints = new TreeMap<>();
         for (NodeId node : state.settings().nodes()) {
@@ -181,29 +183,32 @@ public final class HashFingerprint {
                         .flatMap(report -> report.datapath().fingerprint());
     }
 
-    /** Returns true if every voter has said what its switch can. */
+    /** Returns true if every node has reported a fingerprint. */
     public static boolean allKnown(NodeState state) {
         return of(state, SlotFunction.MULTIPATH).size()
                 == state.settings().nodes().size();
     }
 
-    /** Returns why the cluster must not go over to a slot function now; empty if every voter has proven the same. */
+    /**
+     * Returns the reason why the cluster cannot switch to the slot function now; empty if all nodes verified the same
+     * fingerprint.
+     */
     public static Optional<String> obstacle(NodeState state, SlotFunction function, MonotonicTime now) {
         SortedMap<NodeId, Fingerprint> fingerprints = of(state, function);
         for (NodeId node : state.settings().nodes()) {
             if (!ClusterViews.view(state, node, now).reachable()) {
-                return Optional.of("node %s is not reachable: what its switch gives is not known".formatted(node));
+                return Optional.of("node %s is unreachable, so its hash fingerprint is unknown".formatted(node));
             }
             if (!fingerprints.containsKey(node)) {
                 return Optional.of(
-                        "node %s has not proven slot function %s%s".formatted(node, function, trouble(state, node)));
+                        "node %s has not verified slot function %s%s".formatted(node, function, trouble(state, node)));
             }
         }
         Fingerprint first = fingerprints.firstEntry().getValue();
         return fingerprints.entrySet().stream()
                 .filter(entry -> !entry.getValue().agrees(first, function))
                 .findFirst()
-                .map(entry -> "slot function %s gives %s on node %s and %s on node %s"
+                .map(entry -> "slot function %s has fingerprint %s on node %s but %s on node %s"
                         .formatted(
                                 function,
                                 digest(entry.getValue(), function),
@@ -220,7 +225,7 @@ public final class HashFingerprint {
                 .orElse("");
     }
 
-    /** Puts what the fingerprint needs into the switch and leaves all else there as it is. */
+    /** Installs the flows and the group that fingerprinting needs, and leaves all other flows unchanged. */
     static void prepare(StepContext step, SwitchSnapshot snapshot) {
         if (isPrepared(snapshot) || !step.now.reached(step.fingerprint.tryAt())) {
             return;

@@ -18,18 +18,18 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/** What the switch's slot flows amount to: the digest of each set of slots, read as what the pool forwards by. */
+/** Computes the digest of each slot set from the flows read back from the switch. */
 final class InstalledDigests {
     private InstalledDigests() {}
 
-    /** Returns what the switch's slot flows amount to if only those of some pools have changed. */
+    /** Returns the digests after the flows of only the given pools changed. */
     static SortedMap<Integer, Digest> changed(StepContext step, SwitchSnapshot snapshot, SortedSet<Integer> pools) {
         return pools.isEmpty()
                 ? step.datapath.reading().installed()
                 : of(step, ReadBack.flowsOf(snapshot, pools), pools);
     }
 
-    /** Returns the digests with those of some pools taken from their flows. */
+    /** Returns the known digests, with those of the given pools recomputed from the flows. */
     static SortedMap<Integer, Digest> of(StepContext step, FlowMap<Flow> flows, SortedSet<Integer> pools) {
         SortedMap<Integer, PoolDefinition> definitions = definitions(step);
         SortedMap<Integer, Digest> digests =
@@ -40,7 +40,7 @@ final class InstalledDigests {
         return digests;
     }
 
-    /** Returns what the switch's own slot flows amount to, by set of slots. */
+    /** Returns the digests of all slot flows in the switch, by slot set. */
     static SortedMap<Integer, Digest> of(StepContext step, SwitchSnapshot snapshot) {
         return digests(snapshot.flows(), definitions(step));
     }
@@ -52,7 +52,7 @@ final class InstalledDigests {
         return digests;
     }
 
-    /** Returns what the sets of slots should be built from, by the number of the set. */
+    /** Returns the expected table definitions, by slot set. */
     static SortedMap<Integer, PoolDefinition> definitions(StepContext step) {
         SortedMap<Integer, PoolDefinition> definitions = new TreeMap<>();
         for (Pool pool : step.log.cluster().model().pools().values()) {
@@ -64,7 +64,7 @@ final class InstalledDigests {
         return definitions;
     }
 
-    /** Returns what the pool's flows are read as: what it forwards by, else what is committed. */
+    /** Returns the definition used to interpret the pool's flows: the served table's, otherwise the committed one. */
     private static PoolDefinition definition(StepContext step, Pool pool) {
         return Optional.ofNullable(step.datapath.serving().get(pool.id()))
                 .map(served -> served.table().definition())

@@ -16,18 +16,23 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Audits a large switch by parts. A reading of all of it takes a second or more, in which no change can be made: it remains for
- * flows of others, which no part holds and of which the flow monitor tells.
+ * Audits a large switch incrementally. A full flow dump takes a second or more and blocks changes meanwhile. Full dumps
+ * still run occasionally to find foreign flows, which belong to no part and which the flow monitor also reports.
  */
 final class SwitchAudit {
-    /** Flows from which on a switch is large: all of them are read in some tenths of a second. */
+    /**
+     * The flow count from which a switch counts as large. A full dump of this size takes a few hundred milliseconds.
+     */
     private static final int FLOWS_MIN = 20_000;
 
     private static final Duration WHOLE_PERIOD = Duration.ofMinutes(5);
 
     private SwitchAudit() {}
 
-    /** Returns whether an audit by parts says as much as one of all: what it held is known, and all was read lately. */
+    /**
+     * Returns true if an incremental audit is sufficient: the switch's contents are known and the last full dump is
+     * recent.
+     */
     static boolean serves(StepContext step, SwitchSnapshot snapshot) {
         SwitchComparison comparison = step.datapath.comparison();
         return snapshot.own().size() >= FLOWS_MIN
@@ -45,9 +50,9 @@ final class SwitchAudit {
     }
 
     /**
-     * Asks for the next part if it is time.
+     * Requests the next part when it is due.
      *
-     * @param audit whether it is time for an audit
+     * @param audit true if a new audit is due
      */
     static void due(StepContext step, SwitchSnapshot snapshot, boolean audit) {
         Optional<AuditPart> sweep = step.datapath.reading().sweep();
@@ -63,7 +68,10 @@ final class SwitchAudit {
         });
     }
 
-    /** Returns the first pool of each block in which there is a flow, or should be; 0 stands for what is of no pool. */
+    /**
+     * Returns the first pool ID of each block that has or should have flows. Block 0 includes the flows that belong to
+     * no pool.
+     */
     private static SortedSet<Integer> blocks(StepContext step, SwitchSnapshot snapshot) {
         SortedSet<Integer> blocks = new TreeSet<>();
         blocks.add(0);
@@ -78,7 +86,10 @@ final class SwitchAudit {
         return pool - pool % Cookie.POOL_BLOCK;
     }
 
-    /** A part was read. Returns false if all has to be read: it tells so, or what was known of the rest is void meanwhile. */
+    /**
+     * Processes the dump of one part. Returns false if a full dump is needed, because the part shows a wider change or
+     * the knowledge of the other flows was invalidated.
+     */
     static boolean read(
             StepContext step, SwitchSnapshot before, SortedSet<Integer> pools, SwitchSnapshot part, long flowModsSent) {
         if (step.datapath.reading().sweep().isEmpty() || !standing(step)) {

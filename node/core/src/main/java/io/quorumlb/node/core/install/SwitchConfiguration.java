@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Looks at how the switch is configured: says once what is wrong and once that it is right again. Changes nothing. */
+/**
+ * Checks the switch's OVSDB configuration, and logs each problem once when it appears and once when it is resolved.
+ * Changes nothing.
+ */
 public final class SwitchConfiguration {
     private static final String SECURE = "secure";
 
@@ -30,12 +33,12 @@ public final class SwitchConfiguration {
         }
         for (SwitchProblem problem : before.problems()) {
             if (problems.stream().noneMatch(still -> still.code().equals(problem.code()))) {
-                step.say(Severity.INFO, problem.code(), "no longer: %s", problem.sentence());
+                step.say(Severity.INFO, problem.code(), "resolved: %s", problem.sentence());
                 step.news = true;
             }
         }
         if (!before.failure().isEmpty()) {
-            step.say(Severity.INFO, "database-read", "the switch's database can be read again");
+            step.say(Severity.INFO, "database-read", "OVSDB is reachable again");
             step.news = true;
         }
     }
@@ -54,7 +57,7 @@ public final class SwitchConfiguration {
                 SwitchSetup.datapath(database));
         step.news = true;
         if (!old.isEmpty()) {
-            // Another program holds the flows now: nothing that was learnt of the old one is known of it.
+            // A different Open vSwitch process holds the flows now, so all knowledge of the old one is invalid.
             TableInstallation.forget(step);
         }
     }
@@ -62,7 +65,7 @@ public final class SwitchConfiguration {
     public static void failed(StepContext step, String reason) {
         SwitchSetup before = step.datapath.setup();
         if (!before.failure().equals(reason)) {
-            step.say(Severity.WARNING, "database-failed", "the switch's database cannot be read reason=\"%s\"", reason);
+            step.say(Severity.WARNING, "database-failed", "cannot read OVSDB reason=\"%s\"", reason);
             step.datapath = step.datapath.withSetup(new SwitchSetup(before.database(), reason, before.problems()));
             step.news = true;
         }
@@ -70,17 +73,15 @@ public final class SwitchConfiguration {
 
     private static List<SwitchProblem> problems(NodeSettings settings, SwitchDatabase database) {
         if (database.bridge().isEmpty()) {
-            return List.of(new SwitchProblem(
-                    "bridge-missing",
-                    "the switch's database does not have the bridge that this node is configured for"));
+            return List.of(new SwitchProblem("bridge-missing", "the configured bridge does not exist in OVSDB"));
         }
         List<SwitchProblem> problems = new ArrayList<>();
         SwitchDatabase.Bridge bridge = database.bridge().get();
         if (!bridge.failMode().equals(SECURE)) {
             problems.add(new SwitchProblem(
                     "fail-mode",
-                    ("bridge %s: fail_mode must be secure, is %s: without our flows it would forward like a hub. Setting it"
-                                    + " empties the bridge once: while the node is out of traffic, ovs-vsctl set-fail-mode %s"
+                    ("bridge %s: fail_mode must be secure but is %s; without quorumlb's flows the bridge would forward like a hub. Changing it"
+                                    + " clears all flows once, so take the node out of traffic and run: ovs-vsctl set-fail-mode %s"
                                     + " secure")
                             .formatted(
                                     bridge.name(),
@@ -90,8 +91,8 @@ public final class SwitchConfiguration {
         if (!bridge.controllers().isEmpty()) {
             problems.add(new SwitchProblem(
                     "second-controller",
-                    ("bridge %s is configured for the controller %s, which may change our flows. Taking it away empties the"
-                                    + " bridge once: while the node is out of traffic, ovs-vsctl del-controller %s")
+                    ("bridge %s has the OpenFlow controller %s configured, which may change quorumlb's flows. Removing it clears all"
+                                    + " flows once, so take the node out of traffic and run: ovs-vsctl del-controller %s")
                             .formatted(bridge.name(), String.join(" ", bridge.controllers()), bridge.name())));
         }
         Stream.concat(Stream.of(settings.uplink()), settings.segments().values().stream())
@@ -101,7 +102,7 @@ public final class SwitchConfiguration {
         return problems;
     }
 
-    /** A port that is not there at all is told from the switch itself, which knows first. */
+    /** A missing port is not reported here: the OpenFlow connection detects it first. */
     private static Optional<SwitchProblem> port(String name, SwitchDatabase database) {
         SwitchDatabase.Port port = database.ports().get(name);
         if (port == null) {
@@ -109,7 +110,7 @@ public final class SwitchConfiguration {
         }
         if (!port.error().isEmpty()) {
             return Optional.of(new SwitchProblem(
-                    "port-failed", "the switch could not make port %s: %s".formatted(name, port.error())));
+                    "port-failed", "Open vSwitch could not create port %s: %s".formatted(name, port.error())));
         }
         return port.linkState().equals("down")
                 ? Optional.of(new SwitchProblem("port-down", "the link of port %s is down".formatted(name)))

@@ -6,12 +6,12 @@ import io.quorumlb.node.core.state.dataplane.SwitchOutage;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 
-/** Follows a switch that goes away and comes back, and says how long it did not forward. */
+/** Tracks switch outages and logs how long forwarding was interrupted. */
 final class SwitchOutages {
     private SwitchOutages() {}
 
     static void gone(StepContext step) {
-        // A switch that was never read is not gone: the node has only just started.
+        // A switch that was never read has no outage: the node has just started.
         if (step.datapath.snapshot().isPresent()) {
             step.datapath = step.datapath.withOutage(step.datapath.outage().gone(step.now));
         }
@@ -24,19 +24,22 @@ final class SwitchOutages {
             step.say(
                     Severity.WARNING,
                     "switch-restarted",
-                    "switch has restarted and has lost our flows: they are installed anew gone_ms=%d",
+                    "Open vSwitch restarted and lost its flows; reinstalling them gone_ms=%d",
                     step.now.since(outage.goneSince().get()).toMillis());
             step.news = true;
         }
     }
 
-    /** A change that was under way may have reached the new switch; the fingerprint's flows are in every one that was filled. */
+    /**
+     * Checks the fingerprint flows, which every programmed switch has. Other flows are no evidence: a change in flight
+     * may have reached the new switch.
+     */
     private static boolean isNew(SwitchSnapshot snapshot) {
         return SlotFunctions.fingerprint().stream()
                 .noneMatch(flow -> snapshot.own().containsKey(flow.key()));
     }
 
-    /** The switch is proven to hold what it should. */
+    /** Ends the outage once the switch is verified to hold the desired flows. */
     static void over(StepContext step) {
         SwitchOutage outage = step.datapath.outage();
         outage.goneSince().ifPresent(since -> {
@@ -45,8 +48,8 @@ final class SwitchOutages {
                     Severity.INFO,
                     "switch-back",
                     outage.empty()
-                            ? "switch forwards again as committed, proven down_ms=%d"
-                            : "switch is back and has kept its flows, proven gone_ms=%d",
+                            ? "switch is forwarding again and its flows are verified down_ms=%d"
+                            : "switch is reachable again and kept its flows, verified gone_ms=%d",
                     step.now.since(since).toMillis());
             step.news = true;
         });

@@ -27,28 +27,32 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Brings the switch to what is committed and proves it: read back, compare, change only the difference, read back.
+ * Reconciles the switch with the committed state: dumps the flows, compares them, sends only the difference, and
+ * verifies the result with another dump.
  *
- * <p>Nothing is changed before the node has caught up with the log and read its network: until then the switch goes on
- * with what an earlier life of the controller left there.
+ * <p>The node changes nothing until it has caught up with the Raft log and read its network state. Until then the
+ * switch forwards with the flows that the previous controller process left.
  */
 public final class TableInstallation {
     private static final Duration AUDIT_PERIOD = Duration.ofSeconds(2);
-    /** An audit of a large switch takes its time: then at most a sixth of it is spent on audits. */
+    /** Limits audits of a large switch to one sixth of the time. */
     private static final int AUDIT_PAUSE = 5;
 
     private static final Duration AUDIT_PERIOD_MAX = Duration.ofSeconds(30);
-    /** A switch that restarts is back within a few tenths of a second, and asking a socket that is not there costs nothing. */
+    /** A restarted switch is back within a few hundred milliseconds, and connecting to a missing socket is cheap. */
     private static final Duration RETRY = Duration.ofMillis(50);
-    /** Less than the audit period, more than a change takes: a change that does not hold is tried again by the audit. */
+    /**
+     * Shorter than the audit period and longer than a change takes, so the next audit retries a change that did not
+     * persist.
+     */
     private static final Duration CHANGE_RETRY = Duration.ofSeconds(1);
 
-    /** A switch that has just come back may not have made its ports yet. */
+    /** A switch that has just restarted may not have created its ports yet. */
     private static final Duration BACK_PERIOD = Duration.ofMillis(100);
 
     /**
-     * Pools that are compared, changed and read back at once; of more the others follow. All are read together only if
-     * anything may differ.
+     * The number of pools that are compared, changed and verified in one batch. A full dump is needed only if any flow
+     * may differ.
      */
     private static final int POOLS_MAX = 32;
 
@@ -77,7 +81,7 @@ public final class TableInstallation {
         boolean compared = everythingServed(step)
                 && step.datapath.proven().isPresent()
                 && step.datapath.proven().equals(step.datapath.compared());
-        // Almost every audit finds what it found before: then what was computed from it stands.
+        // Almost every audit finds the same flows as before, and then the derived state stays valid.
         if (compared && changed.filter(SortedSet::isEmpty).isPresent()) {
             step.datapath = step.datapath.readTheSame(snapshot, step.now, flowModsSent);
         } else if (changed.isPresent()
@@ -95,7 +99,10 @@ public final class TableInstallation {
         }
     }
 
-    /** What the change was about was read. All else is what it was: others' changes are told, and the audit reads on. */
+    /**
+     * Processes a dump of the changed pools. Other flows are assumed unchanged: the flow monitor and the audit detect
+     * external changes.
+     */
     public static void readPools(StepContext step, SortedSet<Integer> pools, SwitchSnapshot part, long flowModsSent) {
         Optional<SwitchSnapshot> before = step.datapath.snapshot();
         boolean change = step.datapath.comparison().attempt().isPresent();
@@ -103,7 +110,7 @@ public final class TableInstallation {
             return;
         }
         if (before.isEmpty() || !change) {
-            // What was known of the rest is void meanwhile.
+            // The knowledge of the other flows was invalidated in the meantime.
             ask(step);
             return;
         }
@@ -118,7 +125,7 @@ public final class TableInstallation {
             step.say(
                     Severity.WARNING,
                     "foreign-flows",
-                    "flows of others in the switch from=%d to=%d%s",
+                    "foreign flow count changed from=%d to=%d%s",
                     before,
                     snapshot.foreign().size(),
                     snapshot.foreign().stream()
@@ -130,7 +137,7 @@ public final class TableInstallation {
     }
 
     public static void changed(StepContext step) {
-        // What was sent is not what is there: only the read-back tells.
+        // Only a read-back shows whether the switch holds the flows that were sent.
         step.datapath
                 .comparison()
                 .attempt()
@@ -139,7 +146,10 @@ public final class TableInstallation {
                 .ifPresentOrElse(pools -> askPools(step, pools), () -> ask(step));
     }
 
-    /** Only what the switch holds decides: nothing that was read of it is forgotten unless it cannot be read any more. */
+    /**
+     * Handles a change with an unknown outcome by dumping the flows. The previous dump stays valid unless the new one
+     * fails.
+     */
     public static void unconfirmed(StepContext step, String reason) {
         boolean again = step.datapath
                 .comparison()
@@ -148,17 +158,20 @@ public final class TableInstallation {
                 .isPresent();
         if (!again) {
             step.say(
-                    Severity.WARNING, "change-unconfirmed", "change of the switch not confirmed reason=\"%s\"", reason);
+                    Severity.WARNING,
+                    "change-unconfirmed",
+                    "the switch did not confirm a flow change reason=\"%s\"",
+                    reason);
         }
-        // All of it: the connection may be another one by now.
+        // A full dump, because the connection may have been replaced.
         ask(step);
     }
 
-    /** After a pause: what was proven before it is proven again from what the switch holds now. */
+    /** Verifies the flows again after a process pause. */
     public static void readAnew(StepContext step) {
         step.datapath = step.datapath.unproven();
         if (step.datapath.phase() != Phase.IDLE) {
-            // What is under way may be from before the pause.
+            // The call in flight may predate the pause.
             step.datapath = step.datapath.readAgain(step.now);
         } else if (step.datapath.snapshot().isPresent()) {
             ask(step);
@@ -167,7 +180,7 @@ public final class TableInstallation {
 
     public static void failed(StepContext step, String reason) {
         if (!reason.equals(step.datapath.reading().failure())) {
-            step.say(Severity.WARNING, "switch-failed", "switch cannot be used reason=\"%s\"", reason);
+            step.say(Severity.WARNING, "switch-failed", "switch unavailable reason=\"%s\"", reason);
             step.news = true;
         }
         if (step.datapath.phase() != Phase.CHANGING) {
@@ -179,11 +192,14 @@ public final class TableInstallation {
     /** Processing a flow dump threw an exception. Nothing counts as verified until a later dump was processed. */
     public static void discarded(StepContext step) {
         step.datapath = step.datapath.snapshot().isEmpty()
-                ? step.datapath.failed("an internal error keeps its flows from being read", step.now.plus(CHANGE_RETRY))
+                ? step.datapath.failed("an internal error prevents reading its flows", step.now.plus(CHANGE_RETRY))
                 : step.datapath.unproven().withPhase(Phase.IDLE).readAgain(step.now.plus(CHANGE_RETRY));
     }
 
-    /** The connection ended. A call that is under way fails by itself, has found the switch again, or had its answer just before. */
+    /**
+     * Handles the loss of the connection. A call in flight fails by itself, has reconnected, or completed just before
+     * the loss.
+     */
     public static void lost(StepContext step, String reason) {
         if (step.datapath.phase() == Phase.IDLE) {
             failed(step, reason);
@@ -196,7 +212,7 @@ public final class TableInstallation {
         }
     }
 
-    /** Makes everything that is known of the switch void; it is read anew. */
+    /** Discards all knowledge of the switch and schedules a full dump. */
     static void forget(StepContext step) {
         step.datapath = step.datapath.forgotten().readAgain(step.now);
     }
@@ -231,7 +247,7 @@ public final class TableInstallation {
         }
     }
 
-    /** Brings the switch to what it should hold. Nearly every step finds that nothing has changed that decides this. */
+    /** Brings the switch to the desired state. Nearly every step finds the inputs unchanged and returns at once. */
     private static void work(StepContext step, SwitchSnapshot snapshot) {
         var inputs = new SwitchState.Worked(
                 step.log.cluster(),
@@ -252,7 +268,7 @@ public final class TableInstallation {
         step.datapath = step.datapath.withWorked(Optional.of(inputs));
     }
 
-    /** Returns the pools that are configured, and those that are served still. */
+    /** Returns the configured pools and the deleted pools that are still served. */
     private static SortedSet<Integer> all(StepContext step) {
         SortedSet<Integer> all =
                 new TreeSet<>(step.log.cluster().model().pools().keySet());
@@ -269,7 +285,10 @@ public final class TableInstallation {
         return step.now.reached(step.datapath.reading().at().plus(period));
     }
 
-    /** The flow monitor tells of others' changes at once; the audit is the net below it, and may be wide when it is heavy. */
+    /**
+     * The flow monitor reports external changes at once. The audit is only a safety net, so an expensive one may run
+     * less often.
+     */
     private static Duration auditPeriod(Duration took) {
         Duration pause = took.multipliedBy(AUDIT_PAUSE);
         Duration bounded = pause.compareTo(AUDIT_PERIOD_MAX) < 0 ? pause : AUDIT_PERIOD_MAX;
@@ -319,7 +338,7 @@ public final class TableInstallation {
         }
         if (delta.isEmpty()) {
             if (!step.datapath.proven().equals(Optional.of(intent))) {
-                // It may have been read when the tables were others.
+                // The dump may have been interpreted with earlier table definitions.
                 step.datapath = step.datapath.withInstalled(scope.map(pools -> InstalledDigests.of(step, held, pools))
                         .orElseGet(() -> InstalledDigests.of(step, snapshot)));
                 step.news = true;
@@ -337,7 +356,7 @@ public final class TableInstallation {
                 step.say(
                         Severity.WARNING,
                         "flows-not-held",
-                        "switch does not hold what it was sent: %d flows differ: %s",
+                        "the switch does not hold the flows that were sent; %d flows differ: %s",
                         delta.size(),
                         shown(delta));
             }
@@ -361,7 +380,7 @@ public final class TableInstallation {
         return step.datapath.quarantine().retained().isEmpty();
     }
 
-    /** Returns the groups of some pools, or all. */
+    /** Returns the groups of the given pools, or all groups. */
     private static SortedMap<Integer, Group> of(Optional<SortedSet<Integer>> pools, SortedMap<Integer, Group> groups) {
         SortedMap<Integer, Group> those = new TreeMap<>(groups);
         pools.ifPresent(some -> those.keySet().removeIf(group -> !some.contains(SlotFunctions.poolOf(group))));

@@ -29,14 +29,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Adds up what the switch counts. Costs nothing of the switch: the audit reads all rows anyway. */
+/**
+ * Accumulates the switch's flow counters. This adds no load on the switch, because the audit dumps all flows anyway.
+ */
 public final class TrafficCounting {
 
     private TrafficCounting() {}
 
     public static void read(StepContext step, SwitchSnapshot snapshot) {
         ClusterState cluster = step.log.cluster();
-        // Before the log has told what there is nothing may be forgotten.
+        // No counter may be dropped before the node has caught up with the configuration.
         boolean known = step.log.caughtUp();
         step.counters = step.counters.read(
                 step.counters.counters().read(snapshot.own(), counted -> !known || exists(cluster, counted)), step.now);
@@ -61,7 +63,7 @@ public final class TrafficCounting {
         };
     }
 
-    /** One that serves again for a moment has the connections that were counted before. */
+    /** A member that serves again briefly still has the connections that were counted before. */
     private static boolean mayLeave(ClusterState cluster, int memberId) {
         return cluster.model()
                 .members()
@@ -79,7 +81,7 @@ public final class TrafficCounting {
                 .isPresent();
     }
 
-    /** Returns the listener whose replies look so: of ranges within ranges the narrowest. */
+    /** Returns the listener that matches the reply flow; of nested port ranges, the narrowest. */
     private static Optional<Listener> listener(Model model, Counted.Reply reply) {
         return model.listeners().values().stream()
                 .filter(listener -> poolsOf(model, listener).contains(reply.poolId())
@@ -99,7 +101,7 @@ public final class TrafficCounting {
         };
     }
 
-    /** Which listener and member some replies are of. */
+    /** The listener and member to which replies belong. */
     private record Pair(int listenerId, int memberId) implements Comparable<Pair> {
         private static final Comparator<Pair> ORDER =
                 Comparator.comparingInt(Pair::listenerId).thenComparingInt(Pair::memberId);
@@ -110,7 +112,7 @@ public final class TrafficCounting {
         }
     }
 
-    /** Returns what was counted, under what is configured; empty before the first reading. */
+    /** Returns the counters mapped to the configured objects; empty before the first flow dump. */
     public static Optional<TrafficView> view(NodeState state, MonotonicTime now) {
         return state.counters().readAt().map(at -> view(state.cluster(), state.counters(), now, at));
     }
@@ -142,7 +144,7 @@ public final class TrafficCounting {
                     leaving(cluster, member)
                             .ifPresent(found -> leaving.add(new OfLeaving(found, stillThere(counters, member))));
                 case Counted.Received _, Counted.Forwarded _, Counted.Echoed _, Counted.Older _, Counted.Ended _ -> {
-                    // Asked for below by name.
+                    // Looked up by key below.
                 }
             }
         }
@@ -191,7 +193,7 @@ public final class TrafficCounting {
                 0, heard - counters.rated(new Counted.Ended(member)).total().packets());
     }
 
-    /** Returns the pools whose members a listener may send to: its own, and the one that it falls back to. */
+    /** Returns the pools to which a listener may forward: its own pool and its fallback pool. */
     private static List<Integer> poolsOf(Model model, Listener listener) {
         return Stream.concat(Stream.of(listener.poolId()), model.fallbackOf(listener).map(Pool::id).stream())
                 .toList();

@@ -1,4 +1,4 @@
-/** Brings the switch to what it should do, proves it by reading it back, and puts right what others change. */
+/** Reconciles the switch with the desired state, verifies it by read-back, and repairs external changes. */
 @NullMarked
 package io.quorumlb.node.core.install;
 

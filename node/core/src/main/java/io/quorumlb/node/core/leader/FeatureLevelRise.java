@@ -15,11 +15,11 @@ import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /**
- * The leader commits the least feature level of all nodes, also of those out of service. A silent node keeps it where it is: it
- * may come back as the version that it was.
+ * Raises the feature level, on the leader, to the lowest level that any node supports, including nodes out of service.
+ * An unreachable node blocks the upgrade, because it may return with its old version.
  */
 public final class FeatureLevelRise {
-    /** By then a proposal is applied, or is made once more. */
+    /** A proposal that is not applied within this time is repeated. */
     private static final Duration PERIOD = Duration.ofMillis(500);
 
     private FeatureLevelRise() {}
@@ -39,12 +39,15 @@ public final class FeatureLevelRise {
         step.duties = step.duties.withSettlesAt(step.now.plus(PERIOD));
         if (rises) {
             step.say(
-                    Severity.INFO, "feature-level-proposed", "every node knows a higher feature level level=%d", least);
+                    Severity.INFO,
+                    "feature-level-proposed",
+                    "all nodes support a higher feature level; proposing it level=%d",
+                    least);
             step.want(new NodeEffect.Propose(new Command.SetFeatureLevel(least)));
         }
     }
 
-    /** Returns the level that a node knows; empty if it is silent. */
+    /** Returns the highest level that a node supports; empty if it is unreachable. */
     private static OptionalInt known(NodeState state, NodeId node, MonotonicTime now) {
         if (node.equals(state.settings().self())) {
             return OptionalInt.of(state.settings().featureLevel());
@@ -55,13 +58,13 @@ public final class FeatureLevelRise {
                 .orElse(OptionalInt.empty());
     }
 
-    /** Returns true if a node of a version before feature levels is heard. */
+    /** Returns true if a reachable node runs a version that predates feature levels. */
     static boolean isHeldAtZero(NodeState state, MonotonicTime now) {
         return state.settings().nodes().stream()
                 .anyMatch(node -> known(state, node, now).equals(OptionalInt.of(0)));
     }
 
-    /** Returns which nodes keep the cluster from a feature level, for people; empty if none does. */
+    /** Returns a description of the nodes that block a feature level; empty if none does. */
     public static String heldBy(NodeState state, int level, MonotonicTime now) {
         if (state.cluster().featureLevel() >= level) {
             return "";
@@ -74,7 +77,7 @@ public final class FeatureLevelRise {
 
     private static String heldBy(NodeView node) {
         return node.freshReport()
-                .map(report -> "node %s runs a version that has %d".formatted(node.node(), report.featureLevel()))
+                .map(report -> "node %s supports only level %d".formatted(node.node(), report.featureLevel()))
                 .orElseGet(() -> "node %s %s".formatted(node.node(), ClusterViews.unreachable(node)));
     }
 }

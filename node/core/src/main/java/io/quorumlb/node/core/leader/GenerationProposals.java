@@ -31,18 +31,18 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What only the leader does: propose generations. */
+/** Plans each pool and, on the leader, proposes its next generation. */
 public final class GenerationProposals {
     private static final Duration PROPOSAL_LOST = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMillis(200);
 
-    /** The state machine says no to what the planner made of its own state: a defect, which haste does not cure. */
+    /** The state machine rejected a plan made from its own state. That is a bug, and a fast retry does not help. */
     private static final Duration REFUSED_RETRY = Duration.ofSeconds(5);
 
-    /** Time alone changes little: what is heard is looked at at once. */
+    /** The scan period while idle. New input triggers a scan at once. */
     private static final Duration LOOK = Duration.ofMillis(100);
 
-    /** After a look at thousands of members: then a tenth or so of a processor at most is spent on looks. */
+    /** The pause after a scan, per thousand members scanned. It limits scanning to about a tenth of one CPU. */
     private static final Duration PAUSE_A_THOUSAND = Duration.ofMillis(100);
 
     /** After this many stale proposals in a row, changes of health are proposed without the configuration's changes. */
@@ -58,7 +58,7 @@ public final class GenerationProposals {
         }
         switch (outcome) {
             case ProposeOutcome.Committed(Outcome.Done _) -> {
-                // The entry itself comes through the log; until then the same change must not be proposed again.
+                // The entry arrives through the Raft log. Until then the same change must not be proposed again.
             }
             case ProposeOutcome.Committed(Outcome.Refused refused) -> {
                 if (refused.cause() == Outcome.Cause.STALE) {
@@ -70,7 +70,7 @@ public final class GenerationProposals {
                     step.say(
                             Severity.WARNING,
                             "generation-refused",
-                            "generation refused pool=%d reason=\"%s\"",
+                            "generation rejected pool=%d reason=\"%s\"",
                             poolId,
                             refused.message());
                     step.proposals.put(poolId, proposal.until(step.now.plus(REFUSED_RETRY)));
@@ -83,7 +83,7 @@ public final class GenerationProposals {
                 step.say(
                         Severity.WARNING,
                         "generation-unknown",
-                        "generation may be committed or not pool=%d reason=\"%s\"",
+                        "outcome of generation proposal unknown pool=%d reason=\"%s\"",
                         poolId,
                         reason);
                 step.proposals.put(poolId, proposal.until(step.now.plus(RETRY)));
@@ -91,7 +91,7 @@ public final class GenerationProposals {
         }
     }
 
-    /** Returns true if something was heard, or it is time to look again. */
+    /** Returns true if there is new input or the scan period has elapsed. */
     static boolean looks(StepContext step) {
         MonotonicTime last = step.lead.lookedAt();
         Duration pause = PAUSE_A_THOUSAND.multipliedBy(
@@ -109,7 +109,8 @@ public final class GenerationProposals {
         PlanningScope.Look look = PlanningScope.next(step, freed, !agreed);
         Observations observations = new Observations(step.state(), step.now);
         HealthHistory.look(step, look, observations);
-        // A leader whose tables are not what the others build: whatever it planned, they could not install.
+        // A leader that builds different tables than the majority must not plan: the other nodes could not install the
+        // result.
         boolean leads = step.log.leadership() instanceof Leadership.Leading
                 && step.log.caughtUp()
                 && DigestAgreement.refuted(step.state()).isEmpty();
@@ -127,7 +128,7 @@ public final class GenerationProposals {
         }
     }
 
-    /** Forgets proposals that are committed or lost, and returns their pools: they may be planned anew. */
+    /** Removes the proposals that are committed or timed out, and returns their pools, which may be planned again. */
     private static SortedSet<Integer> freed(StepContext step) {
         SortedSet<Integer> freed = new TreeSet<>();
         step.proposals.forEach((id, proposal) -> {
@@ -213,7 +214,10 @@ public final class GenerationProposals {
         step.want(new NodeEffect.Propose(command));
     }
 
-    /** Remembers what is held and says, once, what has begun or ended to be; what passes by itself is nobody's news. */
+    /**
+     * Stores the plan and its holds, and logs each hold once when it starts and once when it ends. Transient holds are
+     * not logged.
+     */
     private static void holding(StepContext step, Pool pool, Optional<PoolHistory.Planned> planned, List<Hold> all) {
         List<Hold> holds = all.stream().filter(hold -> !hold.passing()).toList();
         PoolHistory track = step.lead.pool(pool.id());
@@ -231,12 +235,12 @@ public final class GenerationProposals {
         step.lead = step.lead.withPool(pool.id(), massFailure ? next.withMassFailureAt(Optional.of(step.now)) : next);
     }
 
-    /** Returns what this node would do about the pool if it led. */
+    /** Returns the plan that this node would make for the pool as leader. */
     public static Plan plan(NodeState state, Pool pool, MonotonicTime now) {
         return planned(state, pool, new Observations(state, now), now).plan();
     }
 
-    /** Returns what this node would do if an operator had overridden every guard. */
+    /** Returns the plan that this node would make if every guard were overridden. */
     public static Plan unguarded(NodeState state, Pool pool, MonotonicTime now) {
         var view = HealthHistory.view(state, pool, new Observations(state, now), now);
         return Planner.unguarded(state.cluster(), pool, view.at(PoolView.Moment.FREE));

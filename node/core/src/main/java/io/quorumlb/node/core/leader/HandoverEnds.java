@@ -128,8 +128,8 @@ public final class HandoverEnds {
                     last.handoverFrom(),
                     known,
                     known == Remembered.DATAGRAMS
-                            ? "every node remembers the UDP flows from before the change"
-                            : "every node remembers the connections from before the change"));
+                            ? "all nodes track the UDP flows that predate the change"
+                            : "all nodes track the connections that predate the change"));
         }
         boolean over = last.remembered() == Remembered.EVERYTHING
                 && (age.compareTo(LENGTH) >= 0 || (age.compareTo(SILENCE_MIN) >= 0 && silent(nodes, last)));
@@ -139,7 +139,7 @@ public final class HandoverEnds {
                         last,
                         0,
                         Remembered.NOTHING,
-                        "no connection from before the change is kept apart any more"))
+                        "handover finished: connections that predate the change are no longer tracked"))
                 : Optional.empty();
     }
 

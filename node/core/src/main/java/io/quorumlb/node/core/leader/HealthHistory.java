@@ -37,11 +37,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Keeps what the guards need to know of the past; done by every node. */
+/** Maintains the health history that the guards need. Every node does so, so that a new leader has it at once. */
 public final class HealthHistory {
     private HealthHistory() {}
 
-    /** Notes what new generations and overrides say. */
+    /** Records newly committed generations, monitor changes and guard overrides. */
     public static void advanced(StepContext step, ClusterState old, ClusterState next) {
         SortedSet<Integer> changed =
                 new TreeSet<>(next.model().pools().changedSince(old.model().pools()));
@@ -63,7 +63,7 @@ public final class HealthHistory {
                         pool.id(),
                         step.lead
                                 .pool(pool.id())
-                                // The next probe may have been set by the old one's interval.
+                                // The next probe may still be scheduled with the old interval.
                                 .withMonitorKnownAt(Optional.of(
                                         step.now.plus(monitor.interval()).plus(trial(pool.monitor()))))));
         Optional<PoolGeneration> before = old.generation(pool.id());
@@ -92,7 +92,7 @@ public final class HealthHistory {
         }
     }
 
-    /** Else a member let in by an operator's word would be held down again by the next plan. */
+    /** Without a reset, the next plan would again suppress a member that an operator has just admitted. */
     private static void forgive(StepContext step, ClusterState cluster, Pool pool) {
         IdMap<MemberHistory> members = step.lead.members();
         for (Member member : cluster.model().membersOf(pool.id())) {
@@ -126,12 +126,12 @@ public final class HealthHistory {
         return fallen;
     }
 
-    /** The guard against mass failure looks back so far. */
+    /** Returns the look-back window of the mass-failure guard. */
     private static Duration window(Pool pool) {
         return pool.monitor().interval().multipliedBy(2L * pool.monitor().fall());
     }
 
-    /** Brings the pools that a look is at up to date with what the voters see now, and forgets what is gone. */
+    /** Updates the scanned pools with the voters' current observations, and drops deleted members and pools. */
     static void look(StepContext step, PlanningScope.Look look, Observations observations) {
         IdMap<MemberHistory> members = step.lead.members();
         IdMap<PoolHistory> pools = step.lead.pools();
@@ -180,12 +180,12 @@ public final class HealthHistory {
         return step.lead.led().filter(led -> led.term() == term).or(() -> Optional.of(new Led(term, step.now)));
     }
 
-    /** Returns what the node knows of the pool. */
+    /** Returns the planner's input for the pool. */
     public static PoolView view(NodeState state, Pool pool, Observations observations, MonotonicTime now) {
         return view(state, state.cluster(), pool, observations, now);
     }
 
-    /** Returns what the node knows of the pool in another configuration. */
+    /** Returns the planner's input for the pool under the given configuration. */
     public static PoolView view(
             NodeState state, ClusterState cluster, Pool pool, Observations observations, MonotonicTime now) {
         PlanningState lead = state.lead();
@@ -195,7 +195,7 @@ public final class HealthHistory {
         SortedSet<Integer> lastSeenDown = new TreeSet<>();
         SortedSet<Integer> flapping = new TreeSet<>();
         SortedSet<Integer> letIn = new TreeSet<>();
-        // While blind observers recover, one member after another, the rest of them must not look like a small failure.
+        // While blind observers recover member by member, the remaining members must not look like a small failure.
         boolean massFailure = lead.pool(pool.id())
                 .massFailureAt()
                 .filter(at -> within(now, at, patience(pool.monitor())))
@@ -209,7 +209,7 @@ public final class HealthHistory {
             verdicts.put(member.id(), verdict);
             if (Verdicts.disputed(fresh, verdict)) {
                 disputed.add(member.id());
-                // A voter that doubts what it saw is about to agree: nothing to wait for.
+                // A voter that already suspects the member is about to agree, so there is no need to wait.
                 boolean firm = Verdicts.firmlyDisputed(fresh, verdict)
                         && within(now, track.decidedAt(), patience(pool.monitor()));
                 if (firm || massFailure) {
@@ -239,12 +239,14 @@ public final class HealthHistory {
         return now.since(at).compareTo(time) < 0;
     }
 
-    /** Within this time an observer that has gone blind fails its probes of all members. */
+    /** Returns the time within which an observer that went blind fails its probes of all members. */
     private static Duration patience(HealthMonitor monitor) {
         return monitor.interval().plus(monitor.timeout());
     }
 
-    /** Within this time each voter that is well has found a member down that fails all its probes, and all have heard it. */
+    /**
+     * Returns the time within which every healthy voter detects a member that fails all probes and gossips the result.
+     */
     private static Duration trial(HealthMonitor monitor) {
         return monitor.interval()
                 .multipliedBy(monitor.fall())
@@ -282,7 +284,7 @@ public final class HealthHistory {
         return tooSoon ? PoolView.Moment.TOO_SOON : PoolView.Moment.FREE;
     }
 
-    /** Returns what decides about a member, as this node would decide if it led. */
+    /** Returns the reason for a member's eligibility, as this node would decide it as leader. */
     public static Ruling ruling(NodeState state, Pool pool, Member member, MonotonicTime now) {
         return Ruling.of(state.cluster(), pool, member, view(state, pool, new Observations(state, now), now));
     }

@@ -24,8 +24,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * When a leader hands the leadership over: if an operator has taken its node out of traffic, if it does not hear what a majority observes, and so can decide nothing, if a
- * majority builds other tables or holds another state than it does, if its disk stores nothing, or if its log does not reach a node that it hears.
+ * Transfers leadership when this node should not lead. That is the case if:
+ *
+ * <ul>
+ *   <li>its committed state or its slot tables differ from the majority's;
+ *   <li>it is in maintenance;
+ *   <li>its Raft log disk is stalled;
+ *   <li>a node that gossips with it receives no Raft log from it;
+ *   <li>it lacks fresh observations from a majority and therefore cannot reach health verdicts.
+ * </ul>
  */
 public final class LeaderStepDown {
     private static final Duration FRESH_MIN = Duration.ofMillis(1500);
@@ -71,7 +78,7 @@ public final class LeaderStepDown {
                             step,
                             "leader-stuck",
                             Optional.of(node),
-                            "its disk has not stored an entry for two seconds"));
+                            "a write to its Raft log disk has been pending for 2 s"));
         }
         UnservedNodes.look(step)
                 .ifPresent(node -> following(state, step.now)
@@ -79,11 +86,11 @@ public final class LeaderStepDown {
                                 step,
                                 "leader-unheard",
                                 Optional.of(heir),
-                                "node %s hears nothing of the log from this leader".formatted(node))));
+                                "node %s receives no Raft log from this leader".formatted(node))));
         listen(step, state);
     }
 
-    /** Returns a voter that can be reached and hears the log. */
+    /** Returns a reachable voter that receives the Raft log. */
     private static Optional<NodeId> following(NodeState state, MonotonicTime now) {
         return others(state, now)
                 .filter(node -> ClusterViews.view(state, node, now)
@@ -93,7 +100,7 @@ public final class LeaderStepDown {
                 .findFirst();
     }
 
-    /** Returns a voter that can be reached and whose disk is well: a leader that cannot store a snapshot applies nothing any more. */
+    /** Returns a reachable voter with a healthy disk. A leader that cannot store a snapshot stops applying entries. */
     private static Optional<NodeId> withFastDisk(NodeState state, MonotonicTime now) {
         return others(state, now)
                 .filter(node -> ClusterViews.view(state, node, now)
@@ -107,7 +114,7 @@ public final class LeaderStepDown {
         return step.log.cluster().nodes().maintenance(step.settings.self()).isPresent();
     }
 
-    /** Returns any voter that can be reached and is not in maintenance. */
+    /** Returns any reachable voter that is not in maintenance. */
     private static Optional<NodeId> remaining(NodeState state, MonotonicTime now) {
         return others(state, now).findFirst();
     }
@@ -141,14 +148,14 @@ public final class LeaderStepDown {
     }
 
     private static String hearing(NodeState state, long heard) {
-        return "hears %d of %d voters, a majority is %d"
+        return "receives gossip from %d of %d voters (%d required)"
                 .formatted(
                         heard,
                         state.settings().voters().size(),
                         state.settings().majority());
     }
 
-    /** Returns how little this node hears, if it leads and has lacked fresh records of a majority at its last look. */
+    /** Returns a description if this node leads and lacked fresh records from a majority at its last check. */
     public static Optional<String> deafness(NodeState state, MonotonicTime now) {
         boolean deaf = state.log().leadership() instanceof Leadership.Leading
                 && state.duties().deafSince().isPresent();
@@ -161,14 +168,14 @@ public final class LeaderStepDown {
             step.say(
                     isMaintained(step) ? Severity.INFO : Severity.WARNING,
                     code,
-                    "gives its leadership to %s reason=\"%s\"",
-                    to.map(NodeId::value).orElse("any other"),
+                    "transferring leadership to %s reason=\"%s\"",
+                    to.map(NodeId::value).orElse("any other voter"),
                     reason);
             step.want(new NodeEffect.HandOver(to, reason));
         }
     }
 
-    /** Returns the longest time for which an observation of any pool counts. */
+    /** Returns the longest freshness limit of any pool. */
     private static Duration freshFor(NodeState state) {
         return state.cluster().model().pools().values().stream()
                 .map(pool -> Verdicts.freshFor(pool.monitor()))
@@ -176,7 +183,7 @@ public final class LeaderStepDown {
                 .orElse(FRESH_MIN);
     }
 
-    /** A node with nothing to observe is heard by its record alone. */
+    /** If no members are configured, a fresh record without observations is sufficient. */
     private static boolean hears(NodeState state, NodeId node, MonotonicTime now, Duration limit) {
         PeerRecord held = state.gossip().held().get(node);
         if (held == null
@@ -188,8 +195,8 @@ public final class LeaderStepDown {
     }
 
     /**
-     * Returns the other voter whose last record had most observations that were fresh when it was made. One that fell silent before others
-     * did is frozen or dead: it would lead nobody, and begin elections when it wakes.
+     * Returns the other voter whose last record had the most fresh observations. A voter that fell silent earlier than
+     * the others is skipped: it is paused or dead, could not lead, and would start elections when it resumes.
      */
     private static Optional<NodeId> best(NodeState state, MonotonicTime now) {
         Duration silent = state.gossip().held().entrySet().stream()

@@ -12,11 +12,11 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * The leader has the log's time pass while something waits for it: when the first of it is due, once when it begins to lead,
- * and from time to time, so that a node that starts reckons from a time that is not long ago.
+ * Advances the replicated clock, on the leader, while member timers are pending. It proposes the time when the first
+ * timer is due, once per term, and periodically, so that a restarted node extrapolates from a recent value.
  */
 public final class LogTimekeeping {
-    /** An entry that did not come through the log is asked for again. */
+    /** A proposal that is not applied within this time is repeated. */
     private static final Duration RETRY = Duration.ofMillis(500);
 
     private static final Duration REFRESH = Duration.ofMinutes(1);
@@ -34,7 +34,7 @@ public final class LogTimekeeping {
         MemberTimers after = cluster.timers().of(memberId);
         cluster.model().members().find(memberId).ifPresent(member -> {
             if (before.hold().isPresent() && after.hold().isEmpty()) {
-                step.say(Severity.INFO, "hold-over", "member is no longer held member=%s", member.name());
+                step.say(Severity.INFO, "hold-over", "member hold expired member=%s", member.name());
             }
             long clock = cluster.requests().clockMillis();
             boolean due =
@@ -43,7 +43,7 @@ public final class LogTimekeeping {
                 step.say(
                         Severity.WARNING,
                         "drain-not-ended",
-                        "drained member could not be deleted at its deadline, it stays drained: have others take traffic member=%s",
+                        "could not delete the drained member at its deadline, so it stays drained; make other members eligible first member=%s",
                         member.name());
             }
         });

@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The leader commits who belongs to the cluster once all nodes have come, which folder each has its log in, and gives a node
- * that joins its vote when it has the whole log and has proven every table.
+ * Proposes membership changes on the leader. It commits the initial membership once all nodes have reported, records
+ * the ID of each node's data directory, and promotes a joining node to voter once it has caught up and verified every
+ * table.
  */
 public final class MembershipChanges {
     private static final int SINCE = 1;
@@ -28,7 +29,7 @@ public final class MembershipChanges {
 
     public static void due(StepContext step) {
         boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
-        // As often as this node publishes: a command that was made twice changes nothing.
+        // Runs once per heartbeat. The commands are idempotent.
         if (leads
                 && step.now.reached(step.gossip.nextBeat())
                 && step.log.cluster().featureLevel() >= SINCE) {
@@ -54,7 +55,7 @@ public final class MembershipChanges {
         return Optional.empty();
     }
 
-    /** A node that has not come yet may be of a version that has no folder's name. */
+    /** Waits for all nodes: a node that has not reported may run a version without data directory IDs. */
     private static Optional<Command> founding(NodeState state, MonotonicTime now) {
         List<ClusterNode> founders = new ArrayList<>();
         for (NodeId node : state.settings().nodes()) {

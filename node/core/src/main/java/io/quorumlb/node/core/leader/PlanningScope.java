@@ -29,35 +29,35 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which pools a look is at. Of few members all are looked at each time. Of many: the pools of which something is new since
- * the last look, those that time alone may change, and of the rest some in turn, so that none is left out for long:
- * ten thousand take some ten seconds.
+ * Selects the pools for a planning scan. With up to 1,000 members every scan covers all pools. Above that it covers the
+ * pools whose inputs changed, the pools whose plan depends on time, and some of the others round-robin. One round over
+ * 10,000 members takes about 10 s.
  */
 final class PlanningScope {
-    /** So many members are looked at each time, whatever has changed. */
+    /** Up to this member count, every scan covers all pools. */
     static final int ALL_MAX = 1000;
 
-    /** Of more, so many of those of which nothing is new. */
+    /** Above it, the number of unchanged members added per round-robin step. */
     private static final int QUIET_MEMBERS = 100;
 
-    /** So often: a look for the sake of one member must not pay for the others as well. */
+    /** The interval between round-robin steps, so that a scan triggered by one member stays cheap. */
     private static final Duration QUIET_PERIOD = Duration.ofMillis(100);
 
     private PlanningScope() {}
 
     /**
-     * A look.
+     * One planning scan.
      *
-     * @param pools that it is at
-     * @param basis what it is made from
+     * @param pools the pools to scan
+     * @param basis the inputs of the scan
      */
     record Look(List<Pool> pools, PlanningBasis basis) {}
 
     /**
-     * Returns the look that is due.
+     * Returns the next scan.
      *
-     * @param freed pools of which a proposal has come to its end
-     * @param all true if something concerns all pools
+     * @param freed the pools whose proposal has finished
+     * @param all true to force a scan of all pools
      */
     static Look next(StepContext step, SortedSet<Integer> freed, boolean all) {
         Model model = step.log.cluster().model();
@@ -97,7 +97,7 @@ final class PlanningScope {
                         members));
     }
 
-    /** Returns the pools of which something is known that was not known at the last look; empty if that may be all of them. */
+    /** Returns the pools whose inputs changed since the last scan; empty if any pool may be affected. */
     private static Optional<SortedSet<Integer>> news(
             StepContext step, PlanningBasis last, SortedMap<NodeId, SortedSet<Duration>> fresh) {
         if (!last.leadership().equals(step.log.leadership())) {
@@ -130,7 +130,7 @@ final class PlanningScope {
         return Optional.of(pools);
     }
 
-    /** Returns the members of which this node's own probes say what they did not. Nearly every probe says the same again. */
+    /** Returns the members whose local observation changed. Nearly every probe repeats the previous result. */
     private static SortedSet<Integer> seenOtherwise(StepContext step, IdMap<MemberProbe> before) {
         SortedSet<Integer> otherwise = new TreeSet<>();
         for (int id : step.probes.changedSince(before)) {
@@ -161,7 +161,7 @@ final class PlanningScope {
         return held;
     }
 
-    /** Returns the intervals of those probes of which each node's observations still count, by the bounds on their ages. */
+    /** Returns, for each node, the probe intervals whose observations are still fresh according to their age bounds. */
     private static SortedMap<NodeId, SortedSet<Duration>> fresh(StepContext step) {
         SortedMap<NodeId, SortedSet<Duration>> fresh = new TreeMap<>();
         OwnRecord own = step.gossip.own();
@@ -173,7 +173,7 @@ final class PlanningScope {
         return fresh;
     }
 
-    /** Returns the intervals at which the observations of some node have begun or ceased to count. */
+    /** Returns the probe intervals for which some node's observations became fresh or stale. */
     private static SortedSet<Duration> turned(
             SortedMap<NodeId, SortedSet<Duration>> before, SortedMap<NodeId, SortedSet<Duration>> now) {
         SortedSet<NodeId> nodes = new TreeSet<>(before.keySet());
@@ -198,7 +198,7 @@ final class PlanningScope {
         return Collections.unmodifiableSortedSet(fresh);
     }
 
-    /** Adds the pools that may be planned otherwise without news: something of them waits for its time. */
+    /** Adds the pools whose plan may change without new input, because a timer is running. */
     private static void restless(StepContext step, SortedSet<Integer> ids) {
         boolean leads = step.log.leadership() instanceof Leadership.Leading;
         step.lead.pools().forEach((id, track) -> {
@@ -208,7 +208,7 @@ final class PlanningScope {
         });
     }
 
-    /** Adds pools that follow the last one in turn, and returns the last one then. */
+    /** Adds the next pools in round-robin order, and returns the new cursor. */
     private static int inTurn(Model model, int last, SortedSet<Integer> ids) {
         int members = 0;
         int turnOf = last;
@@ -220,7 +220,7 @@ final class PlanningScope {
                     turnOf = id;
                 }
             }
-            // Behind the last one it begins anew.
+            // Wraps around after the last pool.
             turnOf = members < QUIET_MEMBERS ? 0 : turnOf;
         }
         return turnOf;

@@ -25,13 +25,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The leader brings the table that a pool's upgrade asks for into use, once every node in service has built the same one beside the present
- * one. Whatever else changes the pool goes first, and the nodes build anew. Nobody who differs is outvoted here: nothing presses.
+ * Activates a pool's upgraded table, on the leader, once every node in service has built the same table alongside the
+ * current one. Any other change to the pool goes first, and the nodes then rebuild. A node that disagrees is not
+ * outvoted, because an upgrade is never urgent.
  */
 public final class PoolUpgrades {
     private PoolUpgrades() {}
 
-    /** Looks as often as {@link HandoverEnds}, which comes next and says when it is looked again. */
+    /** Shares its timer with {@link HandoverEnds}, which runs next and resets it. */
     public static void due(StepContext step) {
         if (!(step.log.leadership() instanceof Leadership.Leading)
                 || !step.log.caughtUp()
@@ -68,7 +69,7 @@ public final class PoolUpgrades {
                 state.cluster().history().getOrDefault(pool.id(), List.of()),
                 upgrade.algorithm(),
                 upgrade.slots());
-        // What all have built is what is committed, or nothing is.
+        // Commits only the exact table that all nodes built.
         if (built(state, pool, step.now).values().stream()
                 .allMatch(plan.command().expected()::equals)) {
             GenerationProposals.propose(
@@ -77,15 +78,15 @@ public final class PoolUpgrades {
     }
 
     /**
-     * How far a node in service is with a pool's upgrade.
+     * The progress of one in-service node with a pool upgrade.
      *
-     * @param node which
-     * @param agrees true if it has built the table that most have built
-     * @param reason why not, for people
+     * @param node the node
+     * @param agrees true if it built the same table as most nodes
+     * @param reason a human-readable reason if it does not agree
      */
     public record Standing(NodeId node, boolean agrees, String reason) {}
 
-    /** Returns how far each node in service is with what a pool's upgrade asks for, by node; nothing without an upgrade. */
+    /** Returns the upgrade progress of each node in service, by node ID; empty if no upgrade is pending. */
     public static List<Standing> nodes(NodeState state, Pool pool, MonotonicTime now) {
         Optional<PoolGeneration> generation = state.cluster().generation(pool.id());
         if (pool.upgrade().isEmpty() || generation.isEmpty()) {
@@ -126,16 +127,16 @@ public final class PoolUpgrades {
         if (digest.isPresent()) {
             return digest.equals(most)
                     ? Optional.empty()
-                    : Optional.of("has built another table: %s, most have built %s"
+                    : Optional.of("built a different table: %s, most nodes built %s"
                             .formatted(digest.get(), most.orElseThrow()));
         }
         String detail = ClusterViews.report(view, pool.id())
                 .map(report -> report.detail().isEmpty() ? "" : ": " + report.detail())
                 .orElse("");
-        return Optional.of("has not built the coming table yet%s".formatted(detail));
+        return Optional.of("has not built the new table yet%s".formatted(detail));
     }
 
-    /** Returns what the nodes in service have built for the upgrade from the present generation, as far as they can be heard. */
+    /** Returns the upgrade digests that the reachable in-service nodes built from the current generation. */
     private static SortedMap<NodeId, Digest> built(NodeState state, Pool pool, MonotonicTime now) {
         long generation = state.cluster().generationNumber(pool.id());
         SortedMap<NodeId, Digest> built = new TreeMap<>();

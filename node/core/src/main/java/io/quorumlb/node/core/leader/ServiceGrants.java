@@ -20,16 +20,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The leader lets nodes leave and return, one at a time. A node may leave only while another one stays that is heard,
- * announces and wants to stay: a dead node is nobody who stays, and if all want to leave, traffic is no better off
- * elsewhere.
+ * Grants, on the leader, requests to leave and return to service, one at a time. A node may leave only while another
+ * node is reachable, announces its routes and has not asked to leave. If all nodes ask to leave, moving traffic would
+ * not help.
  */
 public final class ServiceGrants {
     private static final Duration PROPOSAL_LOST = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMillis(200);
     private static final Duration REFUSED_RETRY = Duration.ofSeconds(2);
 
-    /** When none of the nodes in service announces for so long, those that left are better than nothing. */
+    /** If no node in service announces for this long, the nodes that left are brought back. */
     private static final Duration NOBODY_SERVES = Duration.ofSeconds(3);
 
     private ServiceGrants() {}
@@ -40,13 +40,13 @@ public final class ServiceGrants {
         }
         switch (outcome) {
             case ProposeOutcome.Committed(Outcome.Done _) -> {
-                // The entry itself comes through the log; until then it must not be proposed again.
+                // The entry arrives through the Raft log. Until then it must not be proposed again.
             }
             case ProposeOutcome.Committed(Outcome.Refused refused) -> {
                 step.say(
                         Severity.WARNING,
                         "service-refused",
-                        "change of service refused node=%s service=%s reason=\"%s\"",
+                        "service change rejected node=%s service=%s reason=\"%s\"",
                         command.node(),
                         command.service(),
                         refused.message());
@@ -80,7 +80,7 @@ public final class ServiceGrants {
         });
     }
 
-    /** Almost always everybody serves and wants to. */
+    /** The common case: all nodes are in service and none has asked to leave. */
     private static boolean nobodyAsks(StepContext step) {
         return step.log.cluster().outOfService().isEmpty()
                 && step.service.wantsOut().isEmpty()
@@ -122,7 +122,8 @@ public final class ServiceGrants {
             boolean returns =
                     node.record().filter(heard -> heard.report().wantsIn()).isPresent();
             if (!in && (returns || nobodyServes)) {
-                String reason = returns ? "sees what is committed again" : "no other node serves";
+                String reason =
+                        returns ? "local checks match the committed state again" : "no other node is forwarding";
                 return Optional.of(new Command.SetService(node.node(), Service.IN, reason, staying));
             }
             if (in && wish.isPresent() && staying.stream().anyMatch(other -> !other.equals(node.node()))) {

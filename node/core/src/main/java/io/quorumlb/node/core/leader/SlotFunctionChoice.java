@@ -12,16 +12,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * In a cluster that has never forwarded anything the leader chooses the slot function that costs the switches least, once every
- * node has proven it. Later a change would break connections: that is for an operator to decide.
+ * Selects the cheapest slot function, on the leader, once every node has verified it and if the cluster has never
+ * forwarded traffic. A later change would break connections and is left to an operator.
  */
 public final class SlotFunctionChoice {
     private static final SlotFunction BEST = SlotFunction.DP_HASH;
 
-    /** By then a proposal is applied, or is made once more. */
+    /** A proposal that is not applied within this time is repeated. */
     private static final Duration RETRY = Duration.ofMillis(500);
 
-    /** Longer than a node that has just started takes to prove its slot functions. */
+    /** Longer than a newly started node needs to verify its slot functions. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private SlotFunctionChoice() {}
@@ -39,13 +39,13 @@ public final class SlotFunctionChoice {
             step.say(
                     Severity.INFO,
                     "slot-function-proposed",
-                    "nothing is forwarded yet, and every node has proven the better slot function function=%s",
+                    "no traffic is forwarded yet and all nodes verified the cheaper slot function; proposing it function=%s",
                     BEST);
             step.want(new NodeEffect.Propose(new Command.SetSlotFunction(BEST)));
         }
     }
 
-    /** Returns true if the first members should wait a moment: the nodes are about to say what their switches can. */
+    /** Returns true if the first members should wait, because the nodes are about to report their fingerprints. */
     static boolean pending(StepContext step) {
         return !step.now.reached(step.log.leadershipSince().plus(PATIENCE))
                 && isOpen(step.log.cluster())

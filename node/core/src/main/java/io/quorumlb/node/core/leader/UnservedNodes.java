@@ -16,17 +16,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Nodes that the leader hears, and that look for one. A leader that gives a frozen node a snapshot may wait for its answer for good, and
- * sends it nothing any more; who leads next begins anew with it. A leader gives way once for each such node: if that does not help, the
- * way to the node is broken.
+ * Detects nodes that gossip with the leader but report having no leader. A leader that sends a snapshot to a paused
+ * node may wait forever for the response and stop replicating to it; a new leader starts over. A leader steps down at
+ * most once per such node. If that does not help, the network path is broken.
  */
 final class UnservedNodes {
-    /** A node that has just started, or another election, takes a few seconds. */
+    /** A node start or an election takes a few seconds. */
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
     private UnservedNodes() {}
 
-    /** Returns a node that another leader might serve. */
+    /** Returns a node that a different leader might be able to replicate to. */
     static Optional<NodeId> look(StepContext step) {
         NodeState state = step.state();
         SortedMap<NodeId, MonotonicTime> unserved = new TreeMap<>();

@@ -1,4 +1,4 @@
-/** Decides what a leader proposes, from the health of members on, and when it should not lead. */
+/** Decides the leader's proposals, from member health to membership, and when the leader steps down. */
 @NullMarked
 package io.quorumlb.node.core.leader;
 

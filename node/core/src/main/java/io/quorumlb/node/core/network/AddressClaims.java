@@ -24,20 +24,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Weighs what stations and the kernel say of where an address is.
+ * Decides the MAC address of each neighbour from ARP/ND updates and the kernel's neighbour table.
  *
- * <p>The first word counts. After that another MAC address is a claim: everybody is asked, and it is taken only if the
- * one in use does not answer. So an address that moves is followed within a moment, with and without an announcement, and
- * one that two stations answer for stays where it is.
+ * <p>The first MAC address is accepted at once. A different one is only a claim: the node broadcasts a request and
+ * accepts the claim if the current MAC address does not respond. An address that moves is followed quickly, with or
+ * without gratuitous ARP, and an address that two hosts claim stays where it is.
  */
 public final class AddressClaims {
-    /** What the kernel has learned counts only while no station has said anything to this node for so long. */
+    /** The kernel's entry is used only if the neighbour has not responded to this node for this long. */
     private static final Duration KERNEL_AFTER = Duration.ofSeconds(30);
 
-    /** A claim is forgotten when it was not heard for so long. */
+    /** A claim expires if it is not repeated within this time. */
     private static final Duration RIVAL_KEPT = Duration.ofSeconds(10);
 
-    /** Answers of a question that is weighed so late may still wait to be heard. */
+    /** If a request is evaluated this late, its responses may still be queued. */
     private static final Duration LATE = Duration.ofSeconds(1);
 
     private static final int CONTESTED = 2;
@@ -61,7 +61,10 @@ public final class AddressClaims {
         step.neighbours = step.neighbours.with(changed);
     }
 
-    /** Compares what is configured with what is known, and has the kernel follow what an operator changed. */
+    /**
+     * Checks the static MAC addresses against the learned ones, and updates the kernel for those that an operator
+     * changed.
+     */
     static void configured(StepContext step, SortedMap<NeighbourKey, Neighbour> wanted) {
         wanted.replaceAll((key, known) -> {
             Optional<MacAddress> before =
@@ -73,7 +76,7 @@ public final class AddressClaims {
         });
     }
 
-    /** Looks at all that the kernel has. */
+    /** Processes the kernel's whole neighbour table. */
     static void read(StepContext step, NetworkView view) {
         SortedMap<NeighbourKey, Neighbour> changed = new TreeMap<>();
         for (Map.Entry<NeighbourKey, Neighbour> entry : step.neighbours.byKey().entrySet()) {
@@ -110,7 +113,7 @@ public final class AddressClaims {
                     ? replaced(step, key, known, mac, Source.KERNEL, Optional.empty())
                     : known.with(known.asking().soon(step.now));
         }
-        // The kernel must send probes to where the switch sends packets; it may have heard of a move before us.
+        // The kernel must send probes to the same MAC address as the switch. It may have learned of a move first.
         boolean sure = after.configured().isPresent()
                 || (known.answered() && known.asking().judgedAt().isEmpty());
         if (sure && !after.mac().equals(Optional.of(mac))) {
@@ -126,7 +129,7 @@ public final class AddressClaims {
                         new NeighbourEntry(key.interfaceName(), key.address(), mac, hold))));
     }
 
-    /** Who was not asked cannot have answered: nothing is weighed, and the address is asked for again in its rhythm. */
+    /** Skips the evaluation of requests that were never sent. The next request follows on schedule. */
     public static void notAsked(StepContext step, List<NeighbourQuestion> questions) {
         SortedMap<NeighbourKey, Neighbour> unweighed = new TreeMap<>();
         for (NeighbourQuestion question : questions) {
@@ -140,7 +143,7 @@ public final class AddressClaims {
         step.neighbours = step.neighbours.with(unweighed);
     }
 
-    /** Weighs the answers to questions whose time is over. */
+    /** Evaluates the requests whose response timeout has elapsed. */
     static void judge(StepContext step) {
         SortedMap<NeighbourKey, Neighbour> judged = new TreeMap<>();
         step.neighbours.byKey().forEach((key, known) -> {
@@ -177,13 +180,13 @@ public final class AddressClaims {
             return conflicting(step, key, after);
         }
         if (contested > 0) {
-            // It may have answered just before it went: the other one spoke since.
+            // The old host may have responded just before the address moved, so ask again.
             return after.with(after.asking().soon(step.now));
         }
         return rival.isEmpty() && after.trouble() == Trouble.CONFLICT ? after.with(Trouble.NONE) : after;
     }
 
-    /** A claim made it worth asking, or was repeated since. */
+    /** Returns true if the claim triggered the last request or was repeated after it. */
     private static boolean claims(Rival rival, Neighbour known) {
         return known.asking()
                 .asked()
@@ -201,7 +204,7 @@ public final class AddressClaims {
         step.say(
                 Severity.INFO,
                 "neighbour-changed",
-                "address moved address=%s interface=%s from=%s to=%s heard_from=%s",
+                "neighbour MAC address changed address=%s interface=%s from=%s to=%s heard_from=%s",
                 key.address(),
                 key.interfaceName(),
                 known.learned().map(MacAddress::toString).orElse("nowhere"),
@@ -221,7 +224,7 @@ public final class AddressClaims {
             step.say(
                     Severity.WARNING,
                     "neighbour-conflict",
-                    "two stations answer for one address address=%s interface=%s used=%s other=%s",
+                    "two hosts claim the same IP address address=%s interface=%s used=%s other=%s",
                     key.address(),
                     key.interfaceName(),
                     known.learned().map(MacAddress::toString).orElse("none"),
@@ -231,7 +234,7 @@ public final class AddressClaims {
         return known;
     }
 
-    /** Says once that the network contradicts the operator. */
+    /** Logs once that the learned MAC address differs from the static one. */
     static Neighbour differing(StepContext step, NeighbourKey key, Neighbour known) {
         boolean differs = known.source() == Source.NETWORK
                 && known.configured()
@@ -244,7 +247,7 @@ public final class AddressClaims {
             step.say(
                     Severity.WARNING,
                     "static-neighbour-differs",
-                    "configured MAC address is not the one that answers address=%s interface=%s configured=%s answers=%s",
+                    "static MAC address differs from the responding host's address=%s interface=%s configured=%s answers=%s",
                     key.address(),
                     key.interfaceName(),
                     known.configured().map(MacAddress::toString).orElse("none"),

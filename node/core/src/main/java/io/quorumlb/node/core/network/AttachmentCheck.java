@@ -15,11 +15,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Finds what this node's configured attachments lack in the switch and in the kernel. */
+/** Checks this node's configured attachments against the switch and the kernel. */
 public final class AttachmentCheck {
     private AttachmentCheck() {}
 
-    /** Returns one sentence for each port or interface that is missing, uplink first; what was not read is not judged. */
+    /**
+     * Returns one message for each missing port or interface, uplink first. A source that was not read yet is not
+     * checked.
+     */
     public static List<String> missing(
             NodeSettings settings, Model model, Optional<NetworkView> view, Optional<SwitchSnapshot> snapshot) {
         List<String> missing = new ArrayList<>();
@@ -34,19 +37,19 @@ public final class AttachmentCheck {
     }
 
     /**
-     * Returns what keeps this node from carrying traffic of a version of IP, if anything does: a next hop or an address
-     * of its own that is missing. What was not read is not judged.
+     * Returns the reason why this node cannot forward an address family: a missing next hop or local address. A source
+     * that was not read yet is not checked.
      */
     public static Optional<String> trouble(
             NodeSettings settings, Model model, Optional<NetworkView> view, IpFamily family) {
         if (!settings.nextHops().containsKey(family)) {
-            return Optional.of("no next hop of %s is configured on the uplink".formatted(family));
+            return Optional.of("no %s next hop is configured on the uplink".formatted(family));
         }
         SortedMap<String, InterfaceAddress> interfaces =
                 view.map(NetworkView::interfaces).orElse(new TreeMap<>());
         InterfaceAddress uplink = interfaces.get(settings.uplink().interfaceName());
         if (uplink != null && !uplink.speaks(family)) {
-            return Optional.of("interface %s of the uplink has no address of %s"
+            return Optional.of("uplink interface %s has no %s address"
                     .formatted(settings.uplink().interfaceName(), family));
         }
         for (Segment segment : model.segments().values()) {
@@ -79,7 +82,7 @@ public final class AttachmentCheck {
         snapshot.ifPresent(held -> {
             for (String port : List.of(attachment.port(), name)) {
                 if (!held.ports().containsKey(port)) {
-                    missing.add("port %s of %s is not in the switch".formatted(port, network));
+                    missing.add("port %s of %s is missing from the bridge".formatted(port, network));
                 }
             }
         });

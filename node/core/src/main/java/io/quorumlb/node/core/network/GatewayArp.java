@@ -19,10 +19,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Tells the stations of a segment who answers for a gateway: this node, once its switch is proven to answer, and only while
- * what it has applied is known to be recent. Told again for some seconds, because a frame may be lost and a station may
- * take no second change within a second; and from the start once the gateway's home is well again, whose switch has answered
- * what was asked while it stood still.
+ * Sends gratuitous ARP and unsolicited neighbour advertisements for the gateways that this node owns. It does so only
+ * once its switch is verified to respond for them, and only while its Raft log is current.
+ *
+ * <p>Advertisements repeat for some seconds, because frames get lost and hosts may ignore a second change within one
+ * second. They restart when the preferred owner recovers, because its switch responded to requests while it was paused.
  */
 public final class GatewayArp {
     private static final List<Duration> TIMES = List.of(
@@ -37,7 +38,7 @@ public final class GatewayArp {
 
     public static void due(StepContext step) {
         if (!step.log.caughtUp() || step.datapath.snapshot().isEmpty()) {
-            // What its switch answers is not known, or may be another's by now.
+            // The gateways in the switch are unknown, or may have moved to another node.
             step.gateways = step.gateways.withoutAdvertisements();
             return;
         }
@@ -76,7 +77,10 @@ public final class GatewayArp {
         }
     }
 
-    /** Returns the advertisement under way, or a new one if there is none or the home has come back after it began. */
+    /**
+     * Returns the advertisement in progress, or a new one if there is none or the preferred owner recovered after it
+     * began.
+     */
     private static GatewayArpState begun(StepContext step, GatewayId gateway) {
         GatewayArpState first = new GatewayArpState(step.now, 0);
         GatewayArpState present = step.gateways.advertisements().getOrDefault(gateway, first);

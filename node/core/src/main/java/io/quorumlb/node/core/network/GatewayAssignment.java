@@ -24,28 +24,29 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The leader lets gateways go from a node that is lost to the others, and home again once that node has been well for a while.
+ * Fails gateways over from a failed node, on the leader, and returns them once their preferred owner has been stable
+ * for a while.
  *
- * <p>A node is lost when it is out of service or in maintenance, when it says that it has no switch for longer than a restart of the switch
- * takes, or when it is silent and its data path is too. A controller that died alone takes nothing with it: its
- * switch goes on, and its successor finds it as it must be.
+ * <p>A node counts as failed if it is out of service or in maintenance, reports its switch down for longer than a
+ * switch restart takes, or is silent on both gossip and its datapath. A controller crash alone moves nothing: the
+ * switch keeps forwarding and the restarted controller finds it unchanged.
  */
 public final class GatewayAssignment {
     private static final Duration PERIOD = Duration.ofMillis(50);
 
-    /** A restart of the switch takes less. */
+    /** Longer than a switch restart takes. */
     private static final Duration SWITCH_RESTARTS = Duration.ofSeconds(1);
 
-    /** By then the watchdog has withdrawn the routes: nobody brings this switch up to date any more. */
+    /** By then the watchdog has demoted the routes, and no controller updates the switch. */
     private static final Duration ABANDONED = Duration.ofSeconds(20);
 
-    /** Nodes do not all start at once. */
+    /** Nodes do not all start at the same time. */
     private static final Duration NEVER_HEARD = Duration.ofSeconds(10);
 
-    /** As long as routes take a node for reachable. */
+    /** The same limit as for node reachability in the cluster view. */
     private static final Duration HEARD = Duration.ofSeconds(2);
 
-    /** A node that comes and goes gets its own back only between two of its troubles. */
+    /** Keeps gateways from flapping with an unstable node. */
     private static final Duration SETTLED = Duration.ofSeconds(10);
 
     private static final Duration PROPOSAL_LOST = Duration.ofSeconds(2);
@@ -60,7 +61,7 @@ public final class GatewayAssignment {
         }
     }
 
-    /** However short its trouble was: a node must be well for a while after its gateways have gone. */
+    /** Restarts the failback delay of a node whose gateways moved away, however short its failure was. */
     public static void advanced(StepContext step, ClusterState old, ClusterState cluster) {
         SortedMap<NodeId, NodeStability> standings = new TreeMap<>(step.gateways.standings());
         for (GatewayId gateway : cluster.movedGateways().keySet()) {
@@ -70,7 +71,7 @@ public final class GatewayAssignment {
         }
         step.gateways = step.gateways.withStandings(standings, step.gateways.nextLook());
         if (!old.movedGateways().equals(cluster.movedGateways())) {
-            // Replies come in at a node whose switch may have started since.
+            // Replies now arrive at a node whose switch may have restarted since.
             step.want(new NodeEffect.TellAgain());
         }
     }
@@ -108,7 +109,7 @@ public final class GatewayAssignment {
             lost.ifPresent(why -> reasons.add(node + " " + why));
             fitness.put(node, lost.isPresent() ? GatewayCandidate.LOST : alive(step, node));
         }
-        // What a node had that has left the cluster is the others' for good.
+        // The gateways of a removed node stay with the other nodes permanently.
         step.log.cluster().gateways().stream()
                 .map(GatewayId::home)
                 .filter(home -> !fitness.containsKey(home))
@@ -116,16 +117,20 @@ public final class GatewayAssignment {
         SortedMap<GatewayId, NodeId> before = step.log.cluster().movedGateways();
         SortedMap<GatewayId, NodeId> next = GatewayPlan.next(step.log.cluster(), fitness);
         if (!next.equals(before)) {
-            String reason = reasons.isEmpty() ? "all homes are well" : String.join("; ", reasons);
+            String reason = reasons.isEmpty() ? "all preferred owners are healthy" : String.join("; ", reasons);
             var command = new Command.AssignGateways(before, next, reason);
             step.gateways = step.gateways.proposing(command, step.now.plus(PROPOSAL_LOST));
             step.say(
-                    Severity.INFO, "gateways-proposed", "gateways proposed away=%d reason=\"%s\"", next.size(), reason);
+                    Severity.INFO,
+                    "gateways-proposed",
+                    "gateway assignment proposed away=%d reason=\"%s\"",
+                    next.size(),
+                    reason);
             step.want(new NodeEffect.Propose(command));
         }
     }
 
-    /** Returns why the node must not keep gateways, if it must not. */
+    /** Returns the reason why the node must not own gateways; empty if it may. */
     private static Optional<String> lost(StepContext step, NodeId node) {
         if (!step.log.cluster().inService(node)) {
             return Optional.of("is out of service");
@@ -137,7 +142,7 @@ public final class GatewayAssignment {
                 step.gateways.standings().getOrDefault(node, NodeStability.NONE).troubleSince();
         if (trouble.filter(since -> step.now.since(since).compareTo(SWITCH_RESTARTS) > 0)
                 .isPresent()) {
-            return Optional.of("has no switch");
+            return Optional.of("cannot reach its switch");
         }
         return PeerPathProbe.silent(step, node) ? dead(step, node) : Optional.empty();
     }
@@ -145,14 +150,14 @@ public final class GatewayAssignment {
     private static Optional<String> dead(StepContext step, NodeId node) {
         Duration silence = PeerPathProbe.silence(step, node);
         if (report(step, node).isEmpty()) {
-            return silence.compareTo(NEVER_HEARD) > 0 ? Optional.of("has not been heard of") : Optional.empty();
+            return silence.compareTo(NEVER_HEARD) > 0 ? Optional.of("has never reported") : Optional.empty();
         }
         String silent = "silent for %d ms".formatted(silence.toMillis());
         if (silence.compareTo(ABANDONED) > 0) {
-            return Optional.of(silent + ", its controller does not come back");
+            return Optional.of(silent + " and its controller has not restarted");
         }
         return PeerPathProbe.finding(step, node) == PeerPathState.Finding.DEAD
-                ? Optional.of(silent + ", its data path does not answer")
+                ? Optional.of(silent + " and its datapath does not respond")
                 : Optional.empty();
     }
 
@@ -188,14 +193,14 @@ public final class GatewayAssignment {
                 && report(step, node).filter(GatewayAssignment::forwards).isPresent();
     }
 
-    /** A node is well only from a proof on: until then "installing" may be a switch that is still empty. */
+    /** A node becomes stable only after a verification: before that, INSTALLING may mean an empty switch. */
     private static boolean proven(StepContext step, NodeId node) {
         return node.equals(step.settings.self())
                 ? step.datapath.proven().isPresent()
                 : report(step, node).stream().allMatch(NodeReport::settled);
     }
 
-    /** A node that is on its way from one generation to the next forwards by one of them. */
+    /** A node that is installing the next generation forwards with one of the two. */
     private static boolean forwards(NodeReport report) {
         return report.datapath().connected()
                 && report.wantsOut().isEmpty()

@@ -1,13 +1,13 @@
 package io.quorumlb.node.core.network;
 
-/** What a node can do for gateway addresses. */
+/** A node's fitness to own gateway addresses. */
 enum GatewayCandidate {
-    /** What it has must go to others. */
+    /** Its gateways must fail over. */
     LOST,
-    /** It keeps what it has and gets nothing new. */
+    /** Keeps its gateways but receives no more. */
     HOLDS,
-    /** It may take over what others lose. */
+    /** May take over the gateways of failed nodes. */
     TAKES,
-    /** It has been well for so long that its own come home. */
+    /** Has been stable long enough to get its own gateways back. */
     SETTLED
 }

@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides who answers for which gateway: what a lost node had goes to the others, evenly; what is away comes home once its
- * home is settled. A function of its arguments only.
+ * Computes gateway ownership as a pure function. The gateways of a failed node are spread evenly over the others, and
+ * return once their preferred owner is stable.
  */
 final class GatewayPlan {
     private final ClusterState state;
@@ -27,10 +27,10 @@ final class GatewayPlan {
     }
 
     /**
-     * Returns the gateways that should be away from home, with their owners.
+     * Returns the gateways that should not be on their preferred owner, with their owners.
      *
-     * @param state committed
-     * @param fitness of every node; one that is missing holds what it has
+     * @param state the committed state
+     * @param fitness by node; a missing node keeps its gateways
      */
     static SortedMap<GatewayId, NodeId> next(ClusterState state, SortedMap<NodeId, GatewayCandidate> fitness) {
         var plan = new GatewayPlan(state, fitness);
@@ -43,7 +43,7 @@ final class GatewayPlan {
         if (of(gateway.home()) == GatewayCandidate.SETTLED) {
             moved.remove(gateway);
         } else if (of(owner) == GatewayCandidate.LOST) {
-            // Nobody fit: it stays where it is, any other place would be no better.
+            // If no node is fit, the gateway stays: moving it would not help.
             heir(gateway).ifPresent(heir -> give(gateway, heir));
         }
     }
@@ -56,7 +56,10 @@ final class GatewayPlan {
         }
     }
 
-    /** Returns who has the least to carry, first in this segment, then in all; the next after the home among equals. */
+    /**
+     * Returns the node with the fewest gateways, first in this segment and then overall. Ties go to the next node after
+     * the preferred owner.
+     */
     private Optional<NodeId> heir(GatewayId gateway) {
         Segment segment = state.model().segments().get(gateway.segmentId());
         if (segment == null) {

@@ -16,14 +16,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Has the kernel be in the solicited-node group of each address of IPv6 that the switch answers for: gateways in their segments,
- * VIPs on the uplink. A switch of the network that snoops on multicast hands questions for an address only to who is in its
- * group.
+ * Keeps the kernel in the solicited-node multicast group of each IPv6 address for which the switch responds: gateways
+ * on their segments and VIPs on the uplink. A network switch with MLD snooping delivers solicitations only to group
+ * members.
  */
 final class MulticastGroups {
     private MulticastGroups() {}
 
-    /** Compares what the kernel is in with what it should be in; while the switch's answers are not proven all stays. */
+    /** Reconciles the kernel's group memberships. Changes nothing while the flows are unverified. */
     static void due(StepContext step) {
         step.datapath.proven().ifPresent(proven -> join(step, proven));
     }

@@ -26,18 +26,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Asks the network where members and next hops are: each address in a fixed rhythm, and at once when a probe of a member
- * failed or somebody else claimed its address. {@link AddressClaims} weighs what is heard.
+ * Resolves the MAC addresses of members and next hops with ARP and ND. Each address is polled periodically, and at once
+ * after a failed probe or a competing claim. {@link AddressClaims} evaluates the responses.
  */
 public final class NeighbourResolution {
-    /** Questions of one address are as far apart, or farther if there are very many addresses. */
+    /** The polling period per address. It grows if there are very many addresses. */
     static final Duration PERIOD = Duration.ofSeconds(1);
 
-    /** A station that is there answers within this time. */
+    /** A live host responds within this time. */
     static final Duration PATIENCE = Duration.ofMillis(500);
 
     private static final Duration LOOK = Duration.ofMillis(20);
-    /** At most 500 questions per second, and so many at once. */
+    /** Limits requests to 500 per second, with a burst of 500. */
     private static final Duration QUESTION = Duration.ofMillis(2);
 
     private static final int QUESTIONS_AT_ONCE_MAX = 500;
@@ -65,7 +65,7 @@ public final class NeighbourResolution {
         ask(step);
     }
 
-    /** Returns the addresses that the node sends to, with what it knows of them already. */
+    /** Returns the neighbours that the node sends to, with their current state. */
     private static SortedMap<NeighbourKey, Neighbour> wanted(StepContext step) {
         SortedMap<NeighbourKey, Neighbour> wanted = new TreeMap<>();
         String uplink = step.settings.uplink().interfaceName();
@@ -79,7 +79,9 @@ public final class NeighbourResolution {
         return wanted;
     }
 
-    /** Returns where members are that keep their connections although they are deleted: a node that has just started does not know. */
+    /**
+     * Returns the addresses of deleted members that keep their connections. A restarted node must resolve these too.
+     */
     private static SortedSet<NeighbourKey> deleted(StepContext step) {
         SortedSet<NeighbourKey> keys = new TreeSet<>();
         for (BuiltTable table : step.datapath.built().values()) {
@@ -95,7 +97,10 @@ public final class NeighbourResolution {
         return keys;
     }
 
-    /** One of the members at an address is enough to say where it is; the replicated state refuses a contradiction. */
+    /**
+     * One member's static MAC address applies to all members at that IP address. The state machine rejects conflicting
+     * ones.
+     */
     private static void want(
             StepContext step,
             SortedMap<NeighbourKey, Neighbour> wanted,
@@ -119,7 +124,7 @@ public final class NeighbourResolution {
                         attachment.interfaceName(), member.key().address()));
     }
 
-    /** A probe of the member failed: perhaps its address is somewhere else now. */
+    /** Resolves a member's address at once after a failed probe, because the address may have moved. */
     public static void doubt(StepContext step, int memberId) {
         step.log
                 .cluster()
@@ -165,13 +170,13 @@ public final class NeighbourResolution {
         }
     }
 
-    /** Returns the time between two questions for one of so many addresses. */
+    /** Returns the polling period for the given number of addresses. */
     public static Duration period(int addresses) {
         Duration needed = QUESTION.multipliedBy(addresses);
         return needed.compareTo(PERIOD) > 0 ? needed : PERIOD;
     }
 
-    /** Returns the question for an address; empty while the node has no address of that version of IP there. */
+    /** Returns the request for an address; empty while the node has no address of that family on the interface. */
     static Optional<NeighbourQuestion> question(StepContext step, NeighbourKey key) {
         return step.network
                 .view()
@@ -180,7 +185,7 @@ public final class NeighbourResolution {
                         .map(own -> new NeighbourQuestion(key.interfaceName(), link.mac(), own, key.address())));
     }
 
-    /** Returns the own address that has most leading bits in common with the target: the one in its network. */
+    /** Returns the local address with the longest common prefix with the target, which is the one in its subnet. */
     private static Optional<IpAddress> nearest(SortedSet<IpAddress> own, IpAddress target) {
         return own.stream()
                 .filter(address -> address.family() == target.family())

@@ -9,11 +9,11 @@ import io.quorumlb.node.core.state.network.NetworkView;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Reads the kernel's interfaces and neighbours once a second, and notes when the kernel does not let this node ask others. */
+/** Polls the kernel's interfaces and neighbours once a second, and tracks local failures to send probes. */
 public final class NetworkPolling {
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
-    /** Questions that are seldom asked must not make it come and go. */
+    /** Keeps the condition from flapping when probes are infrequent. */
     private static final Duration UNASKED_KEPT = Duration.ofMinutes(1);
 
     /** Another reason replaces one that has not recurred for this long, so that a past one hides no present one. */
@@ -22,7 +22,7 @@ public final class NetworkPolling {
     private NetworkPolling() {}
 
     public static void read(StepContext step, NetworkView view) {
-        // Nearly always it is as it was, and then the same object: comparing is cheap.
+        // An unchanged view keeps its identity, which makes later comparisons cheap.
         if (step.network.view().filter(view::equals).isEmpty()) {
             step.network = step.network.with(view);
         }
@@ -30,7 +30,7 @@ public final class NetworkPolling {
         MulticastGroups.due(step);
     }
 
-    /** A question never left this node. */
+    /** Records that a probe could not be sent because of a local error. */
     public static void cannotAsk(StepContext step, String trouble) {
         Optional<Unasked> before = step.network.unasked();
         if (before.filter(known -> known.trouble().equals(trouble)).isEmpty()) {
@@ -44,13 +44,13 @@ public final class NetworkPolling {
         step.network = step.network.with(Optional.of(new Unasked(trouble, step.now)));
     }
 
-    /** Returns what keeps this node from asking others, for people; empty if nothing does. */
+    /** Returns a description of the local error that prevents probing; empty if there is none. */
     public static Optional<String> unasked(NodeState state) {
         return state.network().unasked().map(unasked -> sentence(unasked.trouble()));
     }
 
     private static String sentence(String trouble) {
-        return "this node cannot ask who is up, for a reason of its own: " + trouble;
+        return "this node cannot send probes because of a local error: " + trouble;
     }
 
     public static void due(StepContext step) {
@@ -62,7 +62,7 @@ public final class NetworkPolling {
                 .unasked()
                 .filter(unasked -> step.now.since(unasked.last()).compareTo(UNASKED_KEPT) > 0)
                 .isPresent()) {
-            step.say(Severity.INFO, "asks-again", "nothing keeps this node from asking who is up any more");
+            step.say(Severity.INFO, "asks-again", "this node can send probes again");
             step.network = step.network.with(Optional.empty());
             step.news = true;
         }

@@ -21,19 +21,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Tells a dead controller from a dead node: when a node is silent, looks from the own address in a segment at that node's
- * own address there. An answer proves that its switch forwards and its kernel runs, whatever has become of its controller.
+ * Distinguishes a dead controller from a dead node. When a node's gossip stops, this node probes that node's local
+ * address in a shared segment. A response shows that its switch forwards and its kernel runs, whatever the state of its
+ * controller.
  */
 public final class PeerPathProbe {
-    /** A beat comes every 500 ms. */
+    /** Heartbeats arrive every 500 ms. */
     private static final Duration SILENT = Duration.ofMillis(600);
 
-    /** Looks overlap: one that is not answered ends after a few of these. */
+    /** Probes overlap: an unanswered one times out after a few periods. */
     private static final Duration PERIOD = Duration.ofMillis(100);
 
     private PeerPathProbe() {}
 
-    /** From where to where. */
+    /** The source and target of a probe. */
     private record Line(IpAddress source, NeighbourKey target) {}
 
     public static void looked(StepContext step, NodeId node, boolean answers) {
@@ -56,7 +57,10 @@ public final class PeerPathProbe {
         }
     }
 
-    /** Returns how long nothing has been heard of the node, by whatever way; not longer than this node listens. */
+    /**
+     * Returns the time since the node's last heartbeat, direct or relayed, capped at the time since this node started
+     * or resumed.
+     */
     static Duration silence(StepContext step, NodeId node) {
         Duration listening = step.now.since(step.gateways.listeningSince());
         return Optional.ofNullable(step.gossip.held().get(node))
@@ -65,12 +69,12 @@ public final class PeerPathProbe {
                 .orElse(listening);
     }
 
-    /** Returns true if the node says nothing although it should have. */
+    /** Returns true if the node's heartbeat is overdue. */
     static boolean silent(StepContext step, NodeId node) {
         return step.gateways.paths().containsKey(node);
     }
 
-    /** Returns what this node and others have found; one answer anywhere counts more than silence here. */
+    /** Returns the combined result of all nodes' probes. A response to any node outweighs a timeout here. */
     static PeerPathState.Finding finding(StepContext step, NodeId node) {
         boolean answeredElsewhere = step.settings.nodes().stream()
                 .filter(other -> !silent(step, other))
@@ -85,7 +89,7 @@ public final class PeerPathProbe {
                 .orElse(PeerPathState.Finding.UNDECIDED);
     }
 
-    /** Returns the silent nodes whose data path answers this node. */
+    /** Returns the silent nodes whose datapath responds to this node. */
     public static SortedSet<NodeId> answering(NodeState state) {
         SortedSet<NodeId> answering = new TreeSet<>();
         state.gateways().paths().forEach((node, track) -> {
@@ -96,7 +100,7 @@ public final class PeerPathProbe {
         return answering;
     }
 
-    /** Returns this node's own addresses by name of the segment. */
+    /** Returns this node's local addresses by segment name. */
     public static SortedMap<String, IpAddress> ownAddresses(NodeSettings settings, Optional<NetworkView> network) {
         SortedMap<String, IpAddress> addresses = new TreeMap<>();
         settings.segments()
@@ -113,7 +117,7 @@ public final class PeerPathProbe {
             if (track.looks() == 0) {
                 askWhere(step, lines);
             }
-            // Another segment each time: a cable that is out is not a dead node.
+            // Rotates through the segments, so that one broken link is not mistaken for a dead node.
             Line line = lines.get(track.looks() % lines.size());
             track = track.lookedAt(step.now.plus(PERIOD));
             step.want(
@@ -123,8 +127,8 @@ public final class PeerPathProbe {
     }
 
     /**
-     * The kernel may have a MAC address from when the node's machine started, before its switch took the interface over, and would
-     * find that out only after seconds. The answer corrects it.
+     * The kernel may have cached the peer's MAC address from before its switch took over the interface, and would need
+     * seconds to notice. The ARP or ND response corrects it.
      */
     private static void askWhere(StepContext step, List<Line> lines) {
         step.want(new NodeEffect.AskNeighbours(lines.stream()

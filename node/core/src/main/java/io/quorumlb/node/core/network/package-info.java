@@ -1,4 +1,4 @@
-/** Decides about addresses: where neighbours are, who answers for gateways, and whether a silent node still forwards. */
+/** Resolves neighbours, assigns gateway addresses, and probes the datapath of silent nodes. */
 @NullMarked
 package io.quorumlb.node.core.network;
 

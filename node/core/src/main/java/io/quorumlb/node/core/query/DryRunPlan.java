@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What would follow for pools from a configuration that is not committed, by the planner that would plan it then. Members
- * that are new in it are taken for healthy: what they are is not known, and that they serve is what they are for.
+ * Previews the effect of an uncommitted configuration on pools, using the real planner. New members have no
+ * observations yet and are assumed healthy.
  */
 public final class DryRunPlan {
     private final NodeState state;
@@ -33,17 +33,17 @@ public final class DryRunPlan {
         this.observations = new Observations(state, now);
     }
 
-    /** Returns what this node would do about the pool if it led. */
+    /** Returns the plan that this node would make for the pool as leader. */
     public Plan plan(Pool pool) {
         return Planner.plan(next, pool, view(pool));
     }
 
-    /** Returns what this node would do about the pool if an operator had overridden every guard. */
+    /** Returns the plan that this node would make if every guard were overridden. */
     public Plan unguarded(Pool pool) {
         return Planner.unguarded(next, pool, view(pool));
     }
 
-    /** Nothing is too soon: it would not be committed at this very moment. */
+    /** Ignores the timing guards, because the change would not be committed at this instant. */
     private PoolView view(Pool pool) {
         PoolView known = HealthHistory.view(state, next, pool, observations, now);
         SortedMap<Integer, Verdict> verdicts = new TreeMap<>(known.verdicts());

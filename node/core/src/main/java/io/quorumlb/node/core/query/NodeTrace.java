@@ -5,13 +5,13 @@ import io.quorumlb.ovs.pipeline.PacketPath;
 import java.util.Optional;
 
 /**
- * What one node would do with a client's packet.
+ * The path of a client packet through one node.
  *
- * @param node which node
- * @param generation of the pool that it forwards by; 0 if no pool takes the packet
- * @param predicted by the node's own reckoning; empty while it has no switch
- * @param found by its switch; empty if that could not be asked
- * @param trouble why it could not be asked, empty if it could
+ * @param node the node
+ * @param generation the generation with which the pool forwards; 0 if no pool matches the packet
+ * @param predicted the path that the controller computes; empty while it has no switch
+ * @param found the path that the switch traced; empty if the trace failed
+ * @param trouble the reason why the trace failed; empty if it succeeded
  */
 public record NodeTrace(
         NodeId node, long generation, Optional<PacketPath> predicted, Optional<PacketPath> found, String trouble) {}

@@ -4,25 +4,24 @@ import io.quorumlb.consensus.model.NodeId;
 import java.util.List;
 
 /**
- * Who has proven one pool's generation.
+ * The nodes that have verified one generation of a pool.
  *
- * @param complete true if every reachable node in service has proven it and these are a majority of
- *     all, or all in service
- * @param generation number that was asked about
- * @param provenBy nodes whose switch holds that generation or a later one
+ * @param complete true if every reachable node in service has verified it, and these nodes are a majority or all nodes
+ *     in service
+ * @param generation the generation number
+ * @param provenBy the nodes whose switch holds this generation or a later one
  * @param missing the other nodes
  */
 public record Proof(boolean complete, long generation, List<NodeId> provenBy, List<Missing> missing) {
     /**
-     * A node that has not proven it.
+     * A node that has not verified the generation.
      *
-     * @param node which
+     * @param node the node
      * @param reachable true if its record is fresh
-     * @param reason for people
+     * @param reason a human-readable reason
      */
     public record Missing(NodeId node, boolean reachable, String reason) {}
 
-    /** Copies the lists. */
     public Proof {
         provenBy = List.copyOf(provenBy);
         missing = List.copyOf(missing);

@@ -16,11 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds out who has proven what. */
+/** Determines from the nodes' reports which generations they have verified. */
 public final class Proofs {
     private Proofs() {}
 
-    /** Returns which nodes in service have proven the pool's generation, or a later one, as this node has heard. */
+    /** Returns the nodes in service that have verified the pool's generation or a later one. */
     public static Proof of(NodeState state, int poolId, long generation, MonotonicTime now) {
         List<NodeId> provenBy = new ArrayList<>();
         List<Missing> missing = new ArrayList<>();
@@ -57,12 +57,12 @@ public final class Proofs {
         return report.map(pool -> "%s generation %d%s"
                         .formatted(
                                 pool.state(), pool.generation(), pool.detail().isEmpty() ? "" : ": " + pool.detail()))
-                .orElse("does not know the pool yet");
+                .orElse("has not applied the pool yet");
     }
 
     /**
-     * Returns true if the applied configuration is at least the revision and no further generation is due for the
-     * pool, as far as this node has heard the others' observations.
+     * Returns true if the revision is applied and, given the latest observations, no further generation is due for the
+     * pool.
      */
     public static boolean settled(NodeState state, int poolId, long revision, MonotonicTime now) {
         Pool pool = state.cluster().model().pools().get(poolId);
@@ -71,7 +71,10 @@ public final class Proofs {
                 && settled(GenerationProposals.plan(state, pool, now));
     }
 
-    /** Returns how far the nodes are with the upgrade of a pool that a revision has asked for; nothing if it has asked for none that waits. */
+    /**
+     * Returns each node's progress with the pool upgrade that a revision requested; empty if that revision has no
+     * pending upgrade.
+     */
     public static List<PoolUpgrades.Standing> upgrading(NodeState state, int poolId, long revision, MonotonicTime now) {
         return Optional.ofNullable(state.cluster().model().pools().get(poolId))
                 .filter(pool -> pool.upgrade()
@@ -84,7 +87,7 @@ public final class Proofs {
     private static boolean settled(Plan plan) {
         return switch (plan) {
             case Plan.Keep _ -> true;
-            // What a guard of health holds has nothing to do with the configuration that was asked for.
+            // A hold by a health guard is unrelated to the requested configuration.
             case Plan.Held held -> held.lasting();
             case Plan.Commit _ -> false;
         };

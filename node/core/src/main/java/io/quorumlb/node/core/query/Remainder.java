@@ -17,22 +17,21 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The cluster without one of its nodes, as a node sees it.
+ * The nodes that remain if one node is taken out.
  *
- * @param staying the others that vote and can go on
- * @param needed so many must, for anything to be decided
- * @param missing why the rest of them do not, a sentence each
+ * @param staying the other voters that are able to continue
+ * @param needed the number of voters required for quorum
+ * @param missing one message for each other node that does not count
  */
 public record Remainder(SortedSet<NodeId> staying, int needed, List<String> missing) {
-    /** Copies the collections. */
     public Remainder {
         staying = Collections.unmodifiableSortedSet(new TreeSet<>(staying));
         missing = List.copyOf(missing);
     }
 
     /**
-     * Returns the voters that carry traffic without the node, which keeps its vote; a majority of all must. A voter
-     * counts only if it carries every listener that the node carries.
+     * Returns the voters that forward traffic without the node. The node keeps its vote, so a majority of all voters is
+     * required. A voter counts only if it forwards every listener that the node forwards.
      */
     public static Remainder without(NodeState state, NodeId node, MonotonicTime now) {
         SortedSet<NodeId> staying = new TreeSet<>();
@@ -42,7 +41,7 @@ public record Remainder(SortedSet<NodeId> staying, int needed, List<String> miss
             if (!standing.node().equals(node)) {
                 Optional<String> lacks = carriers.lacks(standing.node(), new TreeSet<>(List.of(node)));
                 if (!standing.serving()) {
-                    missing.add("%s carries no traffic (%s)".formatted(standing.node(), standing.reason()));
+                    missing.add("%s is not forwarding (%s)".formatted(standing.node(), standing.reason()));
                 } else if (lacks.isPresent()) {
                     missing.add(lacks.get());
                 } else if (state.settings().voters().contains(standing.node())) {
@@ -53,7 +52,10 @@ public record Remainder(SortedSet<NodeId> staying, int needed, List<String> miss
         return new Remainder(staying, state.settings().majority(), missing);
     }
 
-    /** Returns who decides once the node has no vote any more: a majority of the others has to. Afterwards nobody could give it back. */
+    /**
+     * Returns the voters that remain once the node loses its vote. A majority of them must be available, or the change
+     * could never be reverted.
+     */
     public static Remainder withoutVoteOf(NodeState state, NodeId node, MonotonicTime now) {
         SortedSet<NodeId> voters = new TreeSet<>(state.settings().voters());
         voters.remove(node);
@@ -66,20 +68,20 @@ public record Remainder(SortedSet<NodeId> staying, int needed, List<String> miss
                 staying.add(voter);
             } else {
                 boolean heard = ClusterViews.view(state, voter, now).reachable();
-                missing.add("%s %s".formatted(voter, heard ? "has not caught up with the log" : "is not heard"));
+                missing.add("%s %s".formatted(voter, heard ? "has not caught up with the Raft log" : "is unreachable"));
             }
         }
         return new Remainder(staying, voters.size() / 2 + 1, missing);
     }
 
-    /** Returns why the cluster could not go on so, for people; empty if it can. */
+    /** Returns a message if the remaining nodes would not form a quorum; empty if they would. */
     public Optional<String> objection(NodeId node) {
         if (staying.size() >= needed) {
             return Optional.empty();
         }
         String left = staying.isEmpty()
-                ? "without %s nobody else would be left".formatted(node)
-                : "without %s only %s would be left, and %d nodes must be for anything to change"
+                ? "without %s no other node would remain".formatted(node)
+                : "without %s only %s would remain, so this would lose quorum (%d required)"
                         .formatted(
                                 node, staying.stream().map(NodeId::value).collect(Collectors.joining(" and ")), needed);
         return Optional.of(missing.isEmpty() ? left : left + ": " + String.join("; ", missing));

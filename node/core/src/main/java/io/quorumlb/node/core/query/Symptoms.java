@@ -56,21 +56,21 @@ public final class Symptoms {
     private void flows() {
         SwitchReading reading = state.datapath().reading();
         if (reading.snapshot().isEmpty() && !reading.isUntried()) {
-            add(Kind.SWITCH_UNREACHABLE, "the switch does not answer: " + reading.failure());
+            add(Kind.SWITCH_UNREACHABLE, "cannot reach Open vSwitch: " + reading.failure());
         }
         reading.snapshot()
                 .map(SwitchSnapshot::foreign)
                 .filter(flows -> !flows.isEmpty())
                 .ifPresent(flows -> add(
                         Kind.FOREIGN_FLOWS,
-                        "%d flows of others in the switch, first: %s"
+                        "%d foreign flows in the bridge, first: %s"
                                 .formatted(flows.size(), flows.getFirst().flow())));
         RepairState repairs = state.datapath().repairs();
         Duration ago = now.since(repairs.lastRepair());
         if (repairs.counts().total() > 0 && ago.compareTo(RECENT) <= 0) {
             add(
                     Kind.FLOWS_ALTERED,
-                    "somebody changed our flows, the last time %d s ago: %s; put right since the controller's start:"
+                    "another program changed quorumlb flows, last %d s ago: %s; repaired since the controller started:"
                                     .formatted(ago.toSeconds(), repairs.lastFound())
                             + " %d deleted, %d added, %d altered"
                                     .formatted(
@@ -79,22 +79,22 @@ public final class Symptoms {
                                             repairs.counts().altered()));
         }
         repairs.contested()
-                .ifPresent(flow -> add(Kind.FLOWS_CONTESTED, "somebody keeps changing our flows, among them " + flow));
+                .ifPresent(flow ->
+                        add(Kind.FLOWS_CONTESTED, "another program keeps changing quorumlb flows, including " + flow));
     }
 
     private void setup() {
         SwitchSetup setup = state.datapath().setup();
         if (!setup.failure().isEmpty()) {
-            add(Kind.DATABASE_UNREACHABLE, "the switch's database cannot be read: " + setup.failure());
+            add(Kind.DATABASE_UNREACHABLE, "cannot read OVSDB: " + setup.failure());
         }
         setup.problems().forEach(problem -> add(kind(problem), problem.sentence()));
         setup.database()
                 .map(SwitchDatabase::settings)
                 .ifPresent(settings -> SETTINGS.stream()
                         .filter(name -> !settings.containsKey(name))
-                        .forEach(name -> add(
-                                Kind.SWITCH_SETTING,
-                                "other_config:%s is not set in Open vSwitch's database".formatted(name))));
+                        .forEach(name ->
+                                add(Kind.SWITCH_SETTING, "other_config:%s is not set in OVSDB".formatted(name))));
         setup.database().flatMap(SwitchDatabase::bridge).ifPresent(this::bridge);
         AttachmentCheck.missing(
                         state.settings(),
@@ -108,7 +108,7 @@ public final class Symptoms {
         if (!bridge.protocols().contains(PROTOCOL)) {
             add(
                     Kind.OPENFLOW_VERSION,
-                    "bridge %s: protocols is %s, must have %s: this node speaks no other version"
+                    "bridge %s: protocols is %s, must include %s, the only version that the controller supports"
                             .formatted(
                                     bridge.name(),
                                     bridge.protocols().isEmpty() ? "not set" : String.join(",", bridge.protocols()),
@@ -118,7 +118,7 @@ public final class Symptoms {
         if (!disabled.equals("true")) {
             add(
                     Kind.IN_BAND,
-                    "bridge %s: other_config:%s is %s, must be true: the switch may add hidden flows of its own"
+                    "bridge %s: other_config:%s is %s, must be true; otherwise the switch may add hidden in-band flows"
                             .formatted(bridge.name(), DISABLE_IN_BAND, disabled.isEmpty() ? "not set" : disabled));
         }
     }

@@ -19,13 +19,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Chooses members that take no traffic, and those that a node sees down or suspects. Where all is well these are few. */
+/** Selects the members that receive no traffic or that any node sees down or suspects. A healthy cluster has few. */
 public final class TroubledMembers implements Predicate<Member> {
     private final NodeState state;
     private final Observations observations;
     private final SortedMap<Integer, SortedSet<Integer>> servingByPool = new TreeMap<>();
 
-    /** Looks at a state as it is at a moment. */
+    /** Creates a filter for the given state and time. */
     public TroubledMembers(NodeState state, MonotonicTime now) {
         this.state = state;
         this.observations = new Observations(state, now);

@@ -13,13 +13,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Says what speaks against an address as a new VIP: once it is announced, the machine that has it is cut off. Only what a node has
- * been told or can see is known; a client behind the next hop is not, and the configured networks of VIPs keep it out.
+ * Checks an address before it becomes a VIP, because announcing it would cut off any host that uses it. The check knows
+ * only configured addresses and direct neighbours. The configured VIP prefixes protect hosts behind the next hop.
  */
 public final class VipCheck {
     private VipCheck() {}
 
-    /** Returns why the address cannot become a VIP, and what to do; empty if nothing speaks against it or it is one already. */
+    /**
+     * Returns the reason why the address cannot become a VIP, with the next step; empty if it can or already is one.
+     */
     public static Optional<String> objection(NodeState state, IpAddress vip) {
         if (state.cluster().model().hasVip(vip)) {
             return Optional.empty();
@@ -27,13 +29,12 @@ public final class VipCheck {
         VipRules rules = state.settings().vipRules();
         if (!rules.prefixes().isEmpty() && rules.prefixes().stream().noneMatch(prefix -> prefix.contains(vip))) {
             return Optional.of(
-                    "VIP %s is in none of the networks for VIPs %s: take one from there, or add its network to vipPrefixes in the configuration of every node"
+                    "VIP %s is outside the allowed VIP prefixes %s; choose an address inside them, or add its prefix to vipPrefixes on every node"
                             .formatted(vip, rules.prefixes()));
         }
         return holder(state, vip)
-                .map(holder ->
-                        "VIP %s is the address of %s, which would be cut off: take an address that no machine has"
-                                .formatted(vip, holder));
+                .map(holder -> "VIP %s is in use by %s, which would become unreachable; choose an unused address"
+                        .formatted(vip, holder));
     }
 
     private static Optional<String> holder(NodeState state, IpAddress address) {
@@ -43,7 +44,7 @@ public final class VipCheck {
         }
         return node(state, address)
                 .map("node '%s'"::formatted)
-                .or(() -> neighbour(state, address).map("a machine (%s) in the network towards clients"::formatted));
+                .or(() -> neighbour(state, address).map("a host (%s) on the uplink network"::formatted));
     }
 
     private static Optional<NodeId> node(NodeState state, IpAddress address) {

@@ -1,4 +1,4 @@
-/** Answers questions that no step needs: what is wrong, what would follow from a change, who has proven what. */
+/** Read-only queries for the API: dry runs, safety checks and verification progress. The step does not use them. */
 @NullMarked
 package io.quorumlb.node.core.query;
 

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Finds the nodes that carry a listener's traffic, from their fresh reports. A node carries it if it exports the VIP
+ * Finds the nodes that forward a listener's traffic, from their fresh reports. A node forwards it if it exports the VIP
  * over an Established BGP session and its switch holds a committed slot table of the pool. The table may be of an
  * earlier generation: a change is installed atomically, so the switch forwards throughout.
  */
@@ -46,7 +46,7 @@ public final class Carriers {
         this.required = RouteState.requiredVips(cluster);
     }
 
-    /** Returns the carriers as this node sees them. */
+    /** Returns the forwarding nodes as this node sees them. */
     public static Carriers of(NodeState state, MonotonicTime now) {
         var carriers = new Carriers(state.cluster());
         for (NodeView node : ClusterViews.of(state, now).nodes()) {
@@ -75,7 +75,7 @@ public final class Carriers {
                                 && !generation.eligible().isEmpty());
     }
 
-    /** Returns the nodes that carry the listener's traffic, to its fallback pool while that stands in. */
+    /** Returns the nodes that forward the listener's traffic, to its fallback pool while that is active. */
     public SortedSet<NodeId> nodes(Listener listener) {
         SortedSet<NodeId> nodes = new TreeSet<>();
         if (required.contains(listener.vip())) {
@@ -105,7 +105,7 @@ public final class Carriers {
                 .orElse(listener.poolId());
     }
 
-    /** Returns the carriers of the listener that are not simply on their way to the current generation. */
+    /** Returns the forwarding nodes whose table is outdated and not merely being updated. */
     List<NodeId> outdated(Listener listener) {
         int pool = servingPool(listener);
         return nodes(listener).stream()
@@ -137,7 +137,7 @@ public final class Carriers {
                 .map(defect -> Defects.describe(cluster.model(), defect));
     }
 
-    /** Returns the nodes without a fresh report: whether they carry traffic is unknown. */
+    /** Returns the nodes without a fresh report. They may or may not be forwarding. */
     List<NodeId> silent() {
         return List.copyOf(silent);
     }
@@ -152,11 +152,13 @@ public final class Carriers {
                 .ifPresent(gap -> nodes.computeIfAbsent(gap.reason(), _ -> new ArrayList<>())
                         .add(node)));
         return nodes.entrySet().stream()
-                .map(entry -> "on %s %s".formatted(names(entry.getValue()), entry.getKey()))
+                .map(entry -> "node %s: %s".formatted(names(entry.getValue()), entry.getKey()))
                 .toList();
     }
 
-    /** Returns a message about the first listener that one of the others carries and the node does not; empty if none. */
+    /**
+     * Returns a message about the first listener that one of the others forwards and the node does not; empty if none.
+     */
     public Optional<String> lacks(NodeId node, SortedSet<NodeId> others) {
         return cluster.model().listeners().values().stream()
                 .filter(listener -> {
@@ -164,7 +166,7 @@ public final class Carriers {
                     return !nodes.contains(node) && others.stream().anyMatch(nodes::contains);
                 })
                 .findFirst()
-                .map(listener -> "%s does not carry listener %s: %s"
+                .map(listener -> "%s is not forwarding listener %s: %s"
                         .formatted(
                                 node,
                                 listener.name(),
@@ -172,10 +174,10 @@ public final class Carriers {
                                         .flatMap(reporter ->
                                                 reporter.report.routes().gap(listener.vip()))
                                         .map(RouteGap::reason)
-                                        .orElse("'lbctl cluster status' shows why")));
+                                        .orElse("see 'lbctl cluster status'")));
     }
 
-    /** Returns the first listener that this node carries and no other does. */
+    /** Returns the first listener that only this node forwards. */
     public Optional<Listener> carriedOnlyBy(NodeId node) {
         return cluster.model().listeners().values().stream()
                 .filter(listener -> List.copyOf(nodes(listener)).equals(List.of(node)))

@@ -8,29 +8,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cluster as one node has heard it.
+ * The cluster as seen from one node's gossip records.
  *
- * @param converged true if every node is reachable and has proven every pool's current generation; nodes in maintenance do not count
- * @param verdict one line for people, for example {@code CONVERGED 3/3}
- * @param nodes every node of the cluster, by id
+ * @param converged true if every node is reachable and has verified every pool's current generation; nodes in
+ *     maintenance do not count
+ * @param verdict a one-line summary, for example {@code CONVERGED 3/3}
+ * @param nodes every node of the cluster, by ID
  */
 public record ClusterView(boolean converged, String verdict, List<NodeView> nodes) {
     /**
-     * One node.
+     * One node of the cluster.
      *
-     * @param node which
+     * @param node the node's ID
      * @param reachable true if its record is fresh
-     * @param age age of its record, zero if none was heard
-     * @param record the last record; empty if none was heard
+     * @param age the age of its record; zero if none was received
+     * @param record the last record; empty if none was received
      */
     public record NodeView(NodeId node, boolean reachable, Duration age, Optional<NodeRecord> record) {
-        /** Returns what a node that is reachable says of itself. */
+        /** Returns the node's report if the node is reachable. */
         public Optional<NodeReport> freshReport() {
             return record.filter(_ -> reachable).map(NodeRecord::report);
         }
     }
 
-    /** Copies the list. */
     public ClusterView {
         nodes = List.copyOf(nodes);
     }

@@ -16,17 +16,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Puts together what one node has heard of all. */
+/** Builds the cluster view from a node's gossip records. */
 public final class ClusterViews {
-    /** Nodes publish every 500 ms; one that misses four is not there. */
+    /** Nodes send a heartbeat every 500 ms. A node that misses four is unreachable. */
     private static final Duration REACHABLE = Duration.ofSeconds(2);
 
-    /** Entries that a node may lack and still have caught up: what is heard of it is half a second old. */
+    /**
+     * The number of entries that a node may lag and still count as caught up, because its report is up to 500 ms old.
+     */
     private static final long BEHIND_MAX = 100;
 
     private ClusterViews() {}
 
-    /** Returns the cluster as the node has heard it. */
+    /** Returns the cluster as this node sees it. */
     public static ClusterView of(NodeState state, MonotonicTime now) {
         List<NodeView> nodes = state.settings().nodes().stream()
                 .map(node -> view(state, node, now))
@@ -67,7 +69,7 @@ public final class ClusterViews {
                 .orElseGet(() -> new NodeView(node, false, Duration.ZERO, Optional.empty()));
     }
 
-    /** Returns what a node says of itself, if it is heard and has the whole log. */
+    /** Returns a node's report if the node is reachable and has caught up with the Raft log. */
     public static Optional<NodeReport> caughtUp(NodeState state, NodeId node, MonotonicTime now) {
         ClusterNode committed = state.cluster().nodes().members().get(node);
         if (committed != null && committed.isAwaited()) {
@@ -81,7 +83,7 @@ public final class ClusterViews {
         return report.appliedIndex() + BEHIND_MAX < state.appliedIndex();
     }
 
-    /** Returns what keeps the node from being converged, for people. */
+    /** Returns a description of why the node has not converged; empty if it has. */
     private static Optional<String> gap(NodeState state, NodeView node) {
         Optional<String> joining = JoinProgress.blocker(state, node);
         if (joining.isPresent()) {
@@ -101,7 +103,7 @@ public final class ClusterViews {
 
     public static String unreachable(NodeView node) {
         return node.record().isEmpty()
-                ? "has not been heard of"
+                ? "has never reported"
                 : String.format(
                         Locale.ROOT,
                         "unreachable for %.1f s%s",
@@ -109,7 +111,7 @@ public final class ClusterViews {
                         lastWord(node).map(word -> ", it " + word).orElse(""));
     }
 
-    /** Returns why a node that is not heard any more has ended, if it has told: {@code has stopped: ...}. */
+    /** Returns the exit reason that an unreachable node reported last, in the form {@code has stopped: ...}. */
     public static Optional<String> lastWord(NodeView node) {
         return node.record()
                 .filter(_ -> !node.reachable())
@@ -119,13 +121,13 @@ public final class ClusterViews {
     private static Optional<String> gap(NodeState state, NodeView node, Pool pool) {
         Optional<PoolReport> report = report(node, pool.id());
         if (report.isEmpty()) {
-            return Optional.of("does not know pool " + pool.name() + " yet");
+            return Optional.of("has not applied pool " + pool.name() + " yet");
         }
         long committed = state.cluster().generationNumber(pool.id());
         long reported = report.get().generation();
         if (reported != committed) {
             return Optional.of(
-                    "has generation %d of pool %s, this node %d".formatted(reported, pool.name(), committed));
+                    "is at generation %d of pool %s, this node at %d".formatted(reported, pool.name(), committed));
         }
         InstallState install = report.get().state();
         if (install != InstallState.CONVERGED) {

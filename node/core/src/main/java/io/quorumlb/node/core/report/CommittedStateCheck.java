@@ -15,16 +15,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Compares this node's copy of all that is committed with those of the others. Equal tables do not prove that it is the same: a
- * bad memory or disk, or a defect of one version, may change an object that no table shows.
+ * Compares the digest of this node's committed state with those of the other nodes. Equal slot tables do not imply
+ * equal state: faulty memory, a faulty disk or a bug in one version can corrupt an object that no table reflects.
  */
 public final class CommittedStateCheck {
-    /** Whoever follows the log has applied the same entry by then. */
+    /** Every healthy follower applies the same entry within this time. */
     private static final Duration QUIET = Duration.ofSeconds(5);
 
     private static final Duration PERIOD = Duration.ofMinutes(1);
 
-    /** What was right once may change by itself. */
+    /** An unchanged state is checked again, because memory can be corrupted at any time. */
     private static final Duration AGAIN = Duration.ofMinutes(10);
 
     private CommittedStateCheck() {}
@@ -57,7 +57,10 @@ public final class CommittedStateCheck {
         judge(step);
     }
 
-    /** Only digests after the same entry can be compared; what was found stays so until there are such again. */
+    /**
+     * Only digests at the same Raft index are comparable. The last result stands until there are comparable digests
+     * again.
+     */
     private static void judge(StepContext step) {
         step.committed.known().ifPresent(own -> majority(step, own.index()).ifPresent(many -> judge(step, own, many)));
     }
@@ -69,17 +72,17 @@ public final class CommittedStateCheck {
         }
         if (agrees) {
             step.committed = step.committed.judged("");
-            step.say(Severity.INFO, "state-agrees", "what is committed is the same here as on most nodes");
+            step.say(Severity.INFO, "state-agrees", "committed state matches the majority again");
         } else {
             step.committed = step.committed.judged(
-                    "what is committed differs: after log entry %d this node holds %s, most nodes %s"
+                    "committed state differs from the majority: at Raft index %d this node has digest %s, the majority has %s"
                             .formatted(own.index(), own.digest(), many));
             step.say(Severity.WARNING, "state-differs", "%s", step.committed.trouble());
         }
         step.news = true;
     }
 
-    /** Returns what a majority of all voters held after a log entry, as far as was heard. */
+    /** Returns the digest that a majority of all voters reported for a Raft index. */
     private static Optional<Digest> majority(StepContext step, long index) {
         SortedMap<NodeId, Digest> digests = new TreeMap<>();
         for (NodeId node : step.settings.voters()) {

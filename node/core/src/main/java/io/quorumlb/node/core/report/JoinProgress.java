@@ -19,7 +19,7 @@ public final class JoinProgress {
         return joining(state, node).isPresent();
     }
 
-    /** Returns what the join waits for, as text to follow the node ID; empty if the node is not joining or is ready. */
+    /** Returns the join's blocker as text to follow the node ID; empty if the node is not joining or is ready. */
     public static Optional<String> blocker(NodeState state, NodeId id, MonotonicTime now) {
         return blocker(state, ClusterViews.view(state, id, now));
     }
@@ -38,10 +38,10 @@ public final class JoinProgress {
 
     private static String silent(ClusterNode node, NodeView view) {
         if (node.disk().isEmpty()) {
-            return "its controller at %s has not contacted the cluster; run 'lbnode join' there if needed and start it, or see its log for what it waits for"
+            return "its controller at %s has not contacted the cluster; run 'lbnode join' there if needed and start it, or check its log"
                     .formatted(node.address());
         }
-        return "its controller at %s is silent%s; start it, or run 'lbctl node replace %s' if it has lost its Raft log"
+        return "its controller at %s is unreachable%s; start it, or run 'lbctl node replace %s' if it has lost its Raft log"
                 .formatted(
                         node.address(),
                         ClusterViews.lastWord(view).map(word -> ", it " + word).orElse(""),
@@ -58,7 +58,7 @@ public final class JoinProgress {
                     node.disk().isEmpty()
                             ? "the controller that was replaced is still running; the new one is expected at %s"
                                     .formatted(node.address())
-                            : "it has another data directory than it joined with; run 'lbctl node replace %s'"
+                            : "its data directory is not the one it joined with; run 'lbctl node replace %s'"
                                     .formatted(node.id()));
         }
         if (node.disk().isEmpty()) {

@@ -7,13 +7,13 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.stream.Collectors;
 
-/** How old that is which a node forwards by, and for how long nothing could be changed. */
+/** Reports the age of the last commit and the time for which the cluster has had no leader. */
 public final class LastCommit {
     private LastCommit() {}
 
     /**
-     * Returns when the last change was committed that has a time: a write, or a slot table; milliseconds since 1970, 0 before the first.
-     * It is in the state itself, so that a node knows it that has started without the others.
+     * Returns the time of the last timestamped commit, a write or a generation, in milliseconds since the epoch; 0
+     * before the first. The time is part of the replicated state, so a node that starts without its peers knows it too.
      */
     public static long millis(ClusterState cluster) {
         return cluster.model().pools().keySet().stream()
@@ -22,15 +22,17 @@ public final class LastCommit {
                 .reduce(cluster.requests().clockMillis(), Math::max);
     }
 
-    /** Returns for how long the node has known no leader; zero while there is one, and while an election may be under way. */
+    /**
+     * Returns the time for which the node has had no leader; zero while it has one or an election may still be running.
+     */
     public static Duration leaderless(NodeState state, MonotonicTime now) {
         return state.log().frozen(now) ? now.since(state.log().leadershipSince()) : Duration.ZERO;
     }
 
     /**
-     * Returns what a node finds of the cluster, for people; without a leader that is all there is to say.
+     * Returns the one-line cluster summary. Without a leader it reports only that condition and the unreachable nodes.
      *
-     * @param wallMillis now, since 1970
+     * @param wallMillis the current time in milliseconds since the epoch
      */
     public static String verdict(NodeState state, ClusterView view, MonotonicTime now, long wallMillis) {
         Duration leaderless = leaderless(state, now);
@@ -42,7 +44,7 @@ public final class LastCommit {
                 .filter(node -> !node.reachable())
                 .map(node -> "; %s %s".formatted(node.node(), ClusterViews.unreachable(node)))
                 .collect(Collectors.joining());
-        return "FROZEN for %s, last commit %s: no leader, so nothing can be changed; forwarding goes on%s"
+        return "FROZEN for %s, last commit %s: no Raft leader, so changes are blocked; forwarding continues%s"
                 .formatted(
                         words(leaderless),
                         last == 0

@@ -7,11 +7,17 @@ import io.quorumlb.node.core.state.record.NodeReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.List;
 
-/** Which folder each node has its log in: one that comes back with another has forgotten what it voted for. */
+/**
+ * Tracks the ID of each node's data directory. A node that returns with a different directory has lost its Raft votes
+ * and log.
+ */
 public final class NodeDisks {
     private NodeDisks() {}
 
-    /** Returns what tells a node's folder from any other; empty if it was not heard lately, does not say, or is the predecessor of an awaited node. */
+    /**
+     * Returns the ID of a node's data directory; empty if the node is unreachable, reports none, or is the predecessor
+     * of a replacement that has not joined yet.
+     */
     public static String of(NodeState state, NodeId node, MonotonicTime now) {
         String disk = node.equals(state.settings().self())
                 ? state.settings().disk()
@@ -23,14 +29,14 @@ public final class NodeDisks {
         return committed != null && committed.isAwaited() && !committed.accepts(disk) ? "" : disk;
     }
 
-    /** Returns which nodes have come back without the log that they had, and what to do, a sentence each. */
+    /** Returns one message, with the next step, for each node that returned without its Raft log. */
     static List<String> lost(NodeState state) {
         return state.cluster().nodes().members().values().stream()
                 .filter(node -> {
                     String disk = of(state, node.id(), state.steppedAt());
                     return !disk.isEmpty() && !node.disk().isEmpty() && !disk.equals(node.disk());
                 })
-                .map(node -> "node %s has lost the log that it had, and must not vote: run 'lbctl node replace %s'"
+                .map(node -> "node %s has lost its Raft log and must not vote; run 'lbctl node replace %s'"
                         .formatted(node.id(), node.id()))
                 .toList();
     }

@@ -3,12 +3,12 @@ package io.quorumlb.node.core.report;
 import io.quorumlb.consensus.model.NodeId;
 
 /**
- * Whether a node takes its part of the traffic, as another one sees it.
+ * Whether a node forwards its share of the traffic, as seen from this node.
  *
- * @param node which
+ * @param node the node
  * @param serving true if it exports at least one VIP over an Established BGP session, or there is nothing to announce
- * @param maintenance true if an operator has taken it out of traffic: then nothing is wrong with it
- * @param otherTables of how many pools it has built another table than was committed
- * @param reason what is wrong with it, for people; empty if nothing is
+ * @param maintenance true if an operator took it out of traffic, which is not a fault
+ * @param otherTables the number of pools for which it built a different table than the committed one
+ * @param reason a human-readable description of the problem; empty if there is none
  */
 public record NodeStanding(NodeId node, boolean serving, boolean maintenance, int otherTables, String reason) {}

@@ -13,7 +13,7 @@ import io.quorumlb.node.core.state.record.PoolReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.List;
 
-/** Judges all nodes by what is committed and what they say of themselves. */
+/** Evaluates the status of every node from the committed state and the nodes' reports. */
 public final class NodeStandings {
     private final ClusterState cluster;
 
@@ -21,7 +21,7 @@ public final class NodeStandings {
         this.cluster = cluster;
     }
 
-    /** Returns every node of the cluster as this one sees it, by id. */
+    /** Returns the status of every node, by ID. */
     public static List<NodeStanding> of(NodeState state, MonotonicTime now) {
         var standings = new NodeStandings(state.cluster());
         return ClusterViews.of(state, now).nodes().stream().map(standings::of).toList();
@@ -38,7 +38,7 @@ public final class NodeStandings {
                         cluster.nodes()
                                 .maintenance(view.node())
                                 .map(Maintenance::words)
-                                .orElseGet(() -> "the other nodes do not hear it"
+                                .orElseGet(() -> "unreachable from the other nodes"
                                         + ClusterViews.lastWord(view)
                                                 .map(word -> ", it " + word)
                                                 .orElse(""))));
@@ -71,7 +71,7 @@ public final class NodeStandings {
             return cluster.outOfService().getOrDefault(node, "");
         }
         if (!otherTables.isEmpty()) {
-            return "it has built another slot table than was committed for pool " + String.join(", ", otherTables);
+            return "it built a different slot table than the committed one for pool " + String.join(", ", otherTables);
         }
         return serving ? "" : report.notAnnouncedReason();
     }

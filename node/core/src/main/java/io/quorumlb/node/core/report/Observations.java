@@ -10,25 +10,25 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** What this node and the others have found, with ages as of one moment, fresh or not. Only what is asked for is looked up. */
+/** A lazy view of the health observations of all nodes, fresh or stale, with ages as of one instant. */
 public final class Observations {
     private final NodeState state;
     private final MonotonicTime now;
 
-    /** Makes the observations that a node knows of. */
+    /** Creates a view of the observations in the given state. */
     public Observations(NodeState state, MonotonicTime now) {
         this.state = state;
         this.now = now;
     }
 
-    /** Returns all that this node and the others have found. */
+    /** Returns the observations of all nodes. */
     public List<Observation> all() {
         List<Observation> all = new ArrayList<>(own());
         state.gossip().held().values().forEach(held -> all.addAll(held.observations(now)));
         return Collections.unmodifiableList(all);
     }
 
-    /** Returns what was found of one member, by at most each node once. */
+    /** Returns the observations of one member, at most one per node. */
     public List<Observation> of(int memberId) {
         List<Observation> found = new ArrayList<>();
         own(memberId).ifPresent(found::add);
@@ -38,14 +38,14 @@ public final class Observations {
         return Collections.unmodifiableList(found);
     }
 
-    /** Returns what this node has found. */
+    /** Returns this node's observations. */
     public List<Observation> own() {
         List<Observation> own = new ArrayList<>();
         state.probes().forEach((memberId, probe) -> observation(memberId, probe).ifPresent(own::add));
         return own;
     }
 
-    /** Returns what this node has found of one member. */
+    /** Returns this node's observation of one member. */
     public Optional<Observation> own(int memberId) {
         return Optional.ofNullable(state.probes().get(memberId)).flatMap(probe -> observation(memberId, probe));
     }

@@ -7,15 +7,16 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import java.util.List;
 
 /**
- * How many members a pool has, and how many of them take traffic.
+ * The member counts of a pool.
  *
  * @param pool the pool
- * @param configured members that are not deleted
- * @param eligible members that take traffic in the present generation
- * @param empty true if its listeners find nobody: no member takes traffic, or fewer than it waits for after that
+ * @param configured the members that are not deleted
+ * @param eligible the members that receive traffic in the current generation
+ * @param empty true if no member is eligible, or the pool was empty and has not regained its minimum number of eligible
+ *     members
  */
 public record PoolMembers(Pool pool, int configured, int eligible, boolean empty) {
-    /** Returns all pools, by id. */
+    /** Returns the counts of all pools, by ID. */
     public static List<PoolMembers> of(ClusterState cluster) {
         return cluster.model().pools().values().stream()
                 .map(pool -> of(cluster, pool))

@@ -6,37 +6,36 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who serves of a pool, by the rule that judges its listeners.
+ * The status of a pool and its members, by the same rule as the status of its listeners.
  *
- * @param pool which
- * @param up true if somebody takes its traffic; empty if it never had a member that did
- * @param members all that are configured, by id
- * @param sinceMillis since when the same members serve, since 1970; 0 if that is not known
+ * @param pool the pool
+ * @param up true if a member receives its traffic; empty if none ever did
+ * @param members all configured members, by ID
+ * @param sinceMillis the last change of the set of eligible members, in milliseconds since the epoch; 0 if unknown
  * @param unobserved the number of {@link UnobservedMembers}
  */
 public record PoolStanding(Pool pool, Optional<Boolean> up, List<OfMember> members, long sinceMillis, int unobserved) {
-    /** Copies the list. */
     public PoolStanding {
         members = List.copyOf(members);
     }
 
     /**
-     * A member of the pool.
+     * The status of one member.
      *
-     * @param member which
-     * @param wanted true if it is to take traffic: it is neither drained nor held down
-     * @param serving true if it takes traffic in the committed generation
-     * @param up what a majority of the nodes sees; empty if neither up nor down has one
-     * @param sinceMillis since when it serves, or does not, since 1970; 0 if that is not known
+     * @param member the member
+     * @param wanted true if it should receive traffic: it is neither drained nor held down
+     * @param serving true if it is eligible in the committed generation
+     * @param up the majority verdict; empty if undecided
+     * @param sinceMillis the last change of {@code serving}, in milliseconds since the epoch; 0 if unknown
      */
     public record OfMember(Member member, boolean wanted, boolean serving, Optional<Boolean> up, long sinceMillis) {}
 
-    /** Returns how many members are to take traffic. */
+    /** Returns the number of members that should receive traffic. */
     public int wanted() {
         return (int) members.stream().filter(OfMember::wanted).count();
     }
 
-    /** Returns how many members take traffic. */
+    /** Returns the number of members that receive traffic. */
     public int serving() {
         return (int) members.stream().filter(OfMember::serving).count();
     }

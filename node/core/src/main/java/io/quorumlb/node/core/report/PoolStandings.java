@@ -11,7 +11,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.List;
 import java.util.Optional;
 
-/** Judges all pools and their members by what is committed and what the nodes see. */
+/** Evaluates the status of every pool and member from the committed state and the observations. */
 public final class PoolStandings {
     private final NodeState state;
     private final ClusterState cluster;
@@ -25,7 +25,7 @@ public final class PoolStandings {
         this.unobserved = new UnobservedMembers(state, now);
     }
 
-    /** Returns the pools as this node sees them, by id. */
+    /** Returns the status of every pool, by ID. */
     public static List<PoolStanding> of(NodeState state, MonotonicTime now) {
         var standings = new PoolStandings(state, now);
         return standings.cluster.model().pools().values().stream()

@@ -42,12 +42,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What a node says of itself. */
+/** Builds the report that a node publishes about itself. */
 public final class ReportBuilder {
-    /** An election takes less. */
+    /** Keeps the report small on an interface with many addresses. */
     private static final int UPLINK_ADDRESSES_MAX = 64;
 
-    /** A connection that is silent for longer does not keep a handover going. */
+    /** A connection that is idle for longer does not prolong a handover. */
     private static final Duration SILENCE = Duration.ofHours(1);
 
     private ReportBuilder() {}
@@ -139,7 +139,7 @@ public final class ReportBuilder {
     private static PoolReport pool(NodeState state, Pool pool, Optional<ServedPool> inSwitch, MonotonicTime now) {
         SwitchState datapath = state.datapath();
         Optional<PoolGeneration> generation = state.cluster().generation(pool.id());
-        // What was built from an earlier generation says nothing about this one.
+        // A table built from an earlier generation is irrelevant to this one.
         Optional<BuiltTable> built = Optional.ofNullable(datapath.built().get(pool.id()))
                 .filter(table -> generation.equals(Optional.of(table.generation())));
         Optional<Digest> installed =
@@ -204,7 +204,9 @@ public final class ReportBuilder {
         return built.isPresent() && held ? InstallState.WAITING_NEIGHBOUR : InstallState.INSTALLING;
     }
 
-    /** Returns what becomes of a proven pool: a node may have it in its switch and still take no part. */
+    /**
+     * Returns the state of a verified pool. A node may hold the table and still be out of service or without a leader.
+     */
     private static InstallState service(NodeState state, MonotonicTime now) {
         if (!state.cluster().inService(state.settings().self())) {
             return InstallState.NOT_SERVING;
@@ -212,7 +214,7 @@ public final class ReportBuilder {
         return state.log().frozen(now) ? InstallState.FROZEN : InstallState.CONVERGED;
     }
 
-    /** The table over all enabled members changes also without a generation: when a member is drained that is down. */
+    /** The fail-open table can change without a new generation, when a member that is down is drained. */
     private static boolean failOpenProven(SwitchState datapath, int poolId, Optional<ServedPool> proven) {
         Optional<SlotTable> wanted =
                 Optional.ofNullable(datapath.serving().get(poolId)).flatMap(ServedPool::failOpen);
@@ -222,7 +224,7 @@ public final class ReportBuilder {
     private static String detail(NodeState state, InstallState install, Optional<BuiltTable> built) {
         return switch (install) {
             case NO_SWITCH -> state.datapath().reading().failure();
-            case LAGGING -> "has not caught up with the log yet";
+            case LAGGING -> "has not caught up with the Raft log yet";
             case MISMATCH, DIVERGED ->
                 "built %s"
                         .formatted(built.map(table -> table.digest().toString()).orElse("nothing"));
@@ -230,12 +232,12 @@ public final class ReportBuilder {
                 built.map(table -> waitingFor(state, table)).orElse("");
             case NOT_SERVING ->
                 state.cluster().outOfService().getOrDefault(state.settings().self(), "");
-            case FROZEN -> "no leader: keeps forwarding by the last generation";
+            case FROZEN -> "no Raft leader; forwarding with the last generation";
             case INSTALLING ->
                 state.fingerprint().accepted()
                         ? ""
                         : state.fingerprint().trouble().isEmpty()
-                                ? "waits for the fingerprints of this switch and of the others"
+                                ? "waiting for the hash fingerprints of this switch and its peers"
                                 : state.fingerprint().trouble();
             case CONVERGED -> "";
         };
@@ -247,7 +249,7 @@ public final class ReportBuilder {
                 state.datapath().serving().get(table.generation().poolId()));
         List<ServedMember> missing =
                 SwitchIntents.withoutMac(SwitchIntents.served(step, table, before, new TreeMap<>()), table);
-        // All may have been heard of since the last look at the table.
+        // All addresses may have been resolved since the table was last evaluated.
         return missing.isEmpty()
                 ? ""
                 : "no MAC address for %s"
@@ -265,7 +267,7 @@ public final class ReportBuilder {
             problems.add(LogHealth.SLOW_DISK);
         }
         if (state.log().searches()) {
-            problems.add("no leader: nothing can be committed; forwarding goes on with the last generation");
+            problems.add("no Raft leader: changes are blocked; forwarding continues with the last generation");
         }
         problems.addAll(Defects.describeAll(state));
         problems.addAll(NodeDisks.lost(state));
@@ -275,7 +277,7 @@ public final class ReportBuilder {
                 .ifPresentOrElse(
                         snapshot -> {
                             if (!snapshot.foreign().isEmpty()) {
-                                problems.add("%d flows of others in the switch, first: %s"
+                                problems.add("%d foreign flows in the bridge, first: %s"
                                         .formatted(
                                                 snapshot.foreign().size(),
                                                 snapshot.foreign().getFirst().flow()));
@@ -287,12 +289,12 @@ public final class ReportBuilder {
                 .repairs()
                 .contested()
                 .ifPresent(flow -> problems.add(
-                        "somebody keeps changing our flows, among them %s: find the other controller or script and stop it"
+                        "another program keeps changing quorumlb flows, including %s; find that controller or script and stop it"
                                 .formatted(flow)));
         SwitchSetup setup = state.datapath().setup();
         setup.problems().forEach(problem -> problems.add(problem.sentence()));
         if (!setup.failure().isEmpty()) {
-            problems.add("the switch's database cannot be read: " + setup.failure());
+            problems.add("cannot read OVSDB: " + setup.failure());
         }
         if (!state.announcement().problem().isEmpty()) {
             problems.add("announcer: " + state.announcement().problem());
@@ -314,15 +316,16 @@ public final class ReportBuilder {
         problems.addAll(state.certificates().problems());
         for (Segment segment : state.cluster().model().segments().values()) {
             if (!state.settings().segments().containsKey(segment.name())) {
-                problems.add("segment %s is not in this node's configuration: its members cannot be reached from here"
-                        .formatted(segment.name()));
+                problems.add(
+                        "segment %s is missing from this node's configuration, so this node cannot reach its members"
+                                .formatted(segment.name()));
             }
         }
         state.service().blind().values().forEach(blind -> problems.add(blind.text()));
         if (!state.service().wantsOut().isEmpty()
                 && state.cluster().inService(state.settings().self())) {
-            problems.add(
-                    "wants to leave service, not granted: " + state.service().wantsOut());
+            problems.add("asked to leave service, but the leader has not granted it: "
+                    + state.service().wantsOut());
         }
         return problems;
     }

@@ -4,30 +4,30 @@ import io.quorumlb.consensus.model.Listener;
 import java.util.List;
 
 /**
- * Whether the clients of a listener are served: one rule for people, programs and metrics.
+ * Whether the clients of a listener are served. The CLI, the API and the metrics all use this one rule.
  *
- * @param listener which
- * @param state in a word
- * @param serving members that take its traffic
- * @param wanted members that are to take traffic
- * @param nodes how many nodes export its VIP over an Established BGP session and have its table in their switch
- * @param reasons why it is not simply serving, a sentence each
- * @param sinceMillis since when the same members serve it, since 1970; 0 if that is not known
+ * @param listener the listener
+ * @param state the overall status
+ * @param serving the number of members that receive its traffic
+ * @param wanted the number of members that should receive traffic
+ * @param nodes the number of nodes that export its VIP over an Established BGP session and have its table in their
+ *     switch
+ * @param reasons one message for each reason why it is not fully serving
+ * @param sinceMillis the last change of the set of eligible members, in milliseconds since the epoch; 0 if unknown
  */
 public record ServiceStanding(
         Listener listener, State state, int serving, int wanted, int nodes, List<String> reasons, long sinceMillis) {
-    /** How its clients fare. */
+    /** The status as clients experience it. */
     public enum State {
         SERVING,
         /** Clients are served, but a member or a node is missing. */
         DEGRADED,
-        /** Nobody serves them. */
+        /** No client is served. */
         DOWN,
-        /** It never had a member, or is switched off. */
+        /** The pool never had a member, or the load balancer is disabled. */
         IDLE
     }
 
-    /** Copies the list. */
     public ServiceStanding {
         reasons = List.copyOf(reasons);
     }

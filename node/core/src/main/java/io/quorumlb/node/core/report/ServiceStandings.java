@@ -26,9 +26,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Judges all listeners by what is committed and what the nodes say of themselves. */
+/** Evaluates the status of every listener from the committed state and the nodes' reports. */
 public final class ServiceStandings {
-    /** Members that are named; with more out a reader looks at the list. */
+    /** The number of members that a reason names. The rest are counted. */
     private static final int NAMED = 3;
 
     private final NodeState state;
@@ -38,7 +38,7 @@ public final class ServiceStandings {
     private final Carriers carriers;
     private final SortedMap<Integer, OfPool> pools = new TreeMap<>();
 
-    /** What all listeners of a pool share. */
+    /** The facts shared by all listeners of a pool. */
     private record OfPool(
             int serving, int wanted, List<String> out, List<String> kept, long sinceMillis, boolean hadMembers) {}
 
@@ -50,7 +50,7 @@ public final class ServiceStandings {
         this.carriers = Carriers.of(state, now);
     }
 
-    /** Returns the listeners as this node sees them, by id. */
+    /** Returns the status of every listener, by ID. */
     public static List<ServiceStanding> of(NodeState state, MonotonicTime now) {
         var standings = new ServiceStandings(state, now);
         return standings.cluster.model().listeners().values().stream()
@@ -73,7 +73,7 @@ public final class ServiceStandings {
             return State.IDLE;
         }
         if (!pool.hadMembers) {
-            reasons.add(pool.wanted == 0 ? "its pool has no member yet" : "no member has served yet");
+            reasons.add(pool.wanted == 0 ? "its pool has no members yet" : "no member has become healthy yet");
             reasons.addAll(pool.out);
             return pool.wanted == 0 ? State.IDLE : State.DOWN;
         }
@@ -100,12 +100,13 @@ public final class ServiceStandings {
                 .map(NodeId::value)
                 .toList();
         if (!missing.isEmpty()) {
-            reasons.add("not over node " + String.join(", ", missing));
+            reasons.add((missing.size() == 1 ? "node %s is not forwarding" : "nodes %s are not forwarding")
+                    .formatted(String.join(", ", missing)));
             reasons.addAll(carriers.exportProblems(listener.vip()));
         }
         List<NodeId> outdated = carriers.outdated(listener);
         if (!outdated.isEmpty()) {
-            reasons.add("node %s may forward by an outdated table".formatted(Carriers.names(outdated)));
+            reasons.add("node %s may be forwarding with an outdated slot table".formatted(Carriers.names(outdated)));
         }
         State found = reasons.isEmpty() ? State.SERVING : State.DEGRADED;
         reasons.addAll(pool.kept);
@@ -115,10 +116,11 @@ public final class ServiceStandings {
     private List<String> noCarrier(Listener listener) {
         List<String> reasons = new ArrayList<>(carriers.exportProblems(listener.vip()));
         if (reasons.isEmpty()) {
-            reasons.add("no node announces it with its table proven: 'lbctl cluster status' says why");
+            reasons.add("no node is announcing the VIP with a verified slot table; see 'lbctl cluster status'");
         }
         if (!carriers.silent().isEmpty()) {
-            reasons.add("no report from node %s, which may still forward".formatted(Carriers.names(carriers.silent())));
+            reasons.add(
+                    "node %s is unreachable but may still be forwarding".formatted(Carriers.names(carriers.silent())));
         }
         return reasons;
     }
@@ -130,14 +132,15 @@ public final class ServiceStandings {
                 .isPresent();
     }
 
-    /** Returns what clients get while nobody of the pool serves them. */
+    /** Describes the effect on clients while the pool is empty. */
     private static String instead(Listener listener) {
         return switch (listener.whenEmpty()) {
-            case EmptyPolicy.Drop _ -> "clients get no answer";
-            case EmptyPolicy.Reject _ -> "clients are refused";
-            case EmptyPolicy.FailOpen _ -> "all enabled members get the packets, although none is up";
-            case EmptyPolicy.FallbackPool(String pool) -> "pool %s serves in its place".formatted(pool);
-            case EmptyPolicy.Withdraw _ -> "its VIP is not announced";
+            case EmptyPolicy.Drop _ -> "no healthy members: client packets are dropped";
+            case EmptyPolicy.Reject _ -> "no healthy members: client connections are rejected";
+            case EmptyPolicy.FailOpen _ -> "no healthy members: failing open to all enabled members";
+            case EmptyPolicy.FallbackPool(String pool) ->
+                "no healthy members: fallback pool %s is serving".formatted(pool);
+            case EmptyPolicy.Withdraw _ -> "no healthy members: the VIP is withdrawn";
         };
     }
 
@@ -155,19 +158,20 @@ public final class ServiceStandings {
         long more =
                 wanted.stream().filter(member -> !serving.contains(member.id())).count() - out.size();
         if (more > 0) {
-            out.add("others that are out: %d".formatted(more));
+            out.add("%d more not receiving traffic".formatted(more));
         }
         List<Member> ill = wanted.stream()
                 .filter(member -> serving.contains(member.id()) && isDown(member))
                 .toList();
         if (!ill.isEmpty()) {
-            out.add("%s still %s: %s; 'lbctl pool plan %s' says why"
-                    .formatted(names(ill), ill.size() == 1 ? "serves" : "serve", why(ill.getFirst()), poolName(id)));
+            out.add("%s still %s traffic: %s; see 'lbctl pool plan %s'"
+                    .formatted(
+                            names(ill), ill.size() == 1 ? "receives" : "receive", why(ill.getFirst()), poolName(id)));
         }
         cluster.model().pools().find(id).flatMap(unobserved::describe).ifPresent(out::add);
         return new OfPool(
                 serving.size(),
-                // Members that a guard keeps in traffic count too: more than all can never serve.
+                // Includes members that a guard keeps in traffic, so that the serving count never exceeds the total.
                 (int) Stream.concat(wanted.stream().map(Member::id), serving.stream())
                         .distinct()
                         .count(),
@@ -177,7 +181,10 @@ public final class ServiceStandings {
                 history.stream().anyMatch(generation -> !generation.eligible().isEmpty()));
     }
 
-    /** Returns who takes traffic against an operator's word: for a moment, or because a guard holds the change back. */
+    /**
+     * Describes the members that still receive traffic after an operator took them out: briefly, or because a guard
+     * holds the change.
+     */
     private List<String> kept(int pool, SortedSet<Integer> serving) {
         List<Member> kept = cluster.model().presentMembersOf(pool).stream()
                 .filter(member -> serving.contains(member.id()) && !cluster.wants(member))
@@ -185,12 +192,12 @@ public final class ServiceStandings {
         return kept.isEmpty()
                 ? List.of()
                 : List.of((kept.size() == 1
-                                ? "%s is not to serve and still does: 'lbctl pool plan %s' says why"
-                                : "%s are not to serve and still do: 'lbctl pool plan %s' says why")
+                                ? "%s is drained or held down but still receives traffic; see 'lbctl pool plan %s'"
+                                : "%s are drained or held down but still receive traffic; see 'lbctl pool plan %s'")
                         .formatted(names(kept), poolName(pool)));
     }
 
-    /** Returns true if a guard may keep a member that a majority sees down; an operator's word that it is up is no guard. */
+    /** Returns true if a majority sees the member down and no operator holds it up. */
     private boolean isDown(Member member) {
         return !cluster.held(member.id()).equals(Optional.of(Health.UP))
                 && Optional.ofNullable(cluster.model().pools().get(member.poolId()))
@@ -226,7 +233,7 @@ public final class ServiceStandings {
         return since;
     }
 
-    /** The same server is in the followed pool, where another port counts. */
+    /** Names the port of a linked pool's member, because the source pool has the same server on another port. */
     private String port(Member member) {
         return Optional.ofNullable(cluster.model().pools().get(member.poolId()))
                 .flatMap(Pool::follow)
@@ -234,7 +241,7 @@ public final class ServiceStandings {
                 .orElse("");
     }
 
-    /** Returns what most of those have found who see it down. */
+    /** Returns the most common probe error among the nodes that see the member down. */
     private String why(Member member) {
         List<Observation> found = observations.of(member.id());
         SortedMap<String, Integer> down = new TreeMap<>();
@@ -244,8 +251,8 @@ public final class ServiceStandings {
         int observers = down.values().stream().mapToInt(Integer::intValue).sum();
         if (observers == 0) {
             return found.isEmpty()
-                    ? "not probed often enough yet"
-                    : "up, and not taken in yet: 'lbctl member explain' says why";
+                    ? "waiting for its first health checks"
+                    : "healthy but not eligible yet; see 'lbctl member explain'";
         }
         String detail = down.entrySet().stream()
                 .max(Map.Entry.comparingByValue())

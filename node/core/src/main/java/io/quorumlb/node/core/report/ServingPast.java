@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Who has served of a pool, and since when, as far as its generations are kept. */
+/** The eligible members of a pool and the time of each change, derived from the retained generations. */
 final class ServingPast {
     private final Set<Integer> serving = new HashSet<>();
     private final Map<Integer, Long> changed = new HashMap<>();
@@ -19,9 +19,9 @@ final class ServingPast {
     private ServingPast() {}
 
     /**
-     * Returns the past of a pool.
+     * Returns the history of a pool.
      *
-     * @param history its generations, the oldest first; may be empty
+     * @param history its generations, oldest first; may be empty
      */
     static ServingPast of(List<PoolGeneration> history) {
         var past = new ServingPast();
@@ -41,7 +41,7 @@ final class ServingPast {
         return generation.members().stream().allMatch(member -> member.effectiveWeight() == 0);
     }
 
-    /** Both have their members by id: one way through them finds who came and who went. */
+    /** Both member lists are sorted by ID, so one merge pass finds all changes. */
     private void compare(PoolGeneration before, PoolGeneration after) {
         List<TableMember> old = before.members();
         List<TableMember> young = after.members();
@@ -71,12 +71,12 @@ final class ServingPast {
         return serving.contains(member);
     }
 
-    /** Returns since when the same members serve, since 1970; 0 if that is not known. */
+    /** Returns the last change of the set of eligible members, in milliseconds since the epoch; 0 if unknown. */
     long sinceMillis() {
         return lastChangeMillis;
     }
 
-    /** Returns since when a member serves or does not, since 1970; 0 if that is not known. */
+    /** Returns the last change of a member's eligibility, in milliseconds since the epoch; 0 if unknown. */
     long sinceMillis(int member) {
         return changed.getOrDefault(member, firstMillis);
     }

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Finds members of which fewer than a majority of the voters have a fresh observation. The cluster cannot decide their health,
- * so a dead one keeps its traffic. Without a majority of reachable voters none is reported: the lost quorum is the cause then.
+ * Finds members for which fewer than a majority of the voters have a fresh observation. The cluster cannot decide their
+ * health, so a dead one keeps its traffic. None is reported while a majority of the voters is unreachable, because the
+ * lost quorum is the cause.
  */
 public final class UnobservedMembers {
     private static final int NAMED = 3;
@@ -83,7 +84,7 @@ public final class UnobservedMembers {
                 "%s%s: health unknown, no fresh check results from a majority of the nodes".formatted(names, more));
     }
 
-    /** Returns one message for each pool with unobserved members, in the same words on every node. */
+    /** Returns one message for each pool with unobserved members. The text is identical on every node. */
     public List<String> describeAll() {
         return state.cluster().model().pools().values().stream()
                 .flatMap(pool -> describe(pool).map(reason -> "pool %s: %s".formatted(pool.name(), reason)).stream())

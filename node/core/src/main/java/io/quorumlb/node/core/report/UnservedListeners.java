@@ -11,16 +11,16 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Finds listeners whose clients no member of their pool serves. Every node finds the same, in the same words. */
+/** Finds listeners whose pool has no eligible members. Every node produces the same messages. */
 public final class UnservedListeners {
-    /** A report goes to all nodes: it stays short however much is down. */
+    /** Keeps the gossiped report small, however many pools are down. */
     private static final int SHOWN = 8;
 
     private UnservedListeners() {}
 
     /**
-     * Returns a sentence for each pool that has listeners and nobody for them; those of disabled load balancers want nobody. Nobody
-     * misses a pool that never had a member.
+     * Returns one message for each empty pool that has listeners. Skips the listeners of disabled load balancers and
+     * pools that never had a member.
      */
     public static List<String> of(ClusterState cluster) {
         List<PoolMembers> empty = PoolMembers.of(cluster).stream()
@@ -41,7 +41,7 @@ public final class UnservedListeners {
             }
         }
         if (more > 0) {
-            sentences.add("%d more pools have nobody for their listeners".formatted(more));
+            sentences.add("%d more pools with listeners have no healthy members".formatted(more));
         }
         return Collections.unmodifiableList(sentences);
     }
@@ -68,15 +68,18 @@ public final class UnservedListeners {
 
     private static String sentence(PoolMembers members, List<String> listeners) {
         String names = listeners.stream().limit(SHOWN).collect(Collectors.joining(", "));
-        return "pool %s has nobody for the clients of %s%s: %d of its %d members take traffic%s"
+        return "%s%s %s down: pool %s has %s"
                 .formatted(
-                        members.pool().name(),
                         names,
                         listeners.size() > SHOWN ? " and %d more".formatted(listeners.size() - SHOWN) : "",
-                        members.eligible(),
-                        members.configured(),
+                        listeners.size() == 1 ? "is" : "are",
+                        members.pool().name(),
                         members.eligible() == 0
-                                ? ""
-                                : ", it waits for %d".formatted(members.pool().minEligible()));
+                                ? "no healthy members (0 of %d eligible)".formatted(members.configured())
+                                : "too few healthy members (%d of %d eligible, %d required)"
+                                        .formatted(
+                                                members.eligible(),
+                                                members.configured(),
+                                                members.pool().minEligible()));
     }
 }

@@ -1,4 +1,4 @@
-/** Says what a node knows, of itself and of the cluster. */
+/** Derives a node's own report and the status of the cluster, its nodes, pools and listeners. */
 @NullMarked
 package io.quorumlb.node.core.report;
 

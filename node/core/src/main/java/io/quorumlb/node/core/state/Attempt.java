@@ -1,18 +1,18 @@
 package io.quorumlb.node.core.state;
 
 /**
- * A question that this node wanted to ask the network.
+ * The outcome of an attempt to send a probe.
  *
- * @param <T> what it finds
+ * @param <T> the probe's result type
  */
 public sealed interface Attempt<T> {
-    /** The question was asked. Silence is a finding, too. */
+    /** The probe was sent. A timeout is a result too. */
     record Made<T>(T finding) implements Attempt<T> {}
 
     /**
-     * The question never left this node, for a reason of its own: that says nothing of whom it was for.
+     * A local error kept the probe from being sent, which gives no evidence about its target.
      *
-     * @param trouble the reason for people, for example {@code cannot send from 10.20.0.11: too many open files}
+     * @param trouble a human-readable error, for example {@code cannot send from 10.20.0.11: too many open files}
      */
     record NotMade<T>(String trouble) implements Attempt<T> {}
 }

@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.state;
 
 /**
- * What is known of a node that sees nothing of a pool.
+ * A node that cannot reach any member of a pool.
  *
  * @param poolId the pool
- * @param text one sentence for people, as it was when the node was found blind
+ * @param text a human-readable description from the time of detection
  */
 public record BlindObserver(int poolId, String text) {}

@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What is known of the node's own certificates.
+ * The state of the node's own certificates.
  *
- * @param known as they were seen last
- * @param problems what was wrong with them then, one sentence each
+ * @param known the certificates at the last check
+ * @param problems one message for each problem found by that check
  */
 public record CertificateState(CertificateReport known, List<String> problems) {
-    /** Before any was seen. */
+    /** The state before the first check. */
     static final CertificateState NONE = new CertificateState(CertificateReport.NONE, List.of());
 
     public CertificateState {

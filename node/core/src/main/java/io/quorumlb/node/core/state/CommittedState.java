@@ -5,13 +5,13 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.Optional;
 
 /**
- * What this node has found its copy of all that is committed to be.
+ * The progress and result of the committed-state digest check.
  *
- * @param index last log entry applied
- * @param since when it was
- * @param askedAt when its digest was asked for last, or the start
+ * @param index the last applied Raft index
+ * @param since the time at which that index was applied
+ * @param askedAt the time of the last digest request, or the process start
  * @param known the last digest; empty before the first
- * @param trouble how it differs from that of most nodes; empty if it does not, as far as is known
+ * @param trouble a description of the mismatch with the majority; empty if none is known
  */
 public record CommittedState(
         long index, MonotonicTime since, MonotonicTime askedAt, Optional<CommittedDigest> known, String trouble) {

@@ -32,7 +32,7 @@ public final class Containment {
         boolean _ = run(step, Defect.Scope.POOL, poolId, task, work);
     }
 
-    /** Logs a defect that was not known before, and has the node report it at once. */
+    /** Logs a new defect and has the node report it at once. */
     public static void announce(StepContext step, Defect defect) {
         step.say(
                 Severity.WARNING,

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a part of the step has last decided by. While all of that is the same, so is the decision, and nearly every step finds it so.
- * Objects are compared by their identity: to compare a whole cluster's state would take longer than to decide again.
+ * The inputs of a task's last decision, used to skip the task while they are unchanged, as they are in nearly every
+ * step. Inputs are compared by identity: a deep comparison of the cluster state would cost more than deciding again.
  */
 public record DecidedBy(List<Object> inputs) {
     static final DecidedBy NOTHING = new DecidedBy(List.of());
@@ -16,12 +16,12 @@ public record DecidedBy(List<Object> inputs) {
         inputs = Collections.unmodifiableList(inputs);
     }
 
-    /** Takes all that the decision depends on. */
+    /** Captures all inputs of a decision. */
     public static DecidedBy of(Object... inputs) {
         return new DecidedBy(Arrays.asList(inputs));
     }
 
-    /** Returns true if the other has the very same inputs. */
+    /** Returns true if the other has identical inputs. */
     public boolean isSameAs(DecidedBy other) {
         if (inputs.size() != other.inputs.size()) {
             return false;
@@ -34,7 +34,7 @@ public record DecidedBy(List<Object> inputs) {
         return true;
     }
 
-    @SuppressWarnings("ReferenceEquality") // see above
+    @SuppressWarnings("ReferenceEquality") // Identity is the point; see the class comment.
     private static boolean isSame(Object one, Object other) {
         return one == other
                 || (one instanceof Optional<?> first

@@ -6,17 +6,17 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
- * What this node knows of its switch's hashes.
+ * The state of this switch's hash fingerprint.
  *
  * @param known the last fingerprint; empty before the first
- * @param knownSince when the first one was known
- * @param accepted true once it was found to be that of the others, or nobody objected in time
- * @param number of the last one asked for
- * @param asked true while it is under way
- * @param tryAt when it may be asked for, or given up, next
- * @param due true if it is not known what the switch that runs now gives
- * @param trouble why the last attempt failed, or what is wrong with the fingerprint; empty if nothing is
- * @param judgedBy what it was last judged by
+ * @param knownSince the time of the first fingerprint
+ * @param accepted true once it matched the majority's, or the grace period passed without a mismatch
+ * @param number the number of the last request
+ * @param asked true while that request is in flight
+ * @param tryAt the earliest time of the next request, which is also the timeout of the current one
+ * @param due true if the running switch has not been fingerprinted
+ * @param trouble the error of the last attempt or the mismatch; empty if there is neither
+ * @param judgedBy the inputs of the last comparison
  */
 @RecordBuilder
 public record FingerprintState(
@@ -35,7 +35,7 @@ public record FingerprintState(
                 Optional.empty(), Optional.empty(), false, 0, false, now, true, "", DecidedBy.NOTHING);
     }
 
-    /** The switch may be another one now. */
+    /** Requires a new fingerprint, because the switch may have restarted. */
     public FingerprintState outdated() {
         return with().asked(false).due(true).build();
     }

@@ -3,9 +3,9 @@ package io.quorumlb.node.core.state;
 import io.quorumlb.node.core.time.MonotonicTime;
 
 /**
- * How far a node has told everybody that it answers for a gateway.
+ * The progress of the gratuitous ARP sequence for one gateway.
  *
- * @param since when its switch was first proven to answer
- * @param sent how often it has told since
+ * @param since the time at which the switch was first verified to respond for it
+ * @param sent the number of advertisements sent since
  */
 public record GatewayArpState(MonotonicTime since, int sent) {}

@@ -11,16 +11,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node remembers of gateways. Every node keeps it, so that the next leader knows it at once.
+ * The state of gateway failover. Every node keeps it, so that a new leader has it at once.
  *
- * @param listeningSince start of the process, or end of its last pause: nobody is silent for longer
- * @param paths what was found of the data paths of silent nodes
- * @param standings how each node has done lately
- * @param advertisements what this node tells everybody that it answers for
- * @param advertisedBy what the advertisements were last decided by, once all have been made
- * @param nextLook when standings and plan are looked at again
- * @param proposed the assignment under way
- * @param blockedUntil when another one may be proposed although the log has not brought that one
+ * @param listeningSince the process start or the end of its last pause; no peer counts as silent for longer
+ * @param paths the datapath probe results for silent nodes
+ * @param standings the recent stability of each node
+ * @param advertisements the gateways that this node advertises
+ * @param advertisedBy the inputs of the advertisements, once all were sent
+ * @param nextLook the time of the next stability check and plan
+ * @param proposed the assignment in flight
+ * @param blockedUntil the time after which another may be proposed even if that one was not applied
  */
 @RecordBuilder
 public record GatewayState(
@@ -35,7 +35,7 @@ public record GatewayState(
         implements GatewayStateBuilder.With {
     public GatewayState {
         paths = Collections.unmodifiableSortedMap(new TreeMap<>(paths));
-        // What is unmodifiable already stays the same object, which makes comparing cheap.
+        // An unmodifiable map keeps its identity, which makes comparisons cheap.
         standings = Collections.unmodifiableSortedMap(standings);
         advertisements = Collections.unmodifiableSortedMap(new TreeMap<>(advertisements));
     }
@@ -45,7 +45,7 @@ public record GatewayState(
                 now, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), DecidedBy.NOTHING, now, Optional.empty(), now);
     }
 
-    /** After a pause: who was silent, who was well and what was told counts no longer. */
+    /** Resets the state after a pause, which invalidates all silence and stability timers and all advertisements. */
     public GatewayState woken(MonotonicTime now) {
         return initial(now);
     }
@@ -56,7 +56,7 @@ public record GatewayState(
                 .build();
     }
 
-    /** It answers for none, or nobody knows. */
+    /** Clears the advertisements, because this node's gateways are unknown. */
     public GatewayState withoutAdvertisements() {
         return advertisements.isEmpty() && advertisedBy.equals(DecidedBy.NOTHING)
                 ? this

@@ -12,17 +12,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a leader keeps in mind besides the generations it has proposed.
+ * The timers and pending proposals of the leader's tasks, except generation proposals.
  *
- * @param deafSince since when it has lacked fresh records of a majority; empty while it has them, or does not lead
- * @param mayHandOverAt when it may hand the leadership over again
- * @param proposed the change of service under way
- * @param blockedUntil when another one may be proposed although the log has not brought that one
- * @param nobodyServesSince since when no node that is in service announces; empty while one does
- * @param settlesAt when it is looked at again what the cluster settles by itself: its feature level, its slot function
- * @param handoversAt when it is looked at again which handovers of connections are over, and which upgrades of pools all agree on
- * @param unserved nodes that are heard and look for a leader, since when
- * @param leftFor those of these when this one led last; kept when it leads anew, until they have heard the log
+ * @param deafSince the time since which the leader lacks fresh records from a majority; empty if it has them or does
+ *     not lead
+ * @param mayHandOverAt the earliest time of the next leadership transfer
+ * @param proposed the service change in flight
+ * @param blockedUntil the time after which another may be proposed even if that one was not applied
+ * @param nobodyServesSince the time since which no node in service announces; empty while one does
+ * @param settlesAt the next check of the settings that the cluster chooses itself: feature level and slot function
+ * @param handoversAt the next check of connection handovers and pool upgrades
+ * @param unserved the reachable nodes that report no leader, with the time since
+ * @param leftFor the nodes that were leaderless when this node last led; kept across terms until they receive the Raft
+ *     log
  */
 @RecordBuilder
 public record LeaderDuties(
@@ -36,7 +38,6 @@ public record LeaderDuties(
         SortedMap<NodeId, MonotonicTime> unserved,
         SortedSet<NodeId> leftFor)
         implements LeaderDutiesBuilder.With {
-    /** Copies the collections. */
     public LeaderDuties {
         unserved = Collections.unmodifiableSortedMap(new TreeMap<>(unserved));
         leftFor = Collections.unmodifiableSortedSet(new TreeSet<>(leftFor));
@@ -55,7 +56,7 @@ public record LeaderDuties(
                 new TreeSet<>());
     }
 
-    /** Another leads, or this node leads anew: what it saw as leader before counts no longer. */
+    /** Resets the state that is valid only within one term of leadership. */
     public LeaderDuties forgotten() {
         SortedSet<NodeId> left = new TreeSet<>(leftFor);
         left.addAll(unserved.keySet());

@@ -3,13 +3,16 @@ package io.quorumlb.node.core.state;
 import io.quorumlb.consensus.log.DiskPace;
 
 /**
- * Whether the log can do its work.
+ * The health of the local Raft log.
  *
- * @param disk how fast its disk is
- * @param failure why it is closed for good, for people; empty while it is open
+ * @param disk the speed of its disk
+ * @param failure the reason why the log closed permanently; empty while it is open
  */
 public record LogHealth(DiskPace disk, String failure) {
-    /** What a node says of itself while its disk is slow: always in the same words, by which the others know it. */
+    /**
+     * The problem that a node reports while its disk is slow. Peers of all releases match this exact text, so it must
+     * not change.
+     */
     public static final String SLOW_DISK =
             "the disk of this node's log is slow: it has taken more than a second to store an entry";
 

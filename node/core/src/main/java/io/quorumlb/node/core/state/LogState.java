@@ -6,16 +6,16 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 
 /**
- * The log as this node has followed it.
+ * This node's view of the Raft log.
  *
- * @param leadership who leads
- * @param leadershipSince since when; while nobody is known to lead, elections without a winner do not count
- * @param appliedIndex last entry applied
- * @param cluster state after it
- * @param barrier whether that is known to be recent
- * @param barrierAskedAt when the last barrier was asked for, or may be asked for again
- * @param clock how far the log's time has come
- * @param health whether it can do its work
+ * @param leadership the current leadership
+ * @param leadershipSince the time of the last leadership change; failed elections do not reset it
+ * @param appliedIndex the last applied index
+ * @param cluster the state at that index
+ * @param barrier whether that state is known to be current
+ * @param barrierAskedAt the time of the last read barrier request, or the earliest time of the next
+ * @param clock the replicated clock
+ * @param health the health of the local log
  */
 public record LogState(
         Leadership leadership,
@@ -32,7 +32,7 @@ public record LogState(
     public enum Barrier {
         NEEDED,
         PENDING,
-        /** Asked for before the last pause: the answer says nothing about the time after it. */
+        /** Requested before the last pause, so the response does not cover the time after it. */
         OUTDATED,
         PASSED
     }
@@ -70,12 +70,12 @@ public record LogState(
         return new LogState(leadership, leadershipSince, appliedIndex, cluster, barrier, barrierAskedAt, clock, other);
     }
 
-    /** Returns true if nobody is known to lead. */
+    /** Returns true if no leader is known. */
     public boolean searches() {
         return leadership instanceof Leadership.Searching;
     }
 
-    /** Returns true if nobody has led for longer than an election takes. */
+    /** Returns true if there has been no leader for longer than an election takes. */
     public boolean frozen(MonotonicTime now) {
         return searches() && now.since(leadershipSince).compareTo(FROZEN_AFTER) > 0;
     }

@@ -15,15 +15,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node remembers of the verdicts on one member.
+ * The verdict history of one member.
  *
  * @param decided the last verdict that was up or down
- * @param decidedAt when it became that
- * @param penalty as of {@code penaltyAt}
- * @param penaltyAt when the verdict last changed
- * @param seen what each voter sees, as long as it is fresh
- * @param wantedAt since when operators want it to take traffic; empty while they do not
- * @param undecidedSince since when neither up nor down has a majority; empty while one has
+ * @param decidedAt the time of that verdict
+ * @param penalty the flap penalty as of {@code penaltyAt}
+ * @param penaltyAt the time of the last verdict change
+ * @param seen the fresh observation of each voter
+ * @param wantedAt the time since which operators want it to receive traffic; empty while they do not
+ * @param undecidedSince the time since which neither up nor down has a majority; empty while one has
  */
 public record MemberHistory(
         Optional<Health> decided,
@@ -34,10 +34,10 @@ public record MemberHistory(
         Optional<MonotonicTime> wantedAt,
         Optional<MonotonicTime> undecidedSince) {
     /**
-     * What one voter sees.
+     * One voter's observation.
      *
-     * @param health of the member
-     * @param since when this node first heard it
+     * @param health the observed health
+     * @param since the time at which this node first received it
      */
     record Seen(Health health, MonotonicTime since) {}
 
@@ -58,21 +58,21 @@ public record MemberHistory(
         return new MemberHistory(decided, decidedAt, FlapPenalty.NONE, now, seen, wantedAt, undecidedSince);
     }
 
-    /** Returns how long the voter has seen what it sees. */
+    /** Returns the time for which the voter's observation has been unchanged. */
     public Duration since(NodeId observer, MonotonicTime now) {
         return Optional.ofNullable(seen.get(observer))
                 .map(what -> now.since(what.since()))
                 .orElse(Duration.ZERO);
     }
 
-    /** Returns true if operators have begun to want it after that time, and it was up already. */
+    /** Returns true if an operator enabled the member after the given time, when it was already up. */
     public boolean letInSince(MonotonicTime time) {
         return decided.equals(Optional.of(Health.UP))
                 && wantedAt.filter(at -> at.reached(decidedAt) && !time.reached(at))
                         .isPresent();
     }
 
-    /** Returns true if the voters see what they saw. Almost always they do. */
+    /** Returns true if no voter's observation changed, which is the common case. */
     private boolean isSeen(List<Observation> fresh) {
         if (fresh.size() != seen.size()) {
             return false;
@@ -87,9 +87,9 @@ public record MemberHistory(
     }
 
     /**
-     * Returns the track after a look at the member.
+     * Returns the history after a scan of the member.
      *
-     * @param counted how a change of the verdict adds to the penalty; empty if operators do not want the member to take traffic
+     * @param counted the flap settings; empty if operators do not want the member to receive traffic
      */
     public MemberHistory after(
             List<Observation> fresh, Verdict verdict, Optional<Flapping> counted, MonotonicTime now) {

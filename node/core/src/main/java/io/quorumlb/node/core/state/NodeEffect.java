@@ -20,141 +20,139 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What a node wants done; each is asked for again while it is still missing. */
+/**
+ * An action that the core requests from the shell. Effects are level-triggered: the core repeats one until it sees the
+ * result.
+ */
 public sealed interface NodeEffect {
-    /** Make a probe; answered by {@link NodeEvent.ProbeFinished}. */
+    /** Sends a health probe. Results in {@link NodeEvent.ProbeFinished}. */
     record Probe(ProbeTarget target) implements NodeEffect {}
 
-    /** Send the message to the peer if it takes it; one that waits when the next comes may be dropped. */
+    /** Sends a gossip message, best effort. A queued message may be replaced by the next one. */
     record Gossip(NodeId to, GossipMessage message) implements NodeEffect {}
 
-    /** Propose a command; answered by {@link NodeEvent.ProposalFinished}. */
+    /** Proposes a command. Results in {@link NodeEvent.ProposalFinished}. */
     record Propose(Command command) implements NodeEffect {}
 
     /**
-     * Give this node's leadership away; a change of leadership is the only answer.
+     * Transfers this node's leadership. The only result is a leadership change.
      *
-     * @param to who is to lead; empty if anybody else may
-     * @param reason for people
+     * @param to the new leader; empty for any other voter
+     * @param reason a human-readable reason
      */
     record HandOver(Optional<NodeId> to, String reason) implements NodeEffect {}
 
-    /** Ask the leader how far the log is; answered by {@link NodeEvent.BarrierFinished}. */
+    /** Requests a read barrier from the leader. Results in {@link NodeEvent.BarrierFinished}. */
     record ReadBarrier() implements NodeEffect {}
 
-    /** Read the switch; answered by {@link NodeEvent.SwitchRead} or {@link NodeEvent.SwitchFailed}. */
+    /** Dumps all flows. Results in {@link NodeEvent.SwitchRead} or {@link NodeEvent.SwitchFailed}. */
     record ReadSwitch() implements NodeEffect {}
 
     /**
-     * Read what the switch holds of some pools; answered by {@link NodeEvent.PoolsRead} or {@link NodeEvent.SwitchFailed}. It
-     * fails if the switch may be another than the one that was read last.
+     * Dumps the flows of some pools. Results in {@link NodeEvent.PoolsRead} or {@link NodeEvent.SwitchFailed}. Fails if
+     * the switch may have restarted since the last dump.
      */
     record ReadPools(SortedSet<Integer> pools) implements NodeEffect {
-        /** Copies the set. */
         public ReadPools {
             pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
         }
     }
 
-    /** Change the switch; answered by {@link NodeEvent.SwitchChanged} or {@link NodeEvent.ChangeUnconfirmed}. */
+    /** Applies a flow delta. Results in {@link NodeEvent.SwitchChanged} or {@link NodeEvent.ChangeUnconfirmed}. */
     record ChangeSwitch(FlowDelta delta) implements NodeEffect {}
 
     /**
-     * Ask the switch which slots it gives; answered by {@link NodeEvent.FingerprintTaken} or
-     * {@link NodeEvent.FingerprintFailed}.
+     * Takes the switch's hash fingerprint. Results in {@link NodeEvent.FingerprintTaken} or {@link
+     * NodeEvent.FingerprintFailed}.
      *
-     * @param number to tell answers apart
-     * @param source Ethernet source of the packets
-     * @param destination Ethernet destination of the packets
+     * @param number matches the result to the request
+     * @param source the Ethernet source of the test packets
+     * @param destination the Ethernet destination of the test packets
      */
     record TakeFingerprint(long number, MacAddress source, MacAddress destination) implements NodeEffect {}
 
-    /** Find out what all that is committed amounts to after a log entry; answered by {@link NodeEvent.CommittedDigested}. */
+    /** Computes the digest of the committed state at a Raft index. Results in {@link NodeEvent.CommittedDigested}. */
     record DigestCommitted(long index, ClusterState state) implements NodeEffect {}
 
-    /** Send frames out of a port of the switch; nothing answers. */
+    /** Sends frames out of a switch port. Has no result. */
     record SendFrames(int port, List<AddressFrame> frames) implements NodeEffect {
-        /** Copies the list. */
         public SendFrames {
             frames = List.copyOf(frames);
         }
     }
 
-    /** Have links to these nodes of the cluster, and to no others. */
+    /** Keeps peer links to exactly these nodes. */
     record ConnectNodes(SortedMap<NodeId, IpAddress> addresses) implements NodeEffect {
-        /** Copies the map. */
         public ConnectNodes {
             addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
         }
     }
 
-    /** Have the switch tell the other nodes once more which VIPs connections have asked: one of them may have forgotten it. */
+    /**
+     * Makes the switch resend the VIP marks of its connections to the other nodes, because one of them may have lost
+     * them.
+     */
     record TellAgain() implements NodeEffect {}
 
     /**
-     * Look whether another node's switch and kernel work; answered by {@link NodeEvent.PathLooked}.
+     * Probes another node's switch and kernel. Results in {@link NodeEvent.PathLooked}.
      *
-     * @param node which
-     * @param source this node's own address in a segment
-     * @param target the other node's own address there
+     * @param node the other node
+     * @param source this node's local address in a segment
+     * @param target the other node's local address in that segment
      */
     record LookAtPath(NodeId node, IpAddress source, IpAddress target) implements NodeEffect {}
 
-    /** Read interfaces and neighbours; answered by {@link NodeEvent.NetworkRead}. */
+    /** Reads the kernel's interfaces and neighbours. Results in {@link NodeEvent.NetworkRead}. */
     record ReadNetwork() implements NodeEffect {}
 
-    /** Ask the network; answered by {@link NodeEvent.NeighboursHeard}, or by nobody. */
+    /** Sends ARP or ND requests. Responses, if any, arrive as {@link NodeEvent.NeighboursHeard}. */
     record AskNeighbours(List<NeighbourQuestion> questions) implements NodeEffect {
-        /** Copies the list. */
         public AskNeighbours {
             questions = List.copyOf(questions);
         }
     }
 
-    /** Have the kernel send to where the switch sends. */
+    /** Sets the kernel's neighbour entry to the MAC address that the switch uses. */
     record CorrectNeighbour(NeighbourEntry entry) implements NodeEffect {}
 
-    /** Have the kernel be in exactly these solicited-node groups on an interface, beside those of its own addresses. */
+    /** Keeps an interface in exactly these solicited-node groups, besides those of its own addresses. */
     record JoinGroups(String interfaceName, SortedSet<Ipv6Address> groups) implements NodeEffect {
-        /** Copies the set. */
         public JoinGroups {
             groups = Collections.unmodifiableSortedSet(new TreeSet<>(groups));
         }
     }
 
-    /** Have exactly these VIPs announced and confirm it; answered by {@link NodeEvent.AnnouncementRead}. */
+    /** Announces exactly these VIPs and renews the route lease. Results in {@link NodeEvent.AnnouncementRead}. */
     record Announce(SortedSet<IpAddress> vips) implements NodeEffect {
-        /** Copies the set. */
         public Announce {
             vips = Collections.unmodifiableSortedSet(new TreeSet<>(vips));
         }
     }
 
-    /** Have what is announced stay as it is, and confirm it; answered by {@link NodeEvent.AnnouncementRead}. */
+    /** Renews the route lease without changing the routes. Results in {@link NodeEvent.AnnouncementRead}. */
     record KeepAnnounced() implements NodeEffect {}
 
-    /**
-     * As {@link KeepAnnounced}, and bring back what was withdrawn only because no controller confirmed it in time.
-     */
+    /** Like {@link KeepAnnounced}, and also restores routes that were withdrawn only because the lease expired. */
     record RestoreAnnounced() implements NodeEffect {}
 
-    /** Have nothing announced; answered by {@link NodeEvent.AnnouncementRead}. */
+    /** Withdraws all routes. Results in {@link NodeEvent.AnnouncementRead}. */
     record Withdraw(String reason) implements NodeEffect {}
 
     /**
-     * Tell the operator, once per change.
+     * Logs an event for operators, once per change.
      *
-     * @param severity how much it matters
-     * @param code what kind of event it is: lower case with dashes, few and fixed; counted by it
-     * @param message for people
+     * @param severity the log level
+     * @param code the event name: lower case with dashes, from a small fixed set, because it is a metric label
+     * @param message the human-readable text
      */
     record Say(Severity severity, String code, String message) implements NodeEffect {}
 
-    /** How much a message matters. */
+    /** The log level of an event. */
     enum Severity {
-        /** Something went as it should. */
+        /** Normal operation. */
         INFO,
-        /** Something needs an operator's eye. */
+        /** Needs an operator's attention. */
         WARNING
     }
 }

@@ -25,72 +25,71 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What happens to a node. */
+/** An input that the shell delivers to the core. */
 public sealed interface NodeEvent {
     /** Time has passed. */
     record Tick() implements NodeEvent {}
 
-    /** The probe of the member with this number ended. */
+    /** A member's probe with this number finished. */
     record ProbeFinished(int memberId, long number, ProbeResult result) implements NodeEvent {}
 
-    /** The probe of the member with this number was not made, for a reason of this node's own. */
+    /** A local error kept a member's probe with this number from being sent. */
     record ProbeNotMade(int memberId, long number, String trouble) implements NodeEvent {}
 
-    /** Another node's data path was not looked at, for a reason of this node's own. */
+    /** A local error kept a probe of another node's datapath from being sent. */
     record PathNotLooked(String trouble) implements NodeEvent {}
 
     /** An effect of this kind threw an unexpected exception. Its own result event, if it has one, is delivered too. */
     record EffectFailed(String effect, String error) implements NodeEvent {}
 
-    /** A peer sent a message, of itself and of others it has heard. */
+    /** A peer sent a gossip message with its own and relayed records. */
     record GossipReceived(NodeId from, GossipMessage message) implements NodeEvent {}
 
-    /** The log advanced. */
+    /** New Raft entries were applied. */
     record LogAdvanced(long index, ClusterState state) implements NodeEvent {}
 
-    /** Who leads has changed. */
+    /** The Raft leadership changed. */
     record LeadershipChanged(Leadership leadership) implements NodeEvent {}
 
-    /** The disk of the log has become slow, or is fast again. */
+    /** The Raft log disk became slow, stalled or recovered. */
     record DiskPaced(DiskPace pace) implements NodeEvent {}
 
-    /** The log is closed for good, and the node is about to end; the reason is for people. */
+    /** The Raft log closed permanently and the controller is about to exit. The reason is human-readable. */
     record LogFailed(String reason) implements NodeEvent {}
 
-    /** A read barrier ended; false if no leader answered in time. */
+    /** A read barrier finished; {@code caughtUp} is false if no leader responded in time. */
     record BarrierFinished(boolean caughtUp) implements NodeEvent {}
 
-    /** A proposal of this node ended. */
+    /** A proposal of this node finished. */
     record ProposalFinished(Command command, ProposeOutcome outcome) implements NodeEvent {}
 
     /**
-     * The switch was read.
+     * A full flow dump finished.
      *
-     * @param snapshot what it holds
-     * @param flowModsSent flow-mods since the start
+     * @param snapshot the switch's contents
+     * @param flowModsSent the number of flow-mods since the process started
      */
     record SwitchRead(SwitchSnapshot snapshot, long flowModsSent) implements NodeEvent {}
 
     /**
-     * Some pools were read from the switch that was read last.
+     * A flow dump of some pools finished, from the same switch process as the previous dump.
      *
-     * @param pools which
+     * @param pools the pool IDs
      * @param part their flows, with all ports and groups
-     * @param flowModsSent flow-mods since the start
+     * @param flowModsSent the number of flow-mods since the process started
      */
     record PoolsRead(SortedSet<Integer> pools, SwitchSnapshot part, long flowModsSent) implements NodeEvent {
-        /** Copies the set. */
         public PoolsRead {
             pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
         }
     }
 
-    /** The asked change of the switch is active. */
+    /** The requested flow change is active. */
     record SwitchChanged() implements NodeEvent {}
 
     /**
-     * The switch refused the change, or did not tell in time whether it is made and packets follow it already. That is no word
-     * on what it holds: only reading it tells.
+     * The switch rejected a change, or did not confirm in time that it is applied and in use. Only a flow dump can show
+     * the result.
      */
     record ChangeUnconfirmed(String reason) implements NodeEvent {}
 
@@ -100,39 +99,38 @@ public sealed interface NodeEvent {
     /** The fingerprint with this number could not be taken. */
     record FingerprintFailed(long number, String reason) implements NodeEvent {}
 
-    /** What all that is committed amounts to after a log entry is known. */
+    /** The digest of the committed state was computed. */
     record CommittedDigested(CommittedDigest digest) implements NodeEvent {}
 
-    /** Reading the switch failed; what it holds is unknown. */
+    /** A flow dump failed, so the switch's contents are unknown. */
     record SwitchFailed(String reason) implements NodeEvent {}
 
-    /** Somebody else has changed flows since the switch was read. */
+    /** Another program changed flows since the last dump. */
     record SwitchTouched() implements NodeEvent {}
 
-    /** The connection to the switch has ended; what it holds is unknown. */
+    /** The connection to the switch was lost, so its contents are unknown. */
     record SwitchLost(String reason) implements NodeEvent {}
 
-    /** The switch's database says how it is configured. */
+    /** OVSDB reported the switch's configuration. */
     record DatabaseRead(SwitchDatabase database) implements NodeEvent {}
 
-    /** The switch's database cannot be read; what it said last may be out of date. */
+    /** OVSDB cannot be read. The last known configuration may be outdated. */
     record DatabaseFailed(String reason) implements NodeEvent {}
 
     /**
-     * A look at the data path of another node ended.
+     * A probe of another node's datapath finished.
      *
-     * @param node which
-     * @param answers true if its kernel answered through its switch
+     * @param node the other node
+     * @param answers true if its kernel responded through its switch
      */
     record PathLooked(NodeId node, boolean answers) implements NodeEvent {}
 
     /**
-     * The node's attachments to segments are others than before.
+     * The node's segment attachments changed.
      *
-     * @param segments all of them, by segment name
+     * @param segments all attachments, by segment name
      */
     record Attached(SortedMap<String, Attachment> segments) implements NodeEvent {
-        /** Copies the map. */
         public Attached {
             segments = Collections.unmodifiableSortedMap(new TreeMap<>(segments));
         }
@@ -141,34 +139,32 @@ public sealed interface NodeEvent {
     /** The kernel's interfaces and neighbours were read. */
     record NetworkRead(NetworkView view) implements NodeEvent {}
 
-    /** Somebody said where addresses are. */
+    /** ARP/ND packets or the kernel reported MAC addresses. */
     record NeighboursHeard(List<NeighbourSighting> sightings) implements NodeEvent {
-        /** Copies the list. */
         public NeighboursHeard {
             sightings = List.copyOf(sightings);
         }
     }
 
-    /** These questions never left this node. */
+    /** These ARP or ND requests could not be sent. */
     record NeighboursNotAsked(List<NeighbourQuestion> questions) implements NodeEvent {
-        /** Copies the list. */
         public NeighboursNotAsked {
             questions = List.copyOf(questions);
         }
     }
 
     /**
-     * The node's certificates were looked at; they may be the same as before.
+     * The node's certificates were checked. They may be unchanged.
      *
-     * @param now the wall clock
+     * @param now the wall clock time
      */
     record CertificatesSeen(CertificateReport certificates, Instant now) implements NodeEvent {}
 
     /**
-     * The announcer did what was asked, or could not.
+     * The route announcer completed or failed a request.
      *
      * @param announced true if the routes are announced now
-     * @param problem why the announcer could not do as asked; empty if it could
+     * @param problem the announcer's error; empty on success
      */
     record AnnouncementRead(boolean announced, String problem) implements NodeEvent {}
 }

@@ -15,21 +15,23 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * What a node knows before it has heard anything.
+ * A node's identity and local configuration.
  *
- * @param clusterId the same on all nodes
+ * @param clusterId the cluster's name, the same on all nodes
  * @param self this node
- * @param roster who belongs to the cluster
+ * @param roster the cluster membership
  * @param incarnation higher than at any earlier start of this node
- * @param uplink attachment towards clients
- * @param nextHops router on the uplink that takes the replies of a version of IP; at least one
- * @param segments attachments by segment name
- * @param featureLevel what it knows of the log: {@link FeatureLevel#known}, or less where an older version is played
- * @param vipRules which addresses may become VIPs
- * @param datapath what forwards the packets of its switch
- * @param conntrackZones the zones that its flows use
- * @param disk tells the folder of its log from any other; empty where nobody looks
- * @param identity tells the cluster from the one of the same name that it was recovered or restored from; empty if there was none
+ * @param uplink the attachment towards clients
+ * @param nextHops the router on the uplink for each address family; at least one
+ * @param segments the attachments by segment name
+ * @param featureLevel the highest supported feature level: {@link FeatureLevel#known}, or less to emulate an older
+ *     version
+ * @param vipRules the addresses that may become VIPs
+ * @param datapath the switch's datapath type
+ * @param conntrackZones the conntrack zones that its flows use
+ * @param disk the ID of its data directory; empty if it has none, as in tests
+ * @param identity distinguishes a recovered or restored cluster from its predecessor of the same name; empty if there
+ *     was none
  */
 @RecordBuilder
 public record NodeSettings(
@@ -47,16 +49,15 @@ public record NodeSettings(
         String disk,
         String identity)
         implements NodeSettingsBuilder.With {
-    /** Copies the collections. */
     public NodeSettings {
         nextHops = Collections.unmodifiableSortedMap(new TreeMap<>(nextHops));
         segments = Collections.unmodifiableSortedMap(new TreeMap<>(segments));
         if (nextHops.isEmpty()) {
-            throw new IllegalArgumentException("node '%s' has no next hop: one at least expected".formatted(self));
+            throw new IllegalArgumentException("node '%s' has no next hop; at least one is required".formatted(self));
         }
     }
 
-    /** Makes the settings of a node of this version. */
+    /** Creates settings with this version's defaults. */
     public NodeSettings(
             String clusterId,
             NodeId self,
@@ -85,13 +86,13 @@ public record NodeSettings(
         }
     }
 
-    /** Returns the same where those belong to the cluster that are committed. */
+    /** Returns these settings with the committed membership. */
     public NodeSettings following(ClusterNodes committed) {
         Roster present = roster.following(committed);
         return present.equals(roster) ? this : withRoster(present);
     }
 
-    /** Returns the nodes whose word counts where a majority is needed. */
+    /** Returns the nodes that count towards a majority. */
     public SortedSet<NodeId> voters() {
         return roster.voters();
     }
@@ -101,7 +102,7 @@ public record NodeSettings(
         return roster.nodes();
     }
 
-    /** Returns how many nodes are more than half of those that vote. */
+    /** Returns the quorum size: more than half of the voters. */
     public int majority() {
         return voters().size() / 2 + 1;
     }

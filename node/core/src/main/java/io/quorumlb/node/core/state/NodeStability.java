@@ -4,15 +4,16 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.Optional;
 
 /**
- * How a node has done lately, as far as others have heard.
+ * The recent stability of a node, according to its reports.
  *
- * @param troubleSince since when it says that it has no switch; empty while it says nothing of that kind
- * @param steadySince since when it is heard, in service and forwards as committed, without a break; empty while not
+ * @param troubleSince the time since which it reports its switch as down; empty otherwise
+ * @param steadySince the time since which it has been continuously reachable, in service and forwarding as committed;
+ *     empty otherwise
  */
 public record NodeStability(Optional<MonotonicTime> troubleSince, Optional<MonotonicTime> steadySince) {
     public static final NodeStability NONE = new NodeStability(Optional.empty(), Optional.empty());
 
-    /** Returns the standing after a look; what goes on keeps its beginning. */
+    /** Returns the stability after a check. A condition that continues keeps its start time. */
     public NodeStability next(boolean trouble, boolean steady, MonotonicTime now) {
         return new NodeStability(
                 trouble ? troubleSince.or(() -> Optional.of(now)) : Optional.empty(),

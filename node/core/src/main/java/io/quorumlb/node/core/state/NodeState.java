@@ -34,9 +34,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Everything a node knows; immutable, so that any thread may look at it.
+ * The complete state of a node's core. Immutable, so any thread may read it.
  *
- * @param settings what it knew before it heard anything
+ * @param settings the node's identity and local configuration
  * @param defects the tasks that threw an exception recently
  */
 public record NodeState(
@@ -93,22 +93,22 @@ public record NodeState(
                 RecentDefects.NONE);
     }
 
-    /** Returns what the cluster has committed, as far as this node has applied it. */
+    /** Returns the committed state as far as this node has applied it. */
     public ClusterState cluster() {
         return log.cluster();
     }
 
-    /** Returns the index of the last log entry applied. */
+    /** Returns the last applied Raft index. */
     public long appliedIndex() {
         return log.appliedIndex();
     }
 
-    /** Returns who leads. */
+    /** Returns this node's view of the Raft leadership. */
     public Leadership leadership() {
         return log.leadership();
     }
 
-    /** Returns the node that leads, as far as this one knows; empty if nobody does. */
+    /** Returns the leader; empty if this node knows none. */
     public Optional<NodeId> leader() {
         return switch (leadership()) {
             case Leadership.Leading _ -> Optional.of(settings.self());
@@ -117,7 +117,10 @@ public record NodeState(
         };
     }
 
-    /** Returns true if the node announces VIPs and means to keep them, or has nothing to announce: traffic may come. */
+    /**
+     * Returns true if the node may receive traffic: it announces its VIPs and is not withdrawing them, or has nothing
+     * to announce.
+     */
     public boolean ready() {
         if (!log.health().failure().isEmpty()) {
             return false;
@@ -131,7 +134,7 @@ public record NodeState(
         return nothingToAnnounce || withdrawn || announced;
     }
 
-    /** Returns why the node is not {@link #ready()}, or empty. */
+    /** Returns the reason why the node is not {@link #ready()}; empty if it is. */
     public String notReadyReason() {
         if (!log.health().failure().isEmpty()) {
             return log.health().failure();
@@ -143,24 +146,24 @@ public record NodeState(
                         : datapath.reading().failure();
     }
 
-    /** Returns how many probes beyond the normal rhythm were not made because there were too many, since the start. */
+    /** Returns the number of extra probes that the rate limit skipped since the process started. */
     public long rechecksRefused() {
         return rechecks.refusals();
     }
 
-    /** Returns where the node sends packets to, by interface and address. */
+    /** Returns the node's neighbours, by interface and address. */
     public List<NeighbourView> neighbours(MonotonicTime now) {
         List<NeighbourView> views = new ArrayList<>();
         neighbours.byKey().forEach((key, known) -> views.add(NeighbourView.of(key, known, now)));
         return Collections.unmodifiableList(views);
     }
 
-    /** Returns how often an address that the node sends to was found at another MAC address, since the start. */
+    /** Returns the number of neighbour MAC address changes since the process started. */
     public long neighbourChanges() {
         return neighbours.changes();
     }
 
-    /** Returns how much the member has come and gone lately, as far as this node has followed it. */
+    /** Returns the member's flap penalty as tracked by this node. */
     public FlapPenalty penalty(Member member, MonotonicTime now) {
         return cluster()
                 .model()
@@ -171,23 +174,25 @@ public record NodeState(
                 .orElse(FlapPenalty.NONE);
     }
 
-    /** Returns the log's time as this node reckons it, milliseconds since 1970; 0 before the first write. */
+    /**
+     * Returns this node's estimate of the replicated clock, in milliseconds since the epoch; 0 before the first write.
+     */
     public long logTime(MonotonicTime now) {
         return log.clock().reckoned(cluster(), now);
     }
 
-    /** Returns what this node's own probes have found of a member; empty if it does not probe it. */
+    /** Returns this node's probe results for a member; empty if it does not probe the member. */
     public Optional<ProbeView> probeView(int memberId, MonotonicTime now) {
         return Optional.ofNullable(probes.get(memberId)).map(probe -> ProbeView.of(probe, now));
     }
 
-    /** Returns how long ago this node applied a generation; empty if that was before its start. */
+    /** Returns the time since this node applied a generation; empty if that was before the process started. */
     public Optional<Duration> appliedAgo(int poolId, long generation, MonotonicTime now) {
         return Optional.ofNullable(lead.pool(poolId).appliedAt().get(generation))
                 .map(now::since);
     }
 
-    /** Returns how the member is probed; empty if it does not exist. */
+    /** Returns the member's health monitor; empty if the member does not exist. */
     public Optional<HealthMonitor> monitor(int memberId) {
         return cluster()
                 .model()
@@ -197,7 +202,7 @@ public record NodeState(
                 .map(Pool::monitor);
     }
 
-    /** Returns what the switch was last compared with; empty until it is read. */
+    /** Returns the desired state with which the switch was last compared; empty before the first flow dump. */
     public Optional<SwitchIntent> intent() {
         return datapath.compared().or(datapath::proven);
     }

@@ -5,21 +5,24 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What this node has found of the data path of a node that is silent.
+ * This node's probe results for the datapath of a silent node.
  *
- * @param nextLook when it looks again
- * @param looks how often it has looked
- * @param failures looks in a row that nothing answered
- * @param answered when a look was last answered
+ * @param nextLook the time of the next probe
+ * @param looks the number of probes sent
+ * @param failures the number of consecutive timeouts
+ * @param answered the time of the last response
  */
 public record PeerPathState(MonotonicTime nextLook, int looks, int failures, Optional<MonotonicTime> answered) {
-    /** One lost packet is no dead node. */
+    /** One lost packet does not mean a dead node. */
     private static final int FAILURES = 3;
 
-    /** A kernel whose firewall refuses says so once a second to each who asks; what it said counts until the next time. */
+    /**
+     * A firewall that rejects the probe responds only once a second per source, so a response stays valid until the
+     * next one is due.
+     */
     private static final Duration ANSWER_COUNTS = Duration.ofMillis(1500);
 
-    /** What the looks amount to. */
+    /** The combined result of the probes. */
     public enum Finding {
         UNDECIDED,
         ANSWERS,

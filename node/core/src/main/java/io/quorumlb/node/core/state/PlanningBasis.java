@@ -12,16 +12,16 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * What a look was made from.
+ * The inputs of a planning scan, used to find the changes since.
  *
- * @param cluster what was committed
- * @param leadership who led
- * @param probes this node's own
- * @param held how much was held of each node's record
- * @param fresh of which intervals of probes each node's observations counted
- * @param turnOf the last pool that was looked at in turn
- * @param turnAt when that was
- * @param members how many members were looked at
+ * @param cluster the committed state
+ * @param leadership the leadership
+ * @param probes this node's probe states
+ * @param held the version of each peer's record
+ * @param fresh the probe intervals for which each node's observations were fresh
+ * @param turnOf the last pool that was scanned round-robin
+ * @param turnAt the time of that round-robin step
+ * @param members the number of members scanned
  */
 public record PlanningBasis(
         ClusterState cluster,

@@ -5,13 +5,13 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.Optional;
 
 /**
- * What a leader needs to remember. Every node keeps it, so that the next leader knows it at once.
+ * The history that planning needs. Every node keeps it, so that a new leader has it at once.
  *
- * @param members by id
- * @param pools by id
- * @param lookedAt when there was a look last
- * @param basis what that look was made from; empty before the first
- * @param led since when this node leads; empty if it does not
+ * @param members by ID
+ * @param pools by ID
+ * @param lookedAt the time of the last scan
+ * @param basis the inputs of that scan; empty before the first
+ * @param led this node's current term as leader; empty if it does not lead
  */
 public record PlanningState(
         IdMap<MemberHistory> members,
@@ -20,10 +20,10 @@ public record PlanningState(
         Optional<PlanningBasis> basis,
         Optional<Led> led) {
     /**
-     * A time of leading.
+     * One term of leadership.
      *
-     * @param term of the log
-     * @param since when this node heard of it
+     * @param term the Raft term
+     * @param since the time at which this node learned that it leads
      */
     public record Led(long term, MonotonicTime since) {}
 

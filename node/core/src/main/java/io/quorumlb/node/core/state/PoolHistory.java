@@ -14,17 +14,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node remembers of one pool.
+ * The planning history of one pool.
  *
- * @param freshSince since when it has heard fresh observations of a majority of voters without a gap
- * @param generationAt when it applied the last generation that is more than a step of a handover
- * @param fallen members that a generation took down by health, with the time
- * @param massFailureAt when this node last held a mass failure back as the leader
- * @param holds what this node holds back as the leader
- * @param planned the last plan and what it was made from
- * @param monitorKnownAt when every voter has asked the members what the last changed monitor asks; empty if none has changed
- * @param appliedAt when it applied which generation, as far as it was there; as many as are kept
- * @param staleProposals how many of this node's proposals since the last generation were rejected because of concurrent writes
+ * @param freshSince the time since which this node has continuously had fresh observations from a majority of the
+ *     voters
+ * @param generationAt the time at which it applied the last generation that was not just a handover phase
+ * @param fallen the members that a generation removed for health
+ * @param massFailureAt the last time at which this node, as leader, held a mass failure
+ * @param holds the changes that this node holds as leader
+ * @param planned the last plan and its inputs
+ * @param monitorKnownAt the time by which every voter has probed with the last changed monitor; empty if none has
+ *     changed
+ * @param appliedAt the time at which this process applied each retained generation
+ * @param staleProposals the number of this node's proposals since the last generation that concurrent writes
+ *     invalidated
  */
 @RecordBuilder
 public record PoolHistory(
@@ -38,7 +41,7 @@ public record PoolHistory(
         SortedMap<Long, MonotonicTime> appliedAt,
         int staleProposals)
         implements PoolHistoryBuilder.With {
-    /** Remembers nothing. */
+    /** The empty history. */
     static final PoolHistory NONE = new PoolHistory(
             Optional.empty(),
             Optional.empty(),
@@ -53,18 +56,18 @@ public record PoolHistory(
     /**
      * A member that went down.
      *
-     * @param weight effective weight before
-     * @param at when this node applied that
+     * @param weight its previous effective weight
+     * @param at the time at which this node applied the change
      */
     public record Fallen(int weight, MonotonicTime at) {}
 
     /**
-     * A plan.
+     * A plan and its inputs.
      *
-     * @param revision of the configuration
-     * @param generation number of the current one
-     * @param view what was known
-     * @param plan what followed
+     * @param revision the configuration revision
+     * @param generation the number of the current generation
+     * @param view the health input
+     * @param plan the result
      */
     public record Planned(long revision, long generation, PoolView view, Plan plan) {
         private boolean restless() {
@@ -83,26 +86,26 @@ public record PoolHistory(
         appliedAt = Collections.unmodifiableSortedMap(appliedAt);
     }
 
-    /** Returns true if time alone may change what is planned for the pool. */
+    /** Returns true if the pool's plan may change with time alone. */
     public boolean restless(boolean leads) {
         return !fallen.isEmpty()
                 || !holds.isEmpty()
                 || (leads && planned.map(Planned::restless).orElse(true));
     }
 
-    /** Forgets what fell longer ago than anybody asks for; the same track if there is nothing of that. */
+    /** Drops the failures that are older than the window. Returns the same instance if there are none. */
     public PoolHistory withFallenSince(MonotonicTime now, Duration window) {
         SortedMap<Integer, Fallen> kept = new TreeMap<>(fallen);
         kept.values().removeIf(fall -> now.since(fall.at()).compareTo(window) > 0);
         return kept.size() == fallen.size() ? this : withFallen(kept);
     }
 
-    /** Returns the track after another table, or another reason for it. */
+    /** Returns the history after a generation with a new table or cause. */
     public PoolHistory withGeneration(MonotonicTime at, SortedMap<Integer, Fallen> nowFallen) {
         return with().generationAt(Optional.of(at)).fallen(nowFallen).build();
     }
 
-    /** Returns the track after a generation that came while this node was there. */
+    /** Returns the history after this process applied a generation. */
     public PoolHistory withApplied(long number, MonotonicTime at) {
         SortedMap<Long, MonotonicTime> applied = new TreeMap<>(appliedAt);
         applied.put(number, at);

@@ -3,10 +3,10 @@ package io.quorumlb.node.core.state;
 import io.quorumlb.node.core.time.MonotonicTime;
 
 /**
- * A generation this node has proposed and not yet seen in the log.
+ * A generation that this node has proposed and not yet applied.
  *
- * @param number of the generation
- * @param blockedUntil when the pool may be planned again although the log has not brought it
+ * @param number the generation number
+ * @param blockedUntil the time after which the pool may be planned again even if the generation was not applied
  */
 public record Proposal(long number, MonotonicTime blockedUntil) {
     public Proposal until(MonotonicTime other) {

@@ -21,7 +21,7 @@ public record RecentDefects(SortedMap<Key, Failure> byTask) {
     /** A defect is reported for this long after its last occurrence. */
     public static final Duration REPORTED_FOR = Duration.ofMinutes(1);
 
-    /** A task that fails after long work must not take the loop from the others. */
+    /** A task that fails after long work must not starve the other tasks. */
     private static final Duration BACKOFF = Duration.ofSeconds(1);
 
     /** Identifies a task and the object that it worked on. */

@@ -11,32 +11,31 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Who belongs to the cluster: as the node's configuration has it until that is committed, then as it is committed.
+ * The cluster membership: from the node's configuration at first, and from the Raft log once it is committed.
  *
- * @param voters nodes whose word counts where a majority is needed
- * @param nodes all of them
- * @param addresses by which they reach each other, as far as they are known
+ * @param voters the nodes that count towards a majority
+ * @param nodes all nodes
+ * @param addresses the known control addresses
  */
 public record Roster(SortedSet<NodeId> voters, SortedSet<NodeId> nodes, SortedMap<NodeId, IpAddress> addresses) {
-    /** Copies the collections. */
     public Roster {
         voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
         nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
     }
 
-    /** Returns a cluster in which everybody votes. */
+    /** Returns a membership in which every node votes. */
     public static Roster configured(SortedMap<NodeId, ? extends IpAddress> addresses) {
         SortedMap<NodeId, IpAddress> known = new TreeMap<>(addresses);
         return new Roster(new TreeSet<>(known.keySet()), new TreeSet<>(known.keySet()), known);
     }
 
-    /** Returns a cluster in which everybody votes, without addresses. */
+    /** Returns a membership in which every node votes, without addresses. */
     static Roster of(SortedSet<NodeId> voters) {
         return new Roster(voters, voters, new TreeMap<>());
     }
 
-    /** Returns the cluster as it is committed; this one if that is not said yet. */
+    /** Returns the committed membership, or this one if none is committed yet. */
     Roster following(ClusterNodes committed) {
         if (committed.members().isEmpty()) {
             return this;

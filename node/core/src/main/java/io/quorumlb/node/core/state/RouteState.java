@@ -14,18 +14,18 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What this node announces.
+ * The desired and observed state of this node's routes.
  *
- * @param wish what it wants
+ * @param wish the desired state
  * @param vips the VIPs to announce
- * @param reason why it wants nothing announced; empty if it wants something
+ * @param reason the reason for withdrawing; empty while announcing
  * @param accepted true if the announcer last reported that BIRD has the routes
- * @param exports what BIRD was last seen to export; empty without BIRD
+ * @param exports BIRD's exports at the last poll; empty without BIRD
  * @param report the exports compared with the committed configuration
- * @param problem what the announcer could not do; empty if nothing
- * @param nextAsk when the announcer is asked again
- * @param leavesAt when the routes of this node, which is in maintenance, are to go; empty if it is not
- * @param decidedBy what the wish was last decided by
+ * @param problem the announcer's last error; empty if there is none
+ * @param nextAsk the time of the next request to the announcer
+ * @param leavesAt the time at which to withdraw for maintenance; empty if the node is not in maintenance
+ * @param decidedBy the inputs of the last decision
  */
 @RecordBuilder
 public record RouteState(
@@ -44,9 +44,9 @@ public record RouteState(
         vips = Collections.unmodifiableSortedSet(new TreeSet<>(vips));
     }
 
-    /** What a node wants of its routes. */
+    /** The desired state of the routes. */
     public enum Wish {
-        /** Not known yet after the start: what an earlier controller announced stays. */
+        /** Not decided yet after a start. The routes of the previous controller process stay. */
         UNDECIDED,
         ANNOUNCE,
         WITHDRAW
@@ -56,7 +56,7 @@ public record RouteState(
         return new RouteState(
                 Wish.UNDECIDED,
                 new TreeSet<>(),
-                "starting: nothing proven yet",
+                "starting: flows are not verified yet",
                 false,
                 Optional.empty(),
                 RouteReport.NONE,
@@ -68,12 +68,12 @@ public record RouteState(
 
     /** Returns true if at least one VIP is exported over an Established session. */
     public boolean announced() {
-        // A call that failed leaves the earlier routes in place; one that withdrew them is newer than the exports.
+        // A failed call leaves the earlier routes in place. A successful withdrawal is newer than the polled exports.
         return exports.map(seen -> seen.announced() && (accepted || !problem.isEmpty()))
                 .orElse(accepted);
     }
 
-    /** Returns why the node announces nothing or is withdrawing; meaningless in any other state. */
+    /** Returns the reason why the node announces nothing or is withdrawing; meaningless in any other state. */
     public String notAnnouncedReason() {
         if (!reason.isEmpty()) {
             return reason;
@@ -117,8 +117,8 @@ public record RouteState(
     }
 
     /**
-     * Returns true if every listener withdraws because its pool is empty, or is of a disabled load balancer: a node that
-     * announces nothing is well then.
+     * Returns true if every listener is withdrawn because its pool is empty or its load balancer is disabled. A node
+     * that announces nothing is then healthy.
      */
     public static boolean allWithdrawn(ClusterState cluster) {
         var listeners = cluster.model().listeners().values();

@@ -8,14 +8,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Whether this node wants to be sent traffic.
+ * Whether this node is fit to receive traffic.
  *
- * @param nextLook when it looks again
- * @param contradictedSince since when what it sees contradicts what is committed, without a break; empty while it does not
- * @param goodSince since when it sees what is committed, without a break; empty while it does not
- * @param wantsOut why it wants to be taken out of service; empty if it wants to serve
- * @param returning true from the end of its good rounds until it is back in service
- * @param blind nodes that see nothing of a pool that the others see up
+ * @param nextLook the time of the next check
+ * @param contradictedSince the time since which it has continuously been unable to forward as committed; empty
+ *     otherwise
+ * @param goodSince the time since which its checks have continuously matched the committed state; empty otherwise
+ * @param wantsOut the reason why it asks to leave service; empty if it does not
+ * @param returning true from the end of its recovery period until it is back in service
+ * @param blind the nodes that cannot reach any member of a pool that the others see up
  */
 public record ServiceState(
         MonotonicTime nextLook,

@@ -27,7 +27,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** One step in the making: the parts of the state that it changes, and the effects so far. Lives within one call. */
+/**
+ * The mutable working state of one step: the parts of the node state and the effects emitted so far. It lives for one
+ * call.
+ */
 public final class StepContext {
     public NodeSettings settings;
     public final MonotonicTime now;
@@ -50,26 +53,26 @@ public final class StepContext {
     public CommittedState committed;
     public RecentDefects defects;
 
-    /** True if something was heard that may make the leader act. */
+    /** True if gossip or a proposal result arrived, which may change the leader's plans. */
     public boolean heard;
 
     public ServiceState service;
     public LeaderDuties duties;
     public GatewayState gateways;
 
-    /** True if something changed that other nodes should hear at once. */
+    /** True if the node's report may have changed and must be gossiped at once. */
     public boolean news;
 
-    /** What peers lack, by peer and owner of the record: from where on they want it. */
+    /** The record versions from which peers need entries, by peer and record owner. */
     public final SortedMap<NodeId, SortedMap<NodeId, RecordVersion>> answers = new TreeMap<>();
 
-    /** Owners of records of which something new was heard. */
+    /** The peers whose record changed in this step. */
     public final SortedSet<NodeId> heardOf = new TreeSet<>();
 
-    /** Records that are behind here, and who has more of them. */
+    /** The records that are behind here, with a peer that has a newer version. */
     public final SortedMap<NodeId, NodeId> lacks = new TreeMap<>();
 
-    /** Whom a probe is for: members of one segment and family are probed from the same address. */
+    /** The key of a probe source address: members of one segment and address family share it. */
     public record Way(int segmentId, IpFamily family) implements Comparable<Way> {
         private static final Comparator<Way> ORDER =
                 Comparator.comparingInt(Way::segmentId).thenComparing(Way::family);
@@ -80,7 +83,7 @@ public final class StepContext {
         }
     }
 
-    /** Addresses to probe from, as far as one was looked for. */
+    /** The probe source addresses looked up in this step. */
     public final SortedMap<Way, Optional<IpAddress>> sources = new TreeMap<>();
 
     private final List<NodeEffect> effects = new ArrayList<>();
@@ -116,18 +119,18 @@ public final class StepContext {
         this.gateways = state.gateways();
     }
 
-    /** Replaces what this node knows of its probes of a member. */
+    /** Replaces the probe state of a member. */
     public void put(int memberId, MemberProbe probe) {
         probes = probes.with(memberId, probe);
     }
 
-    /** A peer is to be sent what comes after the stamp. */
+    /** Queues the entries after the given version for a peer. */
     public void answer(NodeId peer, RecordVersion from) {
         answers.computeIfAbsent(peer, _ -> new TreeMap<>())
                 .merge(from.owner(), from, (one, other) -> one.before(other) ? one : other);
     }
 
-    /** Somebody has more of the owner's record. */
+    /** Records that a peer has a newer version of the owner's record. */
     public void lack(NodeId owner, NodeId whoHas) {
         lacks.put(owner, whoHas);
     }
@@ -140,7 +143,7 @@ public final class StepContext {
         effects.add(new NodeEffect.Say(severity, code, message.formatted(values)));
     }
 
-    /** Returns how the member is probed; empty if it does not exist. */
+    /** Returns the member's health monitor; empty if the member does not exist. */
     public Optional<HealthMonitor> monitor(int memberId) {
         Model model = log.cluster().model();
         return model.members()
@@ -149,7 +152,7 @@ public final class StepContext {
                 .map(pool -> pool.monitor());
     }
 
-    /** Returns the state as far as it has come. */
+    /** Returns an immutable snapshot of the current working state. */
     public NodeState state() {
         return new NodeState(
                 settings,

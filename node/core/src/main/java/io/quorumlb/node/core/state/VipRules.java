@@ -4,15 +4,14 @@ import io.quorumlb.consensus.model.IpPrefix;
 import java.util.List;
 
 /**
- * What the configuration says of addresses that may become VIPs.
+ * The configured restrictions on VIP addresses.
  *
- * @param prefixes networks that VIPs come from; empty if they may come from anywhere
+ * @param prefixes the allowed prefixes; empty allows any address
  */
 public record VipRules(List<IpPrefix> prefixes) {
-    /** Says nothing. */
+    /** Allows any address. */
     public static final VipRules NONE = new VipRules(List.of());
 
-    /** Copies the list. */
     public VipRules {
         prefixes = List.copyOf(prefixes);
     }

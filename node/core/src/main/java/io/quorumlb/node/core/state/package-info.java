@@ -1,4 +1,4 @@
-/** What a node knows, as one immutable state, and what one step makes of it: the next state, and effects that the shell carries out. */
+/** A node's immutable state, the events that change it, and the effects that the shell performs. */
 @NullMarked
 package io.quorumlb.node.core.state;
 

@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.time;
 
-/** Spreads choices evenly and without luck: the same node and count always choose the same. */
+/** A deterministic, evenly distributed choice: the same name and count always give the same result. */
 public final class EvenChoice {
     private EvenChoice() {}
 

@@ -3,22 +3,22 @@ package io.quorumlb.node.core.time;
 import java.time.Duration;
 
 /**
- * A moment on this process's own clock that never steps. It means nothing to another process.
+ * An instant on this process's monotonic clock. It is meaningless to other processes.
  *
- * @param nanos nanoseconds since an arbitrary moment; only differences count
+ * @param nanos nanoseconds since an arbitrary origin; only differences are meaningful
  */
 public record MonotonicTime(long nanos) {
-    /** Returns this moment moved by the duration. */
+    /** Returns this instant plus the duration. */
     public MonotonicTime plus(Duration duration) {
         return new MonotonicTime(nanos + duration.toNanos());
     }
 
-    /** Returns the time from the other moment to this one; negative if the other is later. */
+    /** Returns the time from the other instant to this one; negative if the other is later. */
     public Duration since(MonotonicTime other) {
         return Duration.ofNanos(nanos - other.nanos);
     }
 
-    /** Returns true if this moment is the other one or later. */
+    /** Returns true if this instant is at or after the other. */
     public boolean reached(MonotonicTime other) {
         return nanos - other.nanos >= 0;
     }

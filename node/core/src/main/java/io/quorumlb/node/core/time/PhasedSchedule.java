@@ -2,13 +2,13 @@ package io.quorumlb.node.core.time;
 
 import java.time.Duration;
 
-/** What happens again and again, spread over nodes and objects. */
+/** A periodic schedule with a fixed phase per name, which spreads work across nodes and objects. */
 public final class PhasedSchedule {
     private PhasedSchedule() {}
 
     /**
-     * The first moment after now on a grid of the period, shifted by a phase that is fixed for the name: nodes and objects
-     * are spread, and what comes late does not delay what comes after it.
+     * Returns the first instant after now on the period's grid, shifted by the name's phase. A late run does not delay
+     * later ones.
      */
     public static MonotonicTime next(MonotonicTime now, String name, Duration period) {
         long nanos = period.toNanos();

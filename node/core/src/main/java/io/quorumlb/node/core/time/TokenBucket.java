@@ -3,18 +3,18 @@ package io.quorumlb.node.core.time;
 import java.time.Duration;
 
 /**
- * A bound on how often something extra may be done: at most {@code burst} times at once, and once per period on average.
- * So any stretch of one period sees it at most {@code burst + 1} times.
+ * A rate limit: at most {@code burst} actions at once, and one per period on average. Any span of one period therefore
+ * has at most {@code burst + 1} actions.
  *
- * @param spentUntil the moment at which all that was done will have been paid for
+ * @param spentUntil the time at which the bucket is full again
  */
 public record TokenBucket(MonotonicTime spentUntil) {
-    /** Returns true if it may be done now. */
+    /** Returns true if a token is available. */
     public boolean permits(MonotonicTime now, Duration period, int burst) {
         return spentUntil.since(now).compareTo(period.multipliedBy(burst - 1L)) <= 0;
     }
 
-    /** Returns what is left after doing it once. */
+    /** Returns the bucket after taking one token. */
     public TokenBucket spent(MonotonicTime now, Duration period) {
         return new TokenBucket((spentUntil.reached(now) ? spentUntil : now).plus(period));
     }

@@ -1,4 +1,4 @@
-/** Moments on this process's own clock, and how often things are done. */
+/** Monotonic time, periodic schedules and rate limits. */
 @NullMarked
 package io.quorumlb.node.core.time;
 

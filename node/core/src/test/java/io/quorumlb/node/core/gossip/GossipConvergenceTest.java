@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Any loss, duplication, reordering, cut, standstill or restart: afterwards all nodes hold the same. */
+/** All nodes converge on the same records after any loss, duplication, reordering, partition, pause or restart. */
 @Tag("slow")
 class GossipConvergenceTest {
     private static final Duration TROUBLE = Duration.ofSeconds(15);

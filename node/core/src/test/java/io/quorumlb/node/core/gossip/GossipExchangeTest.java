@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node says to whom, and what it asks for. */
+/** The messages that a node sends to each peer, and the entries that it requests. */
 class GossipExchangeTest {
     private final GossipNode n1 = new GossipNode();
 

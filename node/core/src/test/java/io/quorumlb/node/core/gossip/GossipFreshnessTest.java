@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node believes of what it hears: the newest, and that it is as old as it may be. */
+/** A node keeps the newest data that it receives and never underestimates its age. */
 class GossipFreshnessTest {
     private final GossipNode n1 = new GossipNode();
 

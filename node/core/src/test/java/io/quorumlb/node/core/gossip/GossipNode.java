@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Node n1 of three, in virtual time: it hears what a test has the others say, and the test reads what it answers. */
+/** Node n1 of three, in virtual time. A test injects the peers' messages and inspects the responses. */
 final class GossipNode {
     static final Duration TICK = Duration.ofMillis(20);
     static final Duration INTERVAL = Duration.ofSeconds(1);

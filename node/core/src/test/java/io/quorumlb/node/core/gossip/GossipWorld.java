@@ -40,8 +40,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Nodes that gossip what they find over a bad network, and beside it what a naive model knows: everything each owner
- * has ever said, and when each owner last probed what with which result. Probing itself is played; the gossip is real.
+ * Nodes that gossip over a faulty network, with a reference model of everything that each owner published and of its
+ * latest probe results. Probes are scripted; the gossip code is real.
  */
 final class GossipWorld {
     static final Duration TICK = Duration.ofMillis(50);

@@ -44,9 +44,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Measures what three nodes with many members send each other, at rest and while half of the members die within three
- * seconds, and how long a step takes. Virtual time and real bytes: every message goes through the wire's codec.
- * Arguments: members, pools, {@code lead} if one of the nodes shall lead.
+ * Measures the gossip traffic and step time of three nodes with many members, both idle and while half of the members
+ * fail within three seconds. Time is virtual, and every message passes through the wire codec. Arguments: the member
+ * count, the pool count, and {@code lead} to make one node the leader.
  */
 final class GossipMeasurement {
     private static final Duration TICK = Duration.ofMillis(20);

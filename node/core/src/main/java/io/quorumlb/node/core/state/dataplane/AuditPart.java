@@ -6,18 +6,18 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * An audit of a large switch, some pools at a time, so that no change waits long for it.
+ * The progress of an audit that dumps a large switch a few pools at a time, so that no change waits long.
  *
- * @param begun when it began: all of the switch was read since once it ends
- * @param left the first pool of each block that is still to be read; not empty
- * @param next when the first of them may be read
- * @param asked when the last one was asked for
+ * @param begun the start time; a finished audit has read every flow since then
+ * @param left the first pool ID of each block that is still to be read; not empty
+ * @param next the earliest time of the next dump
+ * @param asked the time of the last dump request
  */
 public record AuditPart(MonotonicTime begun, SortedSet<Integer> left, MonotonicTime next, MonotonicTime asked) {
-    /** At most a tenth of the time is spent on it. */
+    /** Limits the audit to one tenth of the time. */
     private static final int PAUSE = 9;
 
-    /** Returns one that has read nothing yet. */
+    /** Returns a new audit. */
     public static AuditPart of(MonotonicTime now, SortedSet<Integer> blocks) {
         return new AuditPart(now, blocks, now, now);
     }
@@ -26,7 +26,7 @@ public record AuditPart(MonotonicTime begun, SortedSet<Integer> left, MonotonicT
         return new AuditPart(begun, left, next, now);
     }
 
-    /** Its first block was read. */
+    /** Returns the progress after the first remaining block was read. */
     AuditPart read(MonotonicTime now) {
         SortedSet<Integer> others = new TreeSet<>(left.tailSet(left.first() + 1));
         Duration took = now.since(asked);

@@ -10,33 +10,33 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The table built from a generation, kept so that it is built once.
+ * The slot table of a generation, cached so that it is built once.
  *
- * @param generation what it was built from
+ * @param generation the source generation
  * @param table the table
  * @param digest its digest
- * @param elders who keeps older connections
- * @param coming the table that the pool's upgrade asks for, if there is one
+ * @param elders the previous slot owners, which keep older connections
+ * @param coming the table for the pool's pending upgrade, if any
  */
 public record BuiltTable(
         PoolGeneration generation, SlotTable table, Digest digest, Elders elders, Optional<Coming> coming) {
     /**
-     * A table that stands beside the present one and is not in use.
+     * A table that is built alongside the current one and not in use yet.
      *
-     * @param upgrade what asks for it
-     * @param table the table of the same members
+     * @param upgrade the pending upgrade
+     * @param table the table over the same members
      * @param digest its digest
      */
     public record Coming(PoolUpgrade upgrade, SlotTable table, Digest digest) {}
 
-    /** Builds the table of the last of a pool's generations. */
+    /** Builds the table of a pool's latest generation. */
     public static BuiltTable of(List<PoolGeneration> generations) {
         PoolGeneration generation = generations.getLast();
         SlotTable table = generation.build();
         return new BuiltTable(generation, table, table.digest(), Elders.of(generations), Optional.empty());
     }
 
-    /** Returns this with the table that an upgrade asks for, which is built if it is another one than before. */
+    /** Returns a copy with the table for the given upgrade, which is rebuilt only if the upgrade changed. */
     public BuiltTable beside(Optional<PoolUpgrade> upgrade) {
         return coming.map(Coming::upgrade).equals(upgrade)
                 ? this

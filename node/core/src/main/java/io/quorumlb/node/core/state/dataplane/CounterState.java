@@ -11,13 +11,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the switch has counted.
+ * The switch's traffic counters.
  *
- * @param counters as of the last good reading
- * @param readAt when that was; empty before the first
- * @param later the newest reading that rates come from
- * @param earlier the one before it, a second or more older
- * @param olderHeard when a connection that is older than the handover of its slot was last found to have talked, by pool
+ * @param counters the totals at the last successful flow dump
+ * @param readAt the time of that dump; empty before the first
+ * @param later the newest sample used for rates
+ * @param earlier the previous sample, at least one second older
+ * @param olderHeard by pool, the last time at which a connection that predates a handover was active
  */
 public record CounterState(
         FlowCounters counters,
@@ -29,12 +29,12 @@ public record CounterState(
         olderHeard = Collections.unmodifiableSortedMap(olderHeard);
     }
 
-    /** Readings after a change come in quick succession; rates between those would jump. */
+    /** Dumps follow each other quickly after a change, and rates between them would be noisy. */
     private static final Duration RATE_MIN = Duration.ofSeconds(1);
 
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** What was counted at a moment. */
+    /** The totals at one instant. */
     record Sample(SortedMap<Counted, Count> totals, MonotonicTime at) {}
 
     public static CounterState none() {
@@ -51,7 +51,7 @@ public record CounterState(
                 : new CounterState(next, Optional.of(now), later, earlier, heard(next, now));
     }
 
-    /** A handover that is new counts as heard: nobody knows yet. */
+    /** A new handover counts as active until a later dump shows otherwise. */
     private SortedMap<Integer, MonotonicTime> heard(FlowCounters next, MonotonicTime now) {
         SortedMap<Integer, MonotonicTime> heard = new TreeMap<>();
         next.totals().forEach((counted, total) -> {
@@ -65,7 +65,7 @@ public record CounterState(
         return heard;
     }
 
-    /** Returns what was counted as something, and its rate; one that is new has no rate yet. */
+    /** Returns a counter's total and rate. A new counter has no rate yet. */
     public RatedCount rated(Counted counted) {
         Count total = counters.totals().getOrDefault(counted, Count.ZERO);
         Optional<Count> before = earlier.map(sample -> sample.totals.get(counted));
@@ -78,7 +78,7 @@ public record CounterState(
         return new RatedCount(total, rate(grown.packets(), seconds), rate(grown.bytes(), seconds));
     }
 
-    /** What was forgotten in between begins anew. */
+    /** A counter that was dropped between the samples restarts at zero. */
     private static double rate(long grown, double seconds) {
         return Math.max(0, grown) / seconds;
     }

@@ -17,12 +17,14 @@ import java.util.stream.Stream;
 /**
  * The pools and listeners that a defect keeps from being installed. Their installed flows stay as they are.
  *
- * @param unbuilt pools whose slot table cannot be built, by id
+ * @param unbuilt pools whose slot table cannot be built, by ID
  * @param excluded pools and listeners whose flows cannot be computed; the node installs the intent without them
  * @param examined the complete intent in which the excluded objects were found; empty if there are none
- * @param retained selects the installed flows that stay; also those of pools that only wait, for example for a MAC address
- * @param unserved ids of the quarantined listeners, and of the listeners of quarantined pools, that have no installed flows
- * @param vips the VIPs of those that have: they stay announced
+ * @param retained selects the installed flows that stay, including those of pools that are only waiting, for example
+ *     for a MAC address
+ * @param unserved IDs of the quarantined listeners, and of the listeners of quarantined pools, that have no installed
+ *     flows
+ * @param vips the VIPs of the affected listeners that do have flows; they stay announced
  */
 @RecordBuilder
 public record Quarantine(

@@ -3,17 +3,16 @@ package io.quorumlb.node.core.state.dataplane;
 import io.quorumlb.ovs.pipeline.Count;
 
 /**
- * A count and how fast it grows.
+ * A counter and its rate.
  *
- * @param total since the rows of the switch were made, or since the start of the process if they are older
- * @param packetsPerSecond over the last two readings that lie a second or more apart; 0 while there is one only
- * @param bytesPerSecond likewise
+ * @param total the count since the flows were installed, or since the process started if they are older
+ * @param packetsPerSecond the rate over the last two dumps that are at least one second apart; 0 after a single dump
+ * @param bytesPerSecond the byte rate over the same period
  */
 public record RatedCount(Count total, double packetsPerSecond, double bytesPerSecond) {
-    /** Nothing. */
     public static final RatedCount ZERO = new RatedCount(Count.ZERO, 0, 0);
 
-    /** Returns both together. */
+    /** Returns the sum of both. */
     public RatedCount plus(RatedCount other) {
         return new RatedCount(
                 total.plus(other.total),

@@ -13,17 +13,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What others did to our flows and was put right, and how soon the next repair may be made: some at once, then one every
- * {@link #ONE_PER}. Who does the same again and again fights us.
+ * The history and rate limit of flow repairs: a burst at once, then one every {@link #ONE_PER}. Repeated changes to the
+ * same flow mark the switch as contested.
  *
- * @param counts repairs since the start
- * @param left repairs that may be made at once, 0..{@link #AT_ONCE_MAX}
- * @param countedFrom when {@code left} was counted last
- * @param window how often each flow was put right since the window began; at most {@link #KEYS_MAX}
- * @param windowFrom when the window began
- * @param contested which flow is fought over, while somebody fights us
- * @param lastRepair when the last repair was made
- * @param lastFound what it put right, for people; empty before the first
+ * @param counts the repairs since the process started
+ * @param left the repairs that may be made at once, 0..{@link #AT_ONCE_MAX}
+ * @param countedFrom the time of the last refill
+ * @param window the repairs per flow in the current window; at most {@link #KEYS_MAX} flows
+ * @param windowFrom the start of the window
+ * @param contested a flow that another program keeps changing; empty if there is none
+ * @param lastRepair the time of the last repair
+ * @param lastFound a description of the last repair; empty before the first
  */
 public record RepairState(
         RepairCounts counts,
@@ -36,7 +36,7 @@ public record RepairState(
         String lastFound) {
     public static final int AT_ONCE_MAX = 10;
     public static final Duration ONE_PER = Duration.ofSeconds(2);
-    /** One accident is no fight, nor are two. */
+    /** One or two changes may be accidents. */
     public static final int SAME_FLOW_MAX = 3;
 
     private static final Duration WINDOW = Duration.ofMinutes(1);
@@ -51,12 +51,12 @@ public record RepairState(
         return new RepairState(RepairCounts.NONE, AT_ONCE_MAX, now, new TreeMap<>(), now, Optional.empty(), now, "");
     }
 
-    /** Returns when the next repair may be made: now, or later. */
+    /** Returns the earliest time of the next repair. */
     public MonotonicTime nextAt(MonotonicTime now) {
         return refilled(now).left > 0 ? now : countedFrom.plus(ONE_PER);
     }
 
-    /** Returns this after a repair, which {@link #nextAt} allowed. */
+    /** Returns the state after a repair that {@link #nextAt} allowed. */
     RepairState made(List<FlowDifference> found, MonotonicTime now) {
         RepairState full = refilled(now);
         boolean anew = now.since(windowFrom).compareTo(WINDOW) > 0;
@@ -85,12 +85,12 @@ public record RepairState(
                 shown(found));
     }
 
-    /** Returns true if there was a fight and nothing had to be put right for a while. */
+    /** Returns true if the switch was contested and has needed no repair for a whole window. */
     public boolean isOver(MonotonicTime now) {
         return contested.isPresent() && now.since(lastRepair).compareTo(WINDOW) > 0;
     }
 
-    /** Returns this without a fight. */
+    /** Returns the state with the contest cleared. */
     public RepairState calmed(MonotonicTime now) {
         return new RepairState(
                 counts, left, countedFrom, new TreeMap<>(), now, Optional.empty(), lastRepair, lastFound);
@@ -106,7 +106,7 @@ public record RepairState(
         return new RepairState(counts, more, from, window, windowFrom, contested, lastRepair, lastFound);
     }
 
-    /** Returns the first of the differences, for people. */
+    /** Describes the first few differences. */
     public static String shown(List<FlowDifference> found) {
         String first =
                 found.stream().limit(SHOWN_MAX).map(FlowDifference::toString).collect(Collectors.joining("; "));

@@ -13,14 +13,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How what the switch holds compares with what it should hold.
+ * The result of comparing the switch's flows with the desired state.
  *
- * @param compared the intent that the last reading was compared with
- * @param proven the intent that the last reading was found equal to
- * @param held the intent that the switch was found equal to last, whatever it holds by now: a difference from it was made
- *     by somebody else
- * @param attempt the last change, until the switch is found to hold what it asked for
- * @param basis what need not be compared again, if anything
+ * @param compared the intent with which the last dump was compared
+ * @param proven the intent that the last dump matched
+ * @param held the intent that the switch matched most recently, even if it no longer does; any difference from it is an
+ *     external change
+ * @param attempt the last change, until a dump confirms it
+ * @param basis the part that needs no new comparison, if any
  */
 public record SwitchComparison(
         Optional<SwitchIntent> compared,
@@ -29,23 +29,23 @@ public record SwitchComparison(
         Optional<Attempt> attempt,
         Optional<Basis> basis) {
     /**
-     * What the switch is known to hold: with hundreds of pools a change of one must not cost a look at all.
+     * The known contents of the switch. With hundreds of pools, a change to one must not require comparing all.
      *
-     * @param intent what it holds the flows of
-     * @param suspects pools of which it may hold something else
-     * @param after id of the pool that was compared last; the next are those that follow, so that none waits for ever
-     * @param standing whether it was read since the node last stood still
+     * @param intent the intent whose flows the switch holds
+     * @param suspects the pools whose flows may differ from it
+     * @param after the ID of the last pool compared; the next batch follows it, so that no pool starves
+     * @param standing true if a full dump was taken since the last process pause
      */
     public record Basis(SwitchIntent intent, SortedSet<Integer> suspects, int after, boolean standing) {
-        /** The switch holds exactly an intent. */
+        /** Returns the basis for a switch that matches the intent exactly. */
         static Basis of(SwitchIntent intent) {
             return new Basis(intent, new TreeSet<>(), 0, true);
         }
 
         /**
-         * What it holds of some pools is not what it held.
+         * Marks pools whose flows changed.
          *
-         * @param whole whether it was read whole
+         * @param whole true if a full dump found the change
          */
         Basis suspecting(SortedSet<Integer> pools, boolean whole) {
             SortedSet<Integer> more = new TreeSet<>(suspects);
@@ -53,12 +53,12 @@ public record SwitchComparison(
             return new Basis(intent, more, after, standing || whole);
         }
 
-        /** A pause says nothing about what others did meanwhile, until the switch is read whole. */
+        /** Invalidates the basis until the next full dump, because flows may have changed during a pause. */
         Basis doubted() {
             return new Basis(intent, suspects, after, false);
         }
 
-        /** Returns the pools that are left to be compared with an intent; empty if all that it asks for is. */
+        /** Returns the pools that must be compared with an intent; empty if all flows must be. */
         public Optional<SortedSet<Integer>> scope(SwitchIntent other) {
             return Pipeline.difference(intent, other).map(changed -> {
                 SortedSet<Integer> scope = new TreeSet<>(suspects);
@@ -72,7 +72,7 @@ public record SwitchComparison(
             return new Basis(other, left, wrapped.isEmpty() ? part.last() : wrapped.last(), standing);
         }
 
-        /** Returns some of the pools that are left, those that are compared next. */
+        /** Returns the next batch of the remaining pools. */
         public SortedSet<Integer> next(SortedSet<Integer> left, int most) {
             return Stream.concat(left.tailSet(after + 1).stream(), left.headSet(after + 1).stream())
                     .limit(most)
@@ -81,12 +81,12 @@ public record SwitchComparison(
     }
 
     /**
-     * A change that was sent.
+     * A change that was sent to the switch.
      *
-     * @param intent what the switch was to hold
-     * @param count how many times in a row it has been sent for this intent
-     * @param retryAt when it may be sent again if the switch is found not to hold it
-     * @param pools those that it is about; empty if it is about all
+     * @param intent the desired state
+     * @param count the number of consecutive attempts for this intent
+     * @param retryAt the earliest retry if a dump shows that the change is missing
+     * @param pools the affected pools; empty if any flow may be affected
      */
     public record Attempt(SwitchIntent intent, int count, MonotonicTime retryAt, Optional<SortedSet<Integer>> pools) {}
 
@@ -95,38 +95,38 @@ public record SwitchComparison(
                 Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** The switch was read anew: what it held before is no longer compared, but still the last proof. */
+    /** Requires a full comparison after a new dump. The last verification is kept. */
     SwitchComparison outdated() {
         return new SwitchComparison(Optional.empty(), proven, held, attempt, Optional.empty());
     }
 
-    /** Only what the last change was about was read anew. */
+    /** Requires a new comparison after a dump of only the changed pools. */
     SwitchComparison partlyOutdated() {
         return new SwitchComparison(Optional.empty(), proven, held, attempt, basis);
     }
 
-    /** The switch was read anew, and what it holds of some pools is not what it held. */
+    /** Marks the pools that differ in a new full dump. */
     SwitchComparison suspecting(SortedSet<Integer> pools) {
         return new SwitchComparison(
                 Optional.empty(), proven, held, attempt, basis.map(known -> known.suspecting(pools, true)));
     }
 
-    /** A part of the switch was read, and what it holds of some pools is not what it held. */
+    /** Marks the pools that differ in a partial dump. */
     SwitchComparison suspectingPart(SortedSet<Integer> pools) {
         return new SwitchComparison(
                 Optional.empty(), proven, held, attempt, basis.map(known -> known.suspecting(pools, false)));
     }
 
     /**
-     * What was proven before a pause says nothing about the time after it. The next reading tells what is not as it was read
-     * last, and that is compared: to compare all of a large switch would be the next pause.
+     * Discards the verification after a pause. Only the pools that differ in the next dump are compared, because
+     * comparing all flows of a large switch would cause the next pause.
      */
     SwitchComparison unproven() {
         return new SwitchComparison(
                 Optional.empty(), Optional.empty(), Optional.empty(), attempt, basis.map(Basis::doubted));
     }
 
-    /** Some of the pools that were left hold what is intended; others are still to be compared. */
+    /** Records that one batch of pools matches the intent while others remain to be compared. */
     SwitchComparison equal(SwitchIntent intent, SortedSet<Integer> part, SortedSet<Integer> left) {
         return new SwitchComparison(
                 Optional.empty(),
@@ -136,7 +136,7 @@ public record SwitchComparison(
                 basis.map(known -> known.compared(intent, part, left)));
     }
 
-    /** Returns what pools the switch is known to hold as it forwards by them now, by id. */
+    /** Returns the pools whose flows are verified, by ID. */
     public SortedMap<Integer, ServedPool> provenPools() {
         SortedMap<Integer, ServedPool> pools = new TreeMap<>();
         Optional<Basis> known = basis.filter(Basis::standing);
@@ -156,15 +156,15 @@ public record SwitchComparison(
                 Optional.of(Basis.of(intent)));
     }
 
-    /** It differs, and nothing is done about it now: it is read again later. */
+    /** Records a difference that is not repaired yet. A later dump checks it again. */
     SwitchComparison waiting(SwitchIntent intent) {
         return new SwitchComparison(Optional.of(intent), Optional.empty(), held, attempt, Optional.empty());
     }
 
     /**
-     * It differs, and the change is on its way.
+     * Records a difference for which a change is in flight.
      *
-     * @param left pools that may differ from what is intended, among them those of the change
+     * @param left the pools that may differ from the intent, including those of the change
      */
     SwitchComparison changing(Attempt change, Optional<SortedSet<Integer>> left) {
         return new SwitchComparison(

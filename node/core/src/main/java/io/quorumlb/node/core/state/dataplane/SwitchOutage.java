@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How often the switch went away, and what it cost.
+ * The outage history of the switch.
  *
- * @param losses how often what it held became unknown since the start; whatever was learnt of a switch before, such as
- *     how it hashes, is void when this has changed
- * @param restarts how often it was found empty afterwards
- * @param goneSince when it was seen to be gone; empty if it is there and proven again
- * @param empty true if it was found empty since it was gone
- * @param last how long the last restart kept it from forwarding: seen gone to proven; zero if there was none
+ * @param losses the number of times its contents became unknown since the process started; a change invalidates all
+ *     knowledge of the switch, such as its hash fingerprint
+ * @param restarts the number of times it was empty afterwards
+ * @param goneSince the start of the current outage; empty once it is verified again
+ * @param empty true if it was found empty during the current outage
+ * @param last the duration of the last restart, from detection to verification; zero if there was none
  */
 public record SwitchOutage(
         long losses, long restarts, Optional<MonotonicTime> goneSince, boolean empty, Duration last) {
@@ -22,22 +22,22 @@ public record SwitchOutage(
         return new SwitchOutage(0, 0, Optional.empty(), false, Duration.ZERO);
     }
 
-    /** Returns true if it went away a moment ago and is not proven yet. */
+    /** Returns true if an outage started recently and has not ended. */
     public boolean isFresh(MonotonicTime now) {
         return goneSince.filter(since -> now.since(since).compareTo(FRESH) < 0).isPresent();
     }
 
-    /** It is gone, or still gone. */
+    /** Starts an outage, unless one is in progress. */
     public SwitchOutage gone(MonotonicTime now) {
         return goneSince.isPresent() ? this : new SwitchOutage(losses + 1, restarts, Optional.of(now), false, last);
     }
 
-    /** It was found empty. */
+    /** Records that the switch came back empty. */
     public SwitchOutage foundEmpty() {
         return new SwitchOutage(losses, restarts + 1, goneSince, true, last);
     }
 
-    /** It is proven again. */
+    /** Ends the outage. */
     public SwitchOutage over(MonotonicTime now) {
         Duration took = goneSince.map(now::since).orElse(Duration.ZERO);
         return new SwitchOutage(losses, restarts, Optional.empty(), false, empty ? took : last);

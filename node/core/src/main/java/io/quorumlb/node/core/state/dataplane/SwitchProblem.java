@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.state.dataplane;
 
 /**
- * Something in the switch's configuration that an operator should put right.
+ * A problem in the switch's configuration that an operator should fix.
  *
- * @param code what kind it is: lower case with dashes; the code of the event that tells it
- * @param sentence what it is and what to do
+ * @param code the name of the event that logs it, lower case with dashes
+ * @param sentence the problem and the next step
  */
 public record SwitchProblem(String code, String sentence) {}

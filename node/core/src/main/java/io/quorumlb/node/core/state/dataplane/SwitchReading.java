@@ -13,19 +13,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the switch held when it was last read.
+ * The result of the last flow dump.
  *
- * @param snapshot what it held; empty if that is not known
- * @param at when all of it was read, or when it may be tried again after a failure
- * @param failure why it is not known; empty if it is
- * @param installed digests of the tables read back, by set of slots, which for a pool's own is its id
- * @param failClosed packets that were dropped because a pool had no member, when all was last read
- * @param flowModsSent flow-mods since the start
- * @param edition another number whenever something else was found than before
- * @param asked when the last reading of all began
- * @param took how long the last one took that ended
- * @param wholeAt when all of it was read at once, by an audit by parts as little as by the reading of some pools
- * @param sweep an audit by parts that has begun
+ * @param snapshot the switch's contents; empty if unknown
+ * @param at the time as of which all flows are known, or the retry time after a failure
+ * @param failure the reason why the contents are unknown; empty if they are known
+ * @param installed the digests of the tables read back, by slot set; a pool's main set has the pool's ID
+ * @param failClosed the packets dropped because a pool had no member, as of the last complete audit
+ * @param flowModsSent the number of flow-mods since the process started
+ * @param edition changes whenever a dump differs from the previous one
+ * @param asked the start of the last full dump
+ * @param took the duration of the last finished full dump
+ * @param wholeAt the time of the last full dump; incremental audits and pool dumps do not count
+ * @param sweep the incremental audit in progress
  */
 @RecordBuilder
 public record SwitchReading(
@@ -47,13 +47,13 @@ public record SwitchReading(
         installed = Collections.unmodifiableSortedMap(new TreeMap<>(installed));
     }
 
-    /** Returns the reading of a node that has just started: it says nothing of the switch. */
+    /** Returns the state of a node that has just started and has not read the switch. */
     static SwitchReading untried(MonotonicTime now) {
         return new SwitchReading(
                 Optional.empty(), now, NOT_YET, new TreeMap<>(), 0, 0, 0, now, Duration.ZERO, now, Optional.empty());
     }
 
-    /** Returns true if nobody has tried to read the switch to an end yet. */
+    /** Returns true if no flow dump has succeeded or failed yet. */
     public boolean isUntried() {
         return failure.equals(NOT_YET);
     }
@@ -65,20 +65,20 @@ public record SwitchReading(
                 .sum();
     }
 
-    /** All of it is asked for. */
+    /** Records the request of a full dump. */
     SwitchReading asked(MonotonicTime now) {
         return with().asked(now).sweep(Optional.empty()).build();
     }
 
-    /** A part of it is asked for. */
+    /** Records the request of one part of an incremental audit. */
     SwitchReading sweeping(AuditPart begun) {
         return withSweep(Optional.of(begun));
     }
 
     /**
-     * A part of it was read.
+     * Records the result of one part of an incremental audit.
      *
-     * @param other whether something else was found than before
+     * @param other true if the flows differ from the previous dump
      */
     SwitchReading swept(
             SwitchSnapshot now,
@@ -98,7 +98,7 @@ public record SwitchReading(
         return next.build();
     }
 
-    /** It could not be read. */
+    /** Records a failed dump. */
     SwitchReading failed(String reason, MonotonicTime tryAt) {
         return with().snapshot(Optional.empty())
                 .at(tryAt)
@@ -110,7 +110,7 @@ public record SwitchReading(
                 .build();
     }
 
-    /** It holds what it held before, whatever it has counted since. */
+    /** Records a full dump with unchanged flows. Counters may differ. */
     SwitchReading same(SwitchSnapshot now, MonotonicTime readAt, long flowMods) {
         return with().snapshot(Optional.of(now))
                 .at(readAt)
@@ -123,7 +123,7 @@ public record SwitchReading(
                 .build();
     }
 
-    /** It holds something else, which amounts to other digests. */
+    /** Records a full dump with changed flows and digests. */
     SwitchReading other(SwitchSnapshot now, SortedMap<Integer, Digest> digests, MonotonicTime readAt, long flowMods) {
         return same(now, readAt, flowMods)
                 .with()
@@ -132,7 +132,7 @@ public record SwitchReading(
                 .build();
     }
 
-    /** What pools hold that were read alone is something else; when all was read last stays. */
+    /** Records a pool dump with changed flows. The time of the last full dump stays. */
     SwitchReading other(SwitchSnapshot now, SortedMap<Integer, Digest> digests, long flowMods) {
         return with().snapshot(Optional.of(now))
                 .failure("")

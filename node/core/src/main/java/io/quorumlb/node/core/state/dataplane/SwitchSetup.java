@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is known of the switch's database.
+ * The switch's configuration in OVSDB.
  *
- * @param database what it said last; empty if it was never read
- * @param failure why it cannot be read now; empty if it can
- * @param problems what is wrong with the configuration
+ * @param database the last contents; empty if never read
+ * @param failure the reason why OVSDB cannot be read now; empty if it can
+ * @param problems the configuration problems
  */
 public record SwitchSetup(Optional<SwitchDatabase> database, String failure, List<SwitchProblem> problems) {
     public SwitchSetup {
@@ -20,7 +20,7 @@ public record SwitchSetup(Optional<SwitchDatabase> database, String failure, Lis
         return new SwitchSetup(Optional.empty(), "", List.of());
     }
 
-    /** Returns the type of the bridge's datapath, empty if the database has no such bridge. */
+    /** Returns the bridge's datapath type; empty if the bridge does not exist. */
     public static String datapath(SwitchDatabase database) {
         return database.bridge()
                 .map(SwitchDatabase.Bridge::datapathType)

@@ -18,18 +18,18 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * The switch as this node knows it.
+ * This node's knowledge of its switch.
  *
- * @param phase what is going on with it
- * @param reading what it held when it was last read
- * @param readAgainAt when it is to be read before the next audit, if there is a reason
- * @param built tables by pool
- * @param serving what each pool forwards by: its newest generation that could be installed
- * @param comparison what it holds beside what it should hold
- * @param repairs what others had changed and was put right
- * @param outage how often it went away
- * @param setup how it is configured
- * @param worked what the comparison was last worked out from; while that stays, so does its result
+ * @param phase the call in flight
+ * @param reading the last flow dump
+ * @param readAgainAt the time of an extra dump ahead of the next audit, if one is needed
+ * @param built the slot tables by pool
+ * @param serving the newest installable generation of each pool
+ * @param comparison the installed flows compared with the desired ones
+ * @param repairs the repairs of external changes
+ * @param outage the outage history
+ * @param setup the OVSDB configuration
+ * @param worked the inputs of the last comparison, which stays valid while they are unchanged
  * @param quarantine the pools and listeners that a defect keeps from being installed
  */
 @RecordBuilder
@@ -47,18 +47,15 @@ public record SwitchState(
         Quarantine quarantine)
         implements SwitchStateBuilder.With {
     /**
-     * All that decides what the switch should hold, and what it holds.
+     * All inputs of the desired and the observed switch state.
      *
-     * @param cluster what is committed
-     * @param neighbours edition of who is where
+     * @param cluster the committed state
+     * @param neighbours the version of the neighbour table
      * @param network the kernel's interfaces
-     * @param reading edition of what the switch holds
+     * @param reading the version of the flow dump
      */
     public record Worked(ClusterState cluster, long neighbours, Optional<NetworkView> network, long reading) {
-        /**
-         * Returns the pools that may be served otherwise than when an earlier world was worked out; empty if that may be all
-         * of them.
-         */
+        /** Returns the pools that may be served differently than with the earlier inputs; empty if any pool may be. */
         public Optional<SortedSet<Integer>> otherPools(Worked earlier) {
             if (neighbours != earlier.neighbours
                     || !cluster.model()
@@ -71,16 +68,18 @@ public record SwitchState(
     }
 
     public SwitchState {
-        // What is unmodifiable already stays the same object, which makes comparing cheap.
+        // An unmodifiable map keeps its identity, which makes comparisons cheap.
         built = Collections.unmodifiableSortedMap(built);
         serving = Collections.unmodifiableSortedMap(serving);
     }
 
-    /** One thing at a time. */
+    /** At most one call to the switch is in flight. */
     public enum Phase {
         IDLE,
         READING,
-        /** The connection ended during a reading: what comes may be of a switch that is gone. */
+        /**
+         * The connection was lost during a dump, so the result may come from a switch process that no longer exists.
+         */
         READING_IN_DOUBT,
         CHANGING
     }
@@ -112,7 +111,7 @@ public record SwitchState(
         return comparison.proven();
     }
 
-    /** A reading was asked for; what was a reason to read again is answered by it. */
+    /** Records the request of a full dump, which also satisfies any scheduled extra dump. */
     public SwitchState asked(MonotonicTime now) {
         return with().phase(Phase.READING)
                 .reading(reading.asked(now))
@@ -120,12 +119,12 @@ public record SwitchState(
                 .build();
     }
 
-    /** It is to be read no later than this. */
+    /** Schedules a full dump no later than the given time. */
     public SwitchState readAgain(MonotonicTime at) {
         return withReadAgainAt(readAgainAt.filter(before -> at.reached(before)).or(() -> Optional.of(at)));
     }
 
-    /** It holds what it held before. */
+    /** Records a full dump with unchanged flows. */
     public SwitchState readTheSame(SwitchSnapshot now, MonotonicTime at, long flowModsSent) {
         return read(reading.same(now, at, flowModsSent), comparison);
     }
@@ -135,7 +134,7 @@ public record SwitchState(
         return read(reading.other(now, digests, at, flowModsSent), comparison.outdated());
     }
 
-    /** All of it was read, and only of some pools it holds something else than before. */
+    /** Records a full dump in which only the given pools changed. */
     public SwitchState readSuspecting(
             SwitchSnapshot now,
             SortedMap<Integer, Digest> digests,
@@ -149,7 +148,7 @@ public record SwitchState(
         return withReading(reading.sweeping(begun));
     }
 
-    /** A part of an audit was read; of some pools it holds something else than before. */
+    /** Records one part of an incremental audit, in which the given pools changed. */
     public SwitchState swept(
             SwitchSnapshot now,
             SortedMap<Integer, Digest> digests,
@@ -161,7 +160,7 @@ public record SwitchState(
                 pools.isEmpty() ? comparison : comparison.suspectingPart(pools));
     }
 
-    /** Some pools were read; when all of it was read last stays. */
+    /** Records a pool dump. The time of the last full dump stays. */
     public SwitchState readPools(SwitchSnapshot now, SortedMap<Integer, Digest> digests, long flowModsSent) {
         return read(reading.other(now, digests, flowModsSent), comparison.partlyOutdated());
     }
@@ -174,7 +173,7 @@ public record SwitchState(
         return withReading(reading.withInstalled(digests));
     }
 
-    /** Takes the maps: nobody may change them afterwards. */
+    /** Takes ownership of the maps, which the caller must not modify afterwards. */
     public SwitchState withTables(SortedMap<Integer, BuiltTable> tables, SortedMap<Integer, ServedPool> pools) {
         if (tables.equals(built) && pools.equals(serving)) {
             return this;
@@ -200,7 +199,7 @@ public record SwitchState(
         return withComparison(comparison.equal(intent));
     }
 
-    /** What was known of it is void; a call that is under way goes on. */
+    /** Discards the comparison. A call in flight continues. */
     public SwitchState forgotten() {
         return withComparison(SwitchComparison.none());
     }

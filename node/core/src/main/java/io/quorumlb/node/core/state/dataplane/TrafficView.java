@@ -11,15 +11,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What this node's switch has counted, under what is configured.
+ * This node's traffic counters, mapped to the configured objects.
  *
- * @param age time since the switch was read
- * @param listeners all, by id; also those without traffic
- * @param vips the listeners of each VIP together
- * @param members each listener with each member of its pool, by their ids; also those without traffic
- * @param drops what was dropped, by cause; causes that never occurred may be absent
- * @param echoed echo requests that the switch answered
- * @param leaving members that keep connections and get no new ones
+ * @param age the time since the flow dump
+ * @param listeners all listeners by ID, including idle ones
+ * @param vips the sum over the listeners of each VIP
+ * @param members each pair of listener and member by their IDs, including idle ones
+ * @param drops the dropped packets by cause; causes that never occurred may be absent
+ * @param echoed the ICMP echo requests that the switch answered
+ * @param leaving the members that keep their connections but receive no new ones
  */
 public record TrafficView(
         Duration age,
@@ -29,7 +29,6 @@ public record TrafficView(
         List<OfDrop> drops,
         RatedCount echoed,
         List<OfLeaving> leaving) {
-    /** Copies the collections. */
     public TrafficView {
         vips = Collections.unmodifiableSortedMap(new TreeMap<>(vips));
         listeners = List.copyOf(listeners);
@@ -39,18 +38,18 @@ public record TrafficView(
     }
 
     /**
-     * Traffic of a listener.
+     * The traffic of a listener.
      *
-     * @param listener which
-     * @param received what it took from clients
+     * @param listener the listener
+     * @param received packets from clients
      * @param returned replies to clients
      */
     public record OfListener(Listener listener, RatedCount received, RatedCount returned) {}
 
     /**
-     * Traffic of a VIP, without what its listeners did not take.
+     * The traffic of a VIP, excluding packets that match none of its listeners.
      *
-     * @param received what its listeners took from clients
+     * @param received packets from clients
      * @param returned replies to clients
      */
     public record OfVip(RatedCount received, RatedCount returned) {
@@ -60,30 +59,30 @@ public record TrafficView(
     }
 
     /**
-     * Traffic between a listener and a member.
+     * The traffic between a listener and a member.
      *
-     * @param listener which
-     * @param member which
-     * @param forwarded what went on to the member
-     * @param returned replies of the member
+     * @param listener the listener
+     * @param member the member
+     * @param forwarded packets to the member
+     * @param returned replies from the member
      */
     public record OfMember(Listener listener, Member member, RatedCount forwarded, RatedCount returned) {}
 
     /**
-     * What was dropped for one cause in one place.
+     * The packets dropped for one cause at one place.
      *
-     * @param drop cause and place
-     * @param pool name of the pool; empty if the place is not for one
-     * @param member name of the member; empty if the place is not for one
-     * @param dropped how much
+     * @param drop the cause and place
+     * @param pool the pool's name; empty if the drop concerns no pool
+     * @param member the member's name; empty if the drop concerns no member
+     * @param dropped the count
      */
     public record OfDrop(Counted.Dropped drop, String pool, String member, RatedCount dropped) {}
 
     /**
-     * What is left of a member.
+     * The remaining connections of a member that receives no new ones.
      *
-     * @param member which
-     * @param connections of TCP that have talked since and have not ended
+     * @param member the member
+     * @param connections the TCP connections that were active since it left the table and have not closed
      */
     public record OfLeaving(Member member, long connections) {}
 }

@@ -1,4 +1,4 @@
-/** What a node knows of its Open vSwitch. */
+/** A node's knowledge of its Open vSwitch. */
 @NullMarked
 package io.quorumlb.node.core.state.dataplane;
 

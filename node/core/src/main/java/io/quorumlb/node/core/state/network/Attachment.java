@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.state.network;
 
 /**
- * Where the node meets one network.
+ * The node's connection to one network.
  *
- * @param port name of the switch's port towards the network
- * @param interfaceName name of the switch's internal port that carries the node's own address there
+ * @param port the name of the switch port that faces the network
+ * @param interfaceName the name of the internal port that has the node's local address on that network
  */
 public record Attachment(String port, String interfaceName) {}

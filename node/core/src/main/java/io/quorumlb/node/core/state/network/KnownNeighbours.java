@@ -14,16 +14,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The addresses that this node sends to itself: of members in its segments and of its next hops. Nothing that a stranger
- * sends adds one.
+ * The neighbours to which this node sends directly: the members in its segments and its next hops. Packets from other
+ * hosts never add an entry.
  *
- * @param model that the addresses were taken from; empty before the first time
- * @param deleted those of members that are deleted and keep their connections for a while
- * @param byKey what is known of each
- * @param questions how many questions were asked lately
- * @param nextLook when to look at all of them again
- * @param changes how often a learned MAC address was replaced by another, since the start
- * @param edition another number whenever an address is known at another MAC address than before, or no longer, or newly
+ * @param model the configuration from which the addresses were taken; empty before the first
+ * @param deleted the addresses of deleted members that still have connections
+ * @param byKey the state of each neighbour
+ * @param questions the rate limit for ARP and ND requests
+ * @param nextLook the time of the next scan
+ * @param changes the number of MAC address changes since the process started
+ * @param edition changes whenever a MAC address is added, changed or removed
  */
 @RecordBuilder
 public record KnownNeighbours(
@@ -50,7 +50,7 @@ public record KnownNeighbours(
                 .flatMap(Neighbour::mac);
     }
 
-    /** Returns exactly these, taken from a configuration and from members that are deleted. */
+    /** Returns a table with exactly these neighbours, taken from a configuration and its deleted members. */
     public KnownNeighbours at(
             Model other, SortedSet<NeighbourKey> nowDeleted, SortedMap<NeighbourKey, Neighbour> others) {
         return with().model(Optional.of(other))
@@ -60,12 +60,12 @@ public record KnownNeighbours(
                 .build();
     }
 
-    /** Returns the same, which would be taken from another configuration as well. */
+    /** Returns this table for a configuration that needs the same neighbours. */
     public KnownNeighbours at(Model other) {
         return withModel(Optional.of(other));
     }
 
-    /** Returns true if the addresses of another configuration are those that are here. */
+    /** Returns true if the configuration needs exactly the neighbours in this table. */
     public boolean areOf(Model other) {
         return model.filter(known -> known.segments().equals(other.segments())
                         && other.members().changedSince(known.members()).stream()
@@ -73,7 +73,7 @@ public record KnownNeighbours(
                 .isPresent();
     }
 
-    /** What decides where a member is found; of a retired one nothing does. */
+    /** The fields that determine a member's neighbour entry. A retired member has none. */
     private record Place(int segment, IpAddress address, Optional<MacAddress> mac) {}
 
     private static Optional<Place> place(Model model, int member) {
@@ -83,7 +83,7 @@ public record KnownNeighbours(
                 .map(it -> new Place(it.segmentId(), it.key().address(), it.staticMac()));
     }
 
-    /** Returns these with the others in place of those of the same key. */
+    /** Returns a copy in which the given entries replace those with the same key. */
     public KnownNeighbours with(SortedMap<NeighbourKey, Neighbour> others) {
         if (others.isEmpty()) {
             return this;

@@ -6,16 +6,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where one address is, as far as this node knows.
+ * The resolution state of one neighbour address.
  *
- * @param configured MAC address that an operator has given; it is used whatever is heard
- * @param learned MAC address that was learned; empty before anything was
- * @param source who it was learned from
- * @param since when the learned MAC address came into use
- * @param confirmed when a station last said so; empty if none ever did
- * @param asking questions to the network
- * @param rival the last other MAC address that was heard for the address, lately
- * @param trouble what does not fit together
+ * @param configured the static MAC address, which overrides any learned one
+ * @param learned the learned MAC address; empty before the first
+ * @param source the source of the learned address
+ * @param since the time at which the learned address came into use
+ * @param confirmed the time at which the host last confirmed it; empty if it never did
+ * @param asking the polling state
+ * @param rival the most recent competing MAC address, if it has not expired
+ * @param trouble the current inconsistency
  */
 public record Neighbour(
         Optional<MacAddress> configured,
@@ -26,37 +26,36 @@ public record Neighbour(
         Asking asking,
         Optional<Rival> rival,
         Trouble trouble) {
-    /** A station that left so many questions in a row unanswered is not there, or cannot be asked. */
+    /** A host that misses this many consecutive requests is down or unreachable. */
     static final int SILENT_AFTER = 3;
 
-    /** Who a MAC address was learned from. */
+    /** The source of a learned MAC address. */
     public enum Source {
-        /** Nobody yet. */
+        /** Not learned yet. */
         NOBODY,
-        /** The kernel: no station has said anything to this node itself. */
+        /** The kernel's neighbour table. The host has not responded to this node directly. */
         KERNEL,
-        /** A station on the network. */
+        /** An ARP or ND packet from the host. */
         NETWORK
     }
 
-    /** What does not fit together. */
+    /** An inconsistency in a neighbour's MAC address. */
     public enum Trouble {
-        /** Nothing. */
         NONE,
-        /** Two stations answer for the address. */
+        /** Two hosts respond for the address. */
         CONFLICT,
-        /** A station says otherwise than the operator. */
+        /** The responding host's MAC address differs from the static one. */
         CONFIGURED_DIFFERS
     }
 
     /**
-     * Questions to the network.
+     * The state of the periodic ARP or ND requests.
      *
-     * @param asked when the last one was sent
-     * @param judgedAt when its answers are weighed; empty once they have been
-     * @param next when the next one is due
-     * @param unanswered how many in a row nobody answered
-     * @param contested how many in a row were answered by two
+     * @param asked the time of the last request
+     * @param judgedAt the time at which its responses are evaluated; empty afterwards
+     * @param next the time of the next request
+     * @param unanswered the number of consecutive requests without a response
+     * @param contested the number of consecutive requests with responses from two hosts
      */
     public record Asking(
             Optional<MonotonicTime> asked,
@@ -78,14 +77,14 @@ public record Neighbour(
     }
 
     /**
-     * Another MAC address for the same address.
+     * A competing MAC address for the same IP address.
      *
-     * @param mac that address
-     * @param heard when it was last heard
+     * @param mac the MAC address
+     * @param heard the time at which it was last received
      */
     public record Rival(MacAddress mac, MonotonicTime heard) {}
 
-    /** Returns true if a station that has answered before leaves questions unanswered. */
+    /** Returns true if a host that responded before has stopped responding. */
     public boolean fellSilent() {
         return confirmed.isPresent() && asking.unanswered() >= SILENT_AFTER;
     }
@@ -131,13 +130,13 @@ public record Neighbour(
         return new Neighbour(configured, learned, source, since, confirmed, asking, rival, other);
     }
 
-    /** Returns whether a station has confirmed the learned MAC address since the last question. */
+    /** Returns true if the host has confirmed the learned MAC address since the last request. */
     public boolean answered() {
         return asking.asked().isPresent()
                 && confirmed.filter(at -> at.reached(asking.asked().get())).isPresent();
     }
 
-    /** Returns whether the rival has spoken since the last question. */
+    /** Returns true if the competing host has responded since the last request. */
     public boolean rivalAnswered() {
         return asking.asked().isPresent()
                 && rival.filter(other -> other.heard().reached(asking.asked().get()))

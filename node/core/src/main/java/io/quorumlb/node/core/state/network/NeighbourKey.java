@@ -3,10 +3,10 @@ package io.quorumlb.node.core.state.network;
 import io.quorumlb.net.IpAddress;
 
 /**
- * An address in one of the node's networks.
+ * An address on one of the node's networks.
  *
- * @param interfaceName the node's own interface there
- * @param address a member's or a next hop's
+ * @param interfaceName the node's internal port on that network
+ * @param address the address of a member or next hop
  */
 public record NeighbourKey(String interfaceName, IpAddress address) implements Comparable<NeighbourKey> {
     /** Orders by interface, then by address. */

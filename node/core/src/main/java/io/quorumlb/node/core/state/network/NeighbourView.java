@@ -6,15 +6,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where the node sends packets for one address to, as others see it.
+ * A neighbour entry as the API shows it.
  *
  * @param key the address and its network
- * @param mac in use; empty while none is known
- * @param source who it is from
- * @param state how good it is
- * @param other another MAC address that was heard lately for the address
- * @param since how long the MAC address has been in use
- * @param confirmed time since a station last confirmed it; empty if none ever did
+ * @param mac the MAC address in use; empty while unresolved
+ * @param source the source of the MAC address
+ * @param state the resolution state
+ * @param other a different MAC address that was recently received for the address
+ * @param since the time for which the MAC address has been in use
+ * @param confirmed the time since the host last confirmed it; empty if it never did
  */
 public record NeighbourView(
         NeighbourKey key,
@@ -24,29 +24,29 @@ public record NeighbourView(
         Optional<MacAddress> other,
         Duration since,
         Optional<Duration> confirmed) {
-    /** Who a MAC address is from. */
+    /** The source of a MAC address. */
     public enum Source {
-        /** Nobody yet. */
+        /** Not resolved yet. */
         NOBODY,
-        /** An operator. */
+        /** Configured by an operator. */
         STATIC,
-        /** A station on the network. */
+        /** An ARP or ND packet from the host. */
         NETWORK,
-        /** The kernel: no station has said anything to this node itself. */
+        /** The kernel's neighbour table. The host has not responded to this node directly. */
         KERNEL
     }
 
-    /** How good a MAC address is. */
+    /** The resolution state. */
     public enum State {
-        /** The station answers. */
+        /** The host responds. */
         REACHABLE,
-        /** The station does not answer. */
+        /** The host does not respond. */
         SILENT,
         /** No MAC address is known. */
         WAITING,
-        /** Two stations answer. */
+        /** Two hosts respond. */
         CONFLICT,
-        /** The network says otherwise than the operator. */
+        /** The responding host's MAC address differs from the static one. */
         DIFFERS
     }
 

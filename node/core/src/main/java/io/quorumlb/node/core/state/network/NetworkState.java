@@ -4,18 +4,18 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.Optional;
 
 /**
- * The kernel's side as last read, and as it lets this node ask.
+ * The kernel's network state at the last poll, and recent local send failures.
  *
- * @param view what was read; empty before the first time
- * @param nextRead when to read again
- * @param unasked what lately kept this node from asking others; empty if nothing did
+ * @param view the last poll's result; empty before the first
+ * @param nextRead the time of the next poll
+ * @param unasked the recent local error that kept probes from being sent; empty if there is none
  */
 public record NetworkState(Optional<NetworkView> view, MonotonicTime nextRead, Optional<Unasked> unasked) {
     /**
-     * A reason of this node's own for which a question never left it.
+     * A local error that kept a probe from being sent.
      *
-     * @param trouble the first reason since all went well, for people
-     * @param last when a question was last not asked
+     * @param trouble a description of the first such error
+     * @param last the time of its last occurrence
      */
     public record Unasked(String trouble, MonotonicTime last) {}
 

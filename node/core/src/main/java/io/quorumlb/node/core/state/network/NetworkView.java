@@ -8,17 +8,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The kernel's side of the node's attachments and BIRD's exports, read at once.
+ * One poll of the kernel's interfaces and neighbours and of BIRD's exports.
  *
- * @param interfaces by interface name; an interface that is absent or has no routable address is left out
- * @param neighbours usable neighbours by interface name
- * @param routes what BIRD exports to the routers; empty on a node without BIRD, as in the development cluster
+ * @param interfaces by name; an interface that is absent or has no routable address is omitted
+ * @param neighbours the usable neighbours by interface name
+ * @param routes BIRD's exports; empty on a node without BIRD, as in the development cluster
  */
 public record NetworkView(
         SortedMap<String, InterfaceAddress> interfaces,
         SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours,
         Optional<RouteExports> routes) {
-    /** Copies the maps. */
     public NetworkView {
         interfaces = Collections.unmodifiableSortedMap(new TreeMap<>(interfaces));
         SortedMap<String, SortedMap<IpAddress, MacAddress>> copy = new TreeMap<>();
@@ -33,7 +32,7 @@ public record NetworkView(
         this(interfaces, neighbours, Optional.empty());
     }
 
-    /** Returns this view with what was read from BIRD. */
+    /** Returns this view with BIRD's exports. */
     public NetworkView withRoutes(RouteExports exports) {
         return new NetworkView(interfaces, neighbours, Optional.of(exports));
     }

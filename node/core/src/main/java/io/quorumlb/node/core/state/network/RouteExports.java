@@ -20,7 +20,6 @@ public record RouteExports(
     /** No routes and no sessions; also the result if the daemon cannot be read. */
     public static final RouteExports NONE = all(new TreeSet<>());
 
-    /** Copies the collections. */
     public RouteExports {
         offered = Collections.unmodifiableSortedSet(new TreeSet<>(offered));
         exported = Collections.unmodifiableSortedSet(new TreeSet<>(exported));

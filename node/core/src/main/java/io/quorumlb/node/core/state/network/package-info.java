@@ -1,4 +1,4 @@
-/** What a node knows of the networks that it is attached to. */
+/** A node's knowledge of the networks to which it is attached. */
 @NullMarked
 package io.quorumlb.node.core.state.network;
 

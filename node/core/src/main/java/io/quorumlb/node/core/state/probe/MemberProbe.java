@@ -9,15 +9,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * One member as this node probes it.
+ * This node's probe state for one member.
  *
- * @param riseFall what the results amount to
- * @param next when the next probe of the normal rhythm starts
- * @param queue probes that have started and not been counted
- * @param recheck the fast rhythm
- * @param lastResult when the last probe that was counted ended
- * @param detail what the last probe that was counted was answered
- * @param past the latest results, for people
+ * @param riseFall the health derived from the results
+ * @param next the start of the next regular probe
+ * @param queue the probes that have started and are not counted yet
+ * @param recheck the state of the fast probes
+ * @param lastResult the end of the last counted probe
+ * @param detail the response to the last counted probe
+ * @param past the latest results, for display
  */
 @RecordBuilder
 public record MemberProbe(
@@ -50,21 +50,21 @@ public record MemberProbe(
         return riseFall.suspicion();
     }
 
-    /** Returns true if the health rests on a probe that is young enough to count. */
+    /** Returns true if the last result is fresh enough to count. */
     public boolean fresh(MonotonicTime now, Duration limit) {
         return lastResult.filter(at -> now.since(at).compareTo(limit) <= 0).isPresent();
     }
 
     /**
-     * Returns true if a probe of the normal rhythm is due; one at a time, while nobody doubts the member.
+     * Returns true if a regular probe is due. Only one is in flight at a time unless the member is suspected.
      *
-     * @param inFlightMax how many probes may be under way before it
+     * @param inFlightMax the limit on probes in flight
      */
     public boolean due(MonotonicTime now, int inFlightMax) {
         return queue.open().size() < inFlightMax && now.reached(next);
     }
 
-    /** A probe of the normal rhythm has started; the next one follows on its grid. */
+    /** Records the start of a regular probe and schedules the next. */
     public MemberProbe started(MonotonicTime now, MonotonicTime nextStart, HealthMonitor monitor) {
         return with().next(nextStart)
                 .queue(queue.started(now))
@@ -72,7 +72,7 @@ public record MemberProbe(
                 .build();
     }
 
-    /** A probe of the fast rhythm has started. */
+    /** Records the start of a fast probe. */
     public MemberProbe rechecked(MonotonicTime now, HealthMonitor monitor) {
         return with().queue(queue.started(now))
                 .recheck(recheck.spent(now, monitor.interval()).after(now, monitor.fastInterval()))

@@ -6,18 +6,18 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.time.MonotonicTime;
 
 /**
- * When the probes of each pool have to be looked at again at the latest, so that a step need not look at all members.
+ * The next scheduling deadline of each pool, so that a step need not scan all members.
  *
- * @param model whose members are in it
- * @param probes what was known when it was made
- * @param wakes by pool
+ * @param model the configuration that the schedule covers
+ * @param probes the probe states from which it was computed
+ * @param wakes the deadlines by pool
  */
 public record ProbeAgenda(Model model, IdMap<MemberProbe> probes, IdMap<MonotonicTime> wakes) {
     public static final ProbeAgenda NONE = new ProbeAgenda(Model.empty(), IdMap.empty(), IdMap.empty());
 
-    /** Returns when a member's probes have to be looked at again if nothing happens to them until then. */
+    /** Returns the next scheduling deadline of a member, assuming that no event arrives before. */
     public static MonotonicTime wake(MemberProbe probe, Pool pool, MonotonicTime now) {
-        // While anybody doubts the member it is followed closely: what is due then depends on others as well.
+        // A suspected member is checked in every step, because its schedule also depends on other nodes.
         if (probe.failing() || probe.recheck().bought() > 0) {
             return now;
         }

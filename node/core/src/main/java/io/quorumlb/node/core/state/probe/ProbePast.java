@@ -6,16 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node remembers of its probes of one member, so that it can say what its word rests on.
+ * The recent probes of one member, kept to explain this node's observation.
  *
- * @param healthSince when the health became what it is; empty while there is none
- * @param ends the latest probes that were counted, newest first, at most {@value #ENDS_MAX}
+ * @param healthSince the time of the last health change; empty while the health is unknown
+ * @param ends the latest counted probes, newest first, at most {@value #ENDS_MAX}
  */
 public record ProbePast(Optional<MonotonicTime> healthSince, List<ProbeQueue.End> ends) {
-    /** Most probes that are remembered. */
     static final int ENDS_MAX = 10;
 
-    /** Remembers nothing. */
+    /** The empty history. */
     public static final ProbePast NONE = new ProbePast(Optional.empty(), List.of());
 
     public ProbePast {
@@ -23,9 +22,9 @@ public record ProbePast(Optional<MonotonicTime> healthSince, List<ProbeQueue.End
     }
 
     /**
-     * Returns the past after one more probe.
+     * Returns the history after one more probe.
      *
-     * @param turned true if it gave the member another health
+     * @param turned true if the probe changed the member's health
      */
     ProbePast with(ProbeQueue.End end, boolean turned) {
         List<ProbeQueue.End> next = new ArrayList<>(ENDS_MAX);

@@ -9,18 +9,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The probes of one member that have started and not been counted, by number. Probes may overlap; their results count in
- * the order in which they started, whatever the order in which they come: else a slow success between two quick failures
- * would leave these two looking consecutive.
+ * The probes of one member that have started and are not counted yet. Probes may overlap, and their results count in
+ * start order. Otherwise a slow success between two fast failures would make the failures look consecutive.
  *
- * @param lastNumber number of the last probe started, 0 before the first
- * @param open by number
+ * @param lastNumber the number of the last probe started; 0 before the first
+ * @param open the probes by number
  */
 public record ProbeQueue(long lastNumber, SortedMap<Long, Open> open) {
-    /** A result that is this late beyond the timeout is waited for no longer if later ones are there. */
+    /** If later results have arrived, the queue waits this long beyond the timeout for an earlier one. */
     private static final Duration LATE_AFTER = Duration.ofMillis(250);
 
-    /** A result that is this late beyond the timeout is given up, so that a lost one costs no more than a period. */
+    /** A result this late beyond the timeout counts as lost, which costs at most one period. */
     private static final Duration LOST_AFTER = Duration.ofSeconds(2);
 
     public static final ProbeQueue EMPTY = new ProbeQueue(0, new TreeMap<>());
@@ -32,17 +31,17 @@ public record ProbeQueue(long lastNumber, SortedMap<Long, Open> open) {
     /**
      * A probe that has started.
      *
-     * @param start when
-     * @param end what it found, once it has ended
+     * @param start its start time
+     * @param end its result, once it has finished
      */
     record Open(MonotonicTime start, Optional<End> end) {}
 
     /**
-     * The end of a probe.
+     * A finished probe.
      *
-     * @param result what it found
-     * @param at when
-     * @param took time since its start
+     * @param result its result
+     * @param at its end time
+     * @param took its duration
      */
     public record End(ProbeResult result, MonotonicTime at, Duration took) {}
 
@@ -52,7 +51,7 @@ public record ProbeQueue(long lastNumber, SortedMap<Long, Open> open) {
         return new ProbeQueue(lastNumber + 1, next);
     }
 
-    /** Notes a result; one of a probe that was given up is dropped. */
+    /** Records a result. The result of a probe that counts as lost is dropped. */
     public ProbeQueue ended(long number, ProbeResult result, MonotonicTime now) {
         Open probe = open.get(number);
         if (probe == null || probe.end().isPresent()) {
@@ -63,24 +62,24 @@ public record ProbeQueue(long lastNumber, SortedMap<Long, Open> open) {
         return new ProbeQueue(lastNumber, next);
     }
 
-    /** Forgets a probe that was not made. */
+    /** Removes a probe that was not sent. */
     public ProbeQueue without(long number) {
         SortedMap<Long, Open> next = new TreeMap<>(open);
         next.remove(number);
         return new ProbeQueue(lastNumber, next);
     }
 
-    /** Forgets what is under way. */
+    /** Removes all probes in flight. */
     public ProbeQueue emptied() {
         return new ProbeQueue(lastNumber, new TreeMap<>());
     }
 
-    /** Returns true if the first probe has ended, or is not waited for any longer. */
+    /** Returns true if the oldest probe has finished or counts as lost. */
     public boolean settled(MonotonicTime now, HealthMonitor monitor) {
         return settles(monitor).filter(now::reached).isPresent();
     }
 
-    /** Returns when the first probe has ended, or is not waited for any longer; empty if none is under way. */
+    /** Returns the time at which the oldest probe finished or counts as lost; empty if none is in flight. */
     Optional<MonotonicTime> settles(HealthMonitor monitor) {
         if (open.isEmpty()) {
             return Optional.empty();
@@ -94,7 +93,7 @@ public record ProbeQueue(long lastNumber, SortedMap<Long, Open> open) {
                 .or(() -> Optional.of(first.start().plus(monitor.timeout()).plus(grace)));
     }
 
-    /** Returns what the first probe found; empty if it is lost. */
+    /** Returns the result of the oldest probe; empty if it is lost. */
     public Optional<End> first() {
         return open.values().iterator().next().end();
     }

@@ -3,19 +3,19 @@ package io.quorumlb.node.core.state.probe;
 import io.quorumlb.consensus.pool.Observation;
 
 /**
- * What one probe found.
+ * The result of one probe.
  *
- * @param success true if the member answered as its monitor wants, in time
- * @param detail for people, for example {@code 200 in 2 ms} or {@code no answer within 500 ms}
+ * @param success true if the member responded in time as its monitor requires
+ * @param detail a human-readable result, for example {@code 200 in 2 ms}
  */
 public record ProbeResult(boolean success, String detail) {
-    /** Returns what was answered, without how long it took: that is another time at each probe. */
+    /** Returns the detail without the latency, which differs for every probe. */
     String answer() {
         int time = detail.lastIndexOf(" in ");
         return time > 0 && detail.endsWith(" ms") ? detail.substring(0, time) : detail;
     }
 
-    /** Returns true if it is a success that nothing shows, because silence counts as one. */
+    /** Returns true if the probe succeeded only because the monitor counts silence as success. */
     boolean weak() {
         return detail.startsWith(Observation.WEAK);
     }

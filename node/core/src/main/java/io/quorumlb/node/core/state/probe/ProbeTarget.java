@@ -6,21 +6,21 @@ import io.quorumlb.net.IpAddress;
 import java.time.Duration;
 
 /**
- * One probe to make.
+ * One probe to send.
  *
- * @param memberId member
- * @param number of the probe, counted per member: results count in the order of these
- * @param key where it serves
- * @param monitor what to ask and how long to wait
- * @param source the node's own address in the member's segment, to send from
+ * @param memberId the member
+ * @param number the probe's sequence number for this member; results count in this order
+ * @param key the member's address and service port
+ * @param monitor the check to run and its timeout
+ * @param source the node's local address in the member's segment
  */
 public record ProbeTarget(int memberId, long number, MemberKey key, HealthMonitor monitor, IpAddress source) {
-    /** Returns how long the probe may take. */
+    /** Returns the probe's timeout. */
     public Duration timeout() {
         return monitor.timeout();
     }
 
-    /** Returns where the probe goes: the member's address and the monitor's port, if it has one of its own. */
+    /** Returns the member's address with the monitor's port, or with the service port if the monitor has none. */
     public MemberKey asked() {
         return monitor.asked(key);
     }

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What this node has found of one member, and what that rests on.
+ * This node's observation of one member and the probes behind it.
  *
- * @param health what it sees; empty until it has seen enough probes
- * @param since how long it has seen that; empty without a health
- * @param suspicion whether it doubts a member that it sees up
- * @param streak how many results of one kind came in a row, up to a million
- * @param streakSuccess of which kind they are
- * @param results the latest, newest first, at most 10
+ * @param health the observed health; empty until enough probes have finished
+ * @param since the time for which the health has been unchanged; empty without a health
+ * @param suspicion whether a member that is up has begun to fail
+ * @param streak the number of consecutive equal results, up to one million
+ * @param streakSuccess true if these results are successes
+ * @param results the latest results, newest first, at most 10
  */
 public record ProbeView(
         Optional<Health> health,
@@ -25,17 +25,16 @@ public record ProbeView(
         boolean streakSuccess,
         List<Result> results) {
     /**
-     * One probe.
+     * One probe result.
      *
-     * @param age time since it ended
-     * @param took time from its start to its end
-     * @param success true if the member answered as its monitor wants
-     * @param weak true if it is a success because nobody refused
-     * @param detail for people
+     * @param age the time since it finished
+     * @param took its duration
+     * @param success true if the member responded as its monitor requires
+     * @param weak true if it succeeded only because no rejection arrived
+     * @param detail a human-readable result
      */
     public record Result(Duration age, Duration took, boolean success, boolean weak, String detail) {}
 
-    /** Copies the list. */
     public ProbeView {
         results = List.copyOf(results);
     }

@@ -5,11 +5,10 @@ import io.quorumlb.node.core.time.TokenBucket;
 import java.time.Duration;
 
 /**
- * This node's probes beyond the normal rhythm, of all members together: when thousands of members fail at once, most of
- * them are found by the normal rhythm.
+ * The node-wide rate limit for extra probes. If thousands of members fail at once, regular probes detect most of them.
  *
- * @param allowance what is left
- * @param refusals how many were not made, since the start
+ * @param allowance the token bucket
+ * @param refusals the number of extra probes skipped since the process started
  */
 public record RecheckBudget(TokenBucket allowance, long refusals) {
     private static final Duration PERIOD = Duration.ofMillis(5);

@@ -5,17 +5,17 @@ import io.quorumlb.consensus.pool.Suspicion;
 import java.util.Optional;
 
 /**
- * Turns single probe results into a health that does not flap: only strictly consecutive results count, and one result
- * of the other kind starts anew.
+ * Derives a stable health from probe results. Only strictly consecutive results count, and an opposite result restarts
+ * the count.
  *
- * @param health what has been decided; empty until enough probes agree for the first time
- * @param lastSuccess kind of the last result
- * @param streak how many results of that kind came in a row, counted up to {@value #STREAK_MAX}
+ * @param health the current health; empty until enough probes agree for the first time
+ * @param lastSuccess true if the last probe succeeded
+ * @param streak the number of consecutive equal results, up to {@value #STREAK_MAX}
  */
 public record RiseFall(Optional<Health> health, boolean lastSuccess, int streak) {
     private static final int STREAK_MAX = 1_000_000;
 
-    /** Knows nothing yet. */
+    /** The state before the first result. */
     static final RiseFall UNKNOWN = new RiseFall(Optional.empty(), false, 0);
 
     /** Returns whether a member that is up has begun to fail. */
@@ -28,8 +28,8 @@ public record RiseFall(Optional<Health> health, boolean lastSuccess, int streak)
      * Returns the state after one more result.
      *
      * @param success the result
-     * @param rise successes in a row that make up
-     * @param fall failures in a row that make down
+     * @param rise the consecutive successes that mark a member up
+     * @param fall the consecutive failures that mark a member down
      */
     RiseFall after(boolean success, int rise, int fall) {
         int next = success == lastSuccess ? Math.min(streak + 1, STREAK_MAX) : 1;

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What other nodes doubt, as this node has heard.
+ * The suspicions received from other nodes.
  *
  * @param byMember by member and observer
  */
@@ -19,10 +19,11 @@ public record Suspicions(SortedMap<Integer, SortedMap<NodeId, Heard>> byMember) 
     }
 
     /**
-     * One observer's doubt about one member.
+     * One observer's suspicion of one member.
      *
-     * @param freshUntil when it counts no longer, unless it is heard again; in the past if the observer has withdrawn it
-     * @param paysAgainAt when a newer doubt of this observer may buy probes of this member again
+     * @param freshUntil its expiry unless it is received again; in the past if the observer has withdrawn it
+     * @param paysAgainAt the earliest time at which a new suspicion from this observer grants probes of this member
+     *     again
      */
     public record Heard(MonotonicTime freshUntil, MonotonicTime paysAgainAt) {
         public boolean fresh(MonotonicTime now) {
@@ -34,13 +35,13 @@ public record Suspicions(SortedMap<Integer, SortedMap<NodeId, Heard>> byMember) 
         return byMember.isEmpty();
     }
 
-    /** Returns true if somebody else doubts the member now. */
+    /** Returns true if another node suspects the member now. */
     public boolean doubted(int member, MonotonicTime now) {
         SortedMap<NodeId, Heard> observers = byMember.get(member);
         return observers != null && observers.values().stream().anyMatch(heard -> heard.fresh(now));
     }
 
-    /** Returns these without what counts no longer and has been paid for. */
+    /** Drops the expired suspicions that no longer block a grant. */
     public Suspicions pruned(MonotonicTime now) {
         SortedMap<Integer, SortedMap<NodeId, Heard>> next = new TreeMap<>();
         byMember.forEach((member, observers) -> {

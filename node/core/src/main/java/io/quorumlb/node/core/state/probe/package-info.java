@@ -1,4 +1,4 @@
-/** What a node knows of its own probes. */
+/** The state of a node's own health probes. */
 @NullMarked
 package io.quorumlb.node.core.state.probe;
 

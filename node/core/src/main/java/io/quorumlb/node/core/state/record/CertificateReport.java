@@ -8,46 +8,45 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Until when the certificates of a node are good, and how it speaks with the others.
+ * The expiry of a node's certificates and its peer TLS mode.
  *
- * @param clients end of the one that clients see; empty without TLS
- * @param peers end of the one that other nodes see; empty without one
- * @param peerTls how far the node has changed over; {@link PeerTls#OFF} for the versions that did not say
+ * @param clients the expiry of the API certificate; empty without TLS
+ * @param peers the expiry of the peer certificate; empty without one
+ * @param peerTls the node's peer TLS mode; {@link PeerTls#OFF} for versions that do not report it
  */
 public record CertificateReport(Optional<Instant> clients, Optional<Instant> peers, PeerTls peerTls) {
-    /** Of a node without TLS. */
+    /** The report of a node without TLS. */
     public static final CertificateReport NONE = new CertificateReport(Optional.empty(), Optional.empty(), PeerTls.OFF);
 
-    /** From when on operators are told: whoever renews certificates by hand needs some days. */
+    /** The warning period before expiry. A manual renewal can take several days. */
     public static final Duration SOON = Duration.ofDays(14);
 
-    /** Returns the same with another end of the one that clients see. */
+    /** Returns a copy with the API certificate's expiry. */
     public CertificateReport withClients(Instant end) {
         return new CertificateReport(Optional.of(end), peers, peerTls);
     }
 
-    /** Returns the same with another end of the one that other nodes see. */
+    /** Returns a copy with the peer certificate's expiry and the peer TLS mode. */
     public CertificateReport withPeers(Instant end, PeerTls tls) {
         return new CertificateReport(clients, Optional.of(end), tls);
     }
 
     /**
-     * Returns what an operator should look at, one sentence each.
+     * Returns one message for each certificate that has expired or expires soon.
      *
-     * @param now the wall clock
+     * @param now the wall clock time
      */
     public List<String> problems(Instant now) {
         List<String> problems = new ArrayList<>();
-        clients.ifPresent(end -> judge("clients", end, now, problems));
-        peers.ifPresent(end -> judge("other nodes", end, now, problems));
+        clients.ifPresent(end -> judge("API", end, now, problems));
+        peers.ifPresent(end -> judge("peer", end, now, problems));
         return problems;
     }
 
     private static void judge(String who, Instant end, Instant now, List<String> problems) {
         if (end.isBefore(now.plus(SOON))) {
-            problems.add(
-                    "the certificate that %s see %s at %s: put another one and its key in the place of the old ones"
-                            .formatted(who, end.isAfter(now) ? "ends" : "has ended", end));
+            problems.add("the %s certificate %s at %s; replace the certificate and key files"
+                    .formatted(who, end.isAfter(now) ? "expires" : "expired", end));
         }
     }
 }

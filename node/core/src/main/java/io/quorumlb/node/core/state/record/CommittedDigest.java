@@ -3,9 +3,9 @@ package io.quorumlb.node.core.state.record;
 import io.quorumlb.maglev.Digest;
 
 /**
- * What all that is committed amounted to on a node.
+ * The digest of a node's committed state.
  *
- * @param index last log entry that was applied then
- * @param digest of the whole state after it
+ * @param index the last applied Raft index
+ * @param digest the digest of the whole state at that index
  */
 public record CommittedDigest(long index, Digest digest) {}

@@ -24,7 +24,6 @@ public record Defect(Scope scope, int id, String task, String error, SortedSet<I
         NODE
     }
 
-    /** Copies the set. */
     public Defect {
         unserved = Collections.unmodifiableSortedSet(new TreeSet<>(unserved));
     }

@@ -3,29 +3,31 @@ package io.quorumlb.node.core.state.record;
 import io.quorumlb.consensus.pool.Observation;
 import java.time.Duration;
 
-/** What one entry of a node's record says. Nothing in it changes by time alone: ages travel in the {@link Heartbeat}. */
+/**
+ * The content of one entry of a node's record. It never changes with time alone: ages travel in the {@link Heartbeat}.
+ */
 public sealed interface EntryContent {
     /**
-     * What the node says of itself.
+     * The node's own report.
      *
-     * @param report without pools and ages
+     * @param report the report without pools and ages
      */
     record OfNode(NodeReport report) implements EntryContent {}
 
-    /** What the node says of one pool. */
+    /** The node's report on one pool. */
     record OfPool(PoolReport report) implements EntryContent {}
 
     /**
-     * What the node has found of one member.
+     * The node's observation of one member.
      *
-     * @param seen with age zero
-     * @param interval of the probes; the beat bounds the ages of all observations with this interval
+     * @param seen the observation, with age zero
+     * @param interval the probe interval; the heartbeat bounds the ages of all observations with this interval
      */
     record OfMember(Observation seen, Duration interval) implements EntryContent {}
 
-    /** The owner no longer says anything about this key. */
+    /** Marks an entry that the owner has removed. */
     record Gone() implements EntryContent {}
 
-    /** A later version said something that this one does not understand: kept and relayed as it came. */
+    /** Content from a later version that this one does not understand. It is stored and relayed unchanged. */
     record Foreign() implements EntryContent {}
 }

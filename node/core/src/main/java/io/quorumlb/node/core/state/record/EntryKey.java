@@ -3,27 +3,27 @@ package io.quorumlb.node.core.state.record;
 import java.util.Comparator;
 
 /**
- * What one entry of a node's record is about.
+ * The key of one entry of a node's record.
  *
- * @param kind {@link #NODE}, {@link #POOL} or {@link #MEMBER}; a later version may have others, which this one keeps and
+ * @param kind {@link #NODE}, {@link #POOL} or {@link #MEMBER}; a later version may add kinds, which this one stores and
  *     relays
- * @param id of the pool or member, 0 for the node itself
+ * @param id the ID of the pool or member; 0 for the node itself
  */
 public record EntryKey(int kind, int id) implements Comparable<EntryKey> {
-    /** What the node says of itself. */
+    /** The node's own report. */
     public static final int NODE = 1;
-    /** What it says of a pool. */
+    /** A pool report. */
     public static final int POOL = 2;
-    /** What it has found of a member. */
+    /** A member observation. */
     public static final int MEMBER = 3;
 
     private static final Comparator<EntryKey> ORDER =
             Comparator.comparingInt(EntryKey::kind).thenComparingInt(EntryKey::id);
 
-    /** Checks that both are 0 or more. */
+    /** Checks that kind and ID are not negative. */
     public EntryKey {
         if (kind < 0 || id < 0) {
-            throw new IllegalArgumentException("entry kind %d id %d: 0 or more expected".formatted(kind, id));
+            throw new IllegalArgumentException("entry kind %d and ID %d must not be negative".formatted(kind, id));
         }
     }
 

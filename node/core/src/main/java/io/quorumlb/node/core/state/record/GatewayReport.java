@@ -9,23 +9,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a node says about gateways, and about its own addresses.
+ * A node's report on gateways and its local addresses.
  *
- * @param addresses its own address by name of the segment: others look there whether its data path works
- * @param answering nodes that are silent here, and whose data path answered all the same
- * @param answersFor gateway addresses that its switch is proven to answer for
- * @param uplinkAddresses its own addresses in the network towards clients
+ * @param addresses its local address by segment name, at which other nodes probe its datapath
+ * @param answering the nodes that are silent on gossip but whose datapath responded to this node
+ * @param answersFor the gateway addresses for which its switch is verified to respond
+ * @param uplinkAddresses its local addresses on the uplink
  */
 public record GatewayReport(
         SortedMap<String, IpAddress> addresses,
         SortedSet<NodeId> answering,
         SortedSet<IpAddress> answersFor,
         SortedSet<IpAddress> uplinkAddresses) {
-    /** Says nothing. */
+    /** The empty report. */
     public static final GatewayReport NONE =
             new GatewayReport(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
 
-    /** Copies the collections. */
     public GatewayReport {
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
         answering = Collections.unmodifiableSortedSet(new TreeSet<>(answering));

@@ -3,17 +3,17 @@ package io.quorumlb.node.core.state.record;
 import java.util.List;
 
 /**
- * What one node sends another. Any message may be lost, come twice, late or out of order: later ones make up for it.
+ * A gossip message between two nodes. Messages may be lost, duplicated, delayed or reordered; later ones repair the
+ * state.
  *
- * @param beats one per owner at most, with ages as of the sending
- * @param deltas changes of records
- * @param held how much the sender holds of every record; who holds more sends it, who holds less asks for it. Empty
- *     unless this is an exchange
- * @param wanted records of which the sender wants all that comes after
+ * @param beats at most one heartbeat per owner, with ages as of sending
+ * @param deltas record changes
+ * @param held the sender's version of every record, in an anti-entropy exchange only; the receiver sends newer entries
+ *     and requests missing ones
+ * @param wanted the record versions after which the sender requests all entries
  */
 public record GossipMessage(
         List<Heartbeat> beats, List<RecordDelta> deltas, List<RecordVersion> held, List<RecordVersion> wanted) {
-    /** Copies the lists. */
     public GossipMessage {
         beats = List.copyOf(beats);
         deltas = List.copyOf(deltas);
@@ -21,7 +21,7 @@ public record GossipMessage(
         wanted = List.copyOf(wanted);
     }
 
-    /** Returns true if it says nothing. */
+    /** Returns true if the message has no content. */
     public boolean isEmpty() {
         return beats.isEmpty() && deltas.isEmpty() && held.isEmpty() && wanted.isEmpty();
     }

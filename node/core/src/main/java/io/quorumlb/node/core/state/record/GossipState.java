@@ -9,15 +9,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * What nodes have published.
+ * The gossip records that a node holds.
  *
- * @param own this node's record as it was last published
- * @param nextBeat when this node publishes again at the latest
- * @param sent how much of the own record was sent to each peer; it may have been lost
+ * @param own this node's record as last published
+ * @param nextBeat the time of the next periodic heartbeat
+ * @param sent the version of the local record sent to each peer; the message may have been lost
  * @param held the other nodes' records
- * @param exchanges how many exchanges this node has begun
- * @param stall how long the process stood still when it last did
- * @param stallCounts until when messages may come in that had waited for that long
+ * @param exchanges the number of anti-entropy exchanges that this node has started
+ * @param stall the duration of the last process stall
+ * @param stallCounts the time until which incoming messages may have been delayed by that stall
  */
 public record GossipState(
         OwnRecord own,
@@ -32,7 +32,7 @@ public record GossipState(
         held = Collections.unmodifiableSortedMap(held);
     }
 
-    /** How often a node tells the others that it lives, at least. */
+    /** The longest interval between heartbeats. */
     public static final Duration PERIOD = Duration.ofMillis(500);
 
     public static GossipState initial(long incarnation, MonotonicTime now) {
@@ -44,7 +44,7 @@ public record GossipState(
         return own.content().incarnation();
     }
 
-    /** Returns how much is held of the owner's record; the own one is held as it was last published. */
+    /** Returns the version held of the owner's record. For the local record this is the last published version. */
     public RecordVersion stamp(NodeId self, NodeId owner) {
         return document(self, owner).stamp(owner);
     }
@@ -63,14 +63,14 @@ public record GossipState(
         return new GossipState(own, nextBeat, sent, next, exchanges, stall, stallCounts);
     }
 
-    /** Returns the same without what nodes other than these have published. */
+    /** Returns a copy without the records of other nodes than these. */
     public GossipState among(SortedSet<NodeId> nodes) {
         SortedMap<NodeId, PeerRecord> kept = new TreeMap<>(held);
         kept.keySet().retainAll(nodes);
         return new GossipState(own, nextBeat, sent, kept, exchanges, stall, stallCounts);
     }
 
-    /** Nobody holds anything of another incarnation. */
+    /** Starts a new incarnation, of which no peer holds anything yet. */
     public GossipState livingOn(long incarnation) {
         return new GossipState(
                 own.livingOn(incarnation), nextBeat, new TreeMap<>(), held, exchanges, stall, stallCounts);

@@ -4,13 +4,13 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 
 /**
- * A beat and when it came.
+ * A heartbeat and its arrival time.
  *
- * @param beat as received
- * @param at when
+ * @param beat the heartbeat as received
+ * @param at the arrival time
  */
 public record HeardHeartbeat(Heartbeat beat, MonotonicTime at) {
-    /** Returns its age, the time it has waited here included. */
+    /** Returns the heartbeat's age, including the time since its arrival. */
     public Duration age(MonotonicTime now) {
         return beat.age().plus(now.since(at));
     }

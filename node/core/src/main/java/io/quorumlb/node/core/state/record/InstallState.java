@@ -1,23 +1,23 @@
 package io.quorumlb.node.core.state.record;
 
-/** How far a node is with one pool's committed generation. */
+/** A node's progress with one pool's committed generation. */
 public enum InstallState {
-    /** The switch holds exactly the committed generation, read back. */
+    /** A read-back verified that the switch holds exactly the committed generation. */
     CONVERGED,
-    /** On its way to the switch. */
+    /** The generation is being installed. */
     INSTALLING,
     /** An eligible member has no MAC address yet; the previous generation stays. */
     WAITING_NEIGHBOUR,
-    /** The table built here differs from the committed digest; never installed. */
+    /** The table built here differs from the committed digest and is never installed. */
     MISMATCH,
     /** The switch cannot be reached or read. */
     NO_SWITCH,
-    /** Not yet caught up with the log since the start or the last pause. */
+    /** The node has not caught up with the Raft log since its start or last pause. */
     LAGGING,
-    /** The switch is kept as committed, and the node is out of service: its routes are withdrawn. */
+    /** The switch holds the committed generation, but the node is out of service and its routes are withdrawn. */
     NOT_SERVING,
-    /** A majority of the voters has built the committed digest, this node has not. */
+    /** A majority of the voters built the committed digest and this node did not. */
     DIVERGED,
-    /** No leader for more than a few seconds: forwarding goes on with the last generation. */
+    /** There has been no leader for more than 3 s. Forwarding continues with the last generation. */
     FROZEN
 }

@@ -4,12 +4,12 @@ import io.quorumlb.consensus.model.NodeId;
 import java.time.Duration;
 
 /**
- * What one node says of itself, as it is known here and now.
+ * A node's report as currently known here.
  *
- * @param owner who says it
- * @param incarnation grows with each start of the owner
- * @param sequence of the owner's last beat that covers it
- * @param age time since that beat, in the hands of its forwarders and here
- * @param report what it says
+ * @param owner the reporting node
+ * @param incarnation increases with each start of the owner
+ * @param sequence the sequence number of the last heartbeat that covers the report
+ * @param age the time since that heartbeat, including time spent at relays and here
+ * @param report the report
  */
 public record NodeRecord(NodeId owner, long incarnation, long sequence, Duration age, NodeReport report) {}

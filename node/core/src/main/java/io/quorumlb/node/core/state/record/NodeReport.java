@@ -12,24 +12,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node says of itself.
+ * A node's report on itself.
  *
- * @param leadership its part in the log
- * @param appliedIndex last log entry applied
- * @param committed what all that is committed amounted to when the node looked last
+ * @param leadership its Raft role
+ * @param appliedIndex its last applied Raft index
+ * @param committed the last digest of its committed state
  * @param datapath its switch
- * @param pools each pool, by id
+ * @param pools each pool, by ID
  * @param announced true while it exports at least one VIP over an Established BGP session
- * @param notAnnouncedReason why not, or empty
+ * @param notAnnouncedReason the reason if it does not; otherwise empty
  * @param routes its BGP sessions and the VIPs that they do not export
- * @param wantsOut why the node wants to be taken out of service; empty if it wants to serve
- * @param wantsIn true while the node is out of service and has seen enough to return
- * @param peers age of the last record of each other node that was heard of
- * @param gateways what it says about gateways
- * @param certificates until when they are good, and how the node speaks with the others
- * @param featureLevel the highest that its version knows; 0 for the versions that did not say
- * @param disk tells the folder of its log from any other; empty for the versions that did not say
- * @param problems what an operator should look at, one sentence each
+ * @param wantsOut the reason why it asks to leave service; empty if it does not
+ * @param wantsIn true while it is out of service and has completed its recovery period
+ * @param peers the age of each peer's last record
+ * @param gateways its gateways and local addresses
+ * @param certificates its certificates' expiry and its peer TLS mode
+ * @param featureLevel the highest level that it supports; 0 for versions that do not report it
+ * @param disk the ID of its data directory; empty for versions that do not report it
+ * @param problems one message for each problem that needs an operator's attention
  * @param defects the exceptions that it has contained
  */
 @RecordBuilder
@@ -54,7 +54,6 @@ public record NodeReport(
         implements NodeReportBuilder.With {
     private static final String STOPPED = "has stopped: ";
 
-    /** Copies the collections. */
     public NodeReport {
         pools = List.copyOf(pools);
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
@@ -71,12 +70,12 @@ public record NodeReport(
                                         .anyMatch(defect -> defect.concerns(Defect.Scope.POOL, pool.poolId()))));
     }
 
-    /** Returns the problem of a node that is about to end, which the others remember. */
+    /** Returns the problem text of a node that is about to exit. Peers of all releases match its prefix. */
     public static String stopped(String reason) {
         return STOPPED + reason;
     }
 
-    /** Returns why the node has ended, if it could still say so. */
+    /** Returns the node's exit reason, if it could still report one. */
     public Optional<String> stopped() {
         return problems.stream().filter(problem -> problem.startsWith(STOPPED)).findFirst();
     }
@@ -86,7 +85,7 @@ public record NodeReport(
         return announced && routes.gap(vip).isEmpty();
     }
 
-    /** Returns what of it does not change by time alone, without the pools. */
+    /** Returns the part of the report that does not change with time alone, without the pools. */
     public NodeReport lasting() {
         return with().datapath(datapath.withReadBackAge(Duration.ZERO))
                 .pools(List.of())

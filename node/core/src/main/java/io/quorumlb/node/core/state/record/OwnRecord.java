@@ -10,17 +10,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * This node's own record as it was last published.
+ * This node's own record as last published.
  *
  * @param content its entries
- * @param sequence of the last beat
- * @param probes of which the record speaks
- * @param pools as they were when all were last looked at
- * @param bounds greatest ages of observations as of {@code boundsAt}, by interval; an interval that came later is there as
- *     if it had been there then
- * @param boundsAt when that was
- * @param lookedAt when the ages of all observations of probes at an interval were last looked at
- * @param beat the last beat
+ * @param sequence the sequence number of the last heartbeat
+ * @param probes the probe states that the record reflects
+ * @param pools the pools at the last full scan
+ * @param bounds the maximum observation ages as of {@code boundsAt}, by probe interval; later intervals are backdated
+ *     to that time
+ * @param boundsAt the reference time of the bounds
+ * @param lookedAt the time of the last full scan of each probe interval
+ * @param beat the last heartbeat
  */
 public record OwnRecord(
         VersionedRecord content,
@@ -43,7 +43,7 @@ public record OwnRecord(
                 Optional.empty());
     }
 
-    /** Returns this under another incarnation; the versions go on. */
+    /** Returns this record under a new incarnation. Version numbers continue. */
     OwnRecord livingOn(long incarnation) {
         return new OwnRecord(
                 new VersionedRecord(incarnation, content.version(), content.whole(), content.entries()),

@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What is held of another node's record.
+ * The local copy of another node's record.
  *
  * @param content its entries
- * @param report what they make up of the owner's report, without ages; empty until its own entry is held
- * @param latest last beat heard; may speak of a version that is not held yet
- * @param covering last beat whose version is held: the content holds as of it
- * @param via who brought the latest beat
- * @param ask when what is missing is asked for, at the earliest
- * @param asked how often it was asked for since something is missing
+ * @param report the owner's report assembled from the entries, without ages; empty until the node entry has arrived
+ * @param latest the last heartbeat received, which may refer to a version that has not arrived yet
+ * @param covering the last heartbeat whose version is held; the content is valid as of it
+ * @param via the peer that delivered the latest heartbeat
+ * @param ask the earliest time of the next request for missing entries
+ * @param asked the number of requests since the gap appeared
  */
 public record PeerRecord(
         VersionedRecord content,
@@ -34,14 +34,14 @@ public record PeerRecord(
                 VersionedRecord.NOTHING, Optional.empty(), Optional.empty(), Optional.empty(), owner, now, 0);
     }
 
-    /** Returns the latest life of the owner that was heard of; 0 if none was. */
+    /** Returns the owner's highest known incarnation; 0 if none is known. */
     public long incarnation() {
         return Math.max(
                 content.incarnation(),
                 latest.map(heard -> heard.beat().incarnation()).orElse(0L));
     }
 
-    /** Returns true if the owner's last beat speaks of more than is held, or a part of a delta is missing. */
+    /** Returns true if the last heartbeat refers to a newer version than is held, or a part of a delta is missing. */
     public boolean lacks() {
         return !content.isWhole()
                 || latest.filter(heard -> content.stamp(heard.beat().owner())
@@ -50,9 +50,9 @@ public record PeerRecord(
     }
 
     /**
-     * Returns this with the beat, unless it is the last one again or an older one.
+     * Returns a copy with the heartbeat, unless it is a duplicate or outdated.
      *
-     * @param patience what is missing may still be on its way for so long
+     * @param patience the delay before missing entries are requested, because they may still be in flight
      */
     public PeerRecord with(HeardHeartbeat heard, NodeId from, Duration patience) {
         if (latest.filter(last -> !heard.beat().newerThan(last.beat())).isPresent()) {
@@ -62,7 +62,7 @@ public record PeerRecord(
         return next.lacks() && !lacks() ? next.asking(heard.at().plus(patience), 0) : next;
     }
 
-    /** Returns this with a delta that its content takes. */
+    /** Returns a copy with an applicable delta applied. */
     public PeerRecord with(RecordDelta delta) {
         VersionedRecord next = content.with(delta);
         boolean membersOnly = delta.incarnation() == content.incarnation()
@@ -74,7 +74,10 @@ public record PeerRecord(
         return new PeerRecord(content, report, latest, covering, via, next, times);
     }
 
-    /** A beat covers the content if it is of the same life and of no later version, and no part is missing. */
+    /**
+     * A heartbeat covers the content if it has the same incarnation and no later version, and no part of a delta is
+     * missing.
+     */
     private PeerRecord settled() {
         Optional<HeardHeartbeat> covers = latest.filter(heard -> content.isWhole()
                         && heard.beat().incarnation() == content.incarnation()
@@ -83,12 +86,12 @@ public record PeerRecord(
         return new PeerRecord(content, report, latest, covers, via, ask, asked);
     }
 
-    /** Returns how long ago the owner said that all this holds, in everybody's hands; empty if it never did. */
+    /** Returns the time since the owner last confirmed this content, including relay time; empty if it never did. */
     public Optional<Duration> age(MonotonicTime now) {
         return covering.map(heard -> heard.age(now));
     }
 
-    /** Returns what the owner says of itself as of now; empty until enough of it is held. */
+    /** Returns the owner's report with current ages; empty until enough of the record has arrived. */
     public Optional<NodeRecord> asOf(MonotonicTime now) {
         return covering.flatMap(heard -> report.map(said -> new NodeRecord(
                 heard.beat().owner(),
@@ -103,19 +106,19 @@ public record PeerRecord(
         return content.entries().down() > 0;
     }
 
-    /** Returns a bound on the age of the youngest observation as of now; empty if there is none. */
+    /** Returns an upper bound on the current age of the newest observation; empty if there is none. */
     public Optional<Duration> youngest(MonotonicTime now) {
         return covering.flatMap(heard -> heard.beat().bounds().values().stream()
                 .min(Duration::compareTo)
                 .map(bound -> bound.plus(heard.age(now))));
     }
 
-    /** Returns what the owner has found of a member, its age as of now. */
+    /** Returns the owner's observation of a member, with its current age. */
     public Optional<Observation> observation(int memberId, MonotonicTime now) {
         return covering.flatMap(heard -> content.member(memberId).flatMap(found -> aged(found, heard, heard.age(now))));
     }
 
-    /** Returns what the owner has found of the members that it doubts, ages as of now. */
+    /** Returns the owner's observations of the members that it suspects, with current ages. */
     public List<Observation> suspects(MonotonicTime now) {
         List<Observation> found = new ArrayList<>();
         for (int memberId : content.entries().suspects()) {
@@ -124,12 +127,12 @@ public record PeerRecord(
         return Collections.unmodifiableList(found);
     }
 
-    /** Returns what the owner has found of all members, ages as of now. */
+    /** Returns all observations of the owner, with current ages. */
     public List<Observation> observations(MonotonicTime now) {
         return observations(heard -> heard.age(now));
     }
 
-    /** Returns what the owner had found of all members when it last said that all this holds. */
+    /** Returns all observations of the owner, with their ages at the covering heartbeat. */
     public List<Observation> observationsThen() {
         return observations(_ -> Duration.ZERO);
     }
@@ -142,7 +145,7 @@ public record PeerRecord(
         return Collections.unmodifiableList(all);
     }
 
-    /** An observation without a bound on its age says nothing. */
+    /** An observation without an age bound is ignored. */
     private static Optional<Observation> aged(EntryContent.OfMember found, HeardHeartbeat heard, Duration since) {
         return Optional.ofNullable(heard.beat().bounds().get(found.interval()))
                 .map(bound -> found.seen().withAge(bound.plus(since)));

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node says of one pool.
+ * A node's report on one pool.
  *
- * @param poolId pool
- * @param generation generation it has applied, 0 before the first
- * @param expected digest the leader committed
- * @param built digest of the table built here
- * @param installed digest computed from the flows read back from the switch
- * @param state how far it is
- * @param detail for people, may be empty
- * @param holds what the node holds back as the leader; empty on all others
- * @param failOpen digest, from the flows read back, of the table over all enabled members; empty if no listener needs it
- * @param coming digest of the table that the pool's upgrade asks for, built beside the present one; empty if there is none
- * @param older true while connections that are older than the handover of their slots may still talk
+ * @param poolId the pool
+ * @param generation the applied generation; 0 before the first
+ * @param expected the digest that the leader committed
+ * @param built the digest of the table built on the node
+ * @param installed the digest computed from the flows read back from the switch
+ * @param state the installation state
+ * @param detail a human-readable explanation; may be empty
+ * @param holds the changes that the node holds as leader; empty on followers
+ * @param failOpen the read-back digest of the fail-open table; empty if no listener needs one
+ * @param coming the digest of the table built for a pending upgrade; empty if there is none
+ * @param older true while connections that predate a handover may still be active
  */
 public record PoolReport(
         int poolId,
@@ -32,7 +32,6 @@ public record PoolReport(
         Optional<Digest> failOpen,
         Optional<Digest> coming,
         boolean older) {
-    /** Copies the list. */
     public PoolReport {
         holds = List.copyOf(holds);
     }

@@ -4,23 +4,24 @@ import io.quorumlb.consensus.model.NodeId;
 import java.util.List;
 
 /**
- * What changed in a node's record from one version to another. It says something only to who holds the base or more
- * of the same incarnation; with base 0 it is the whole record.
+ * The changes to a node's record between two versions. It applies only at a node that holds at least the base version
+ * of the same incarnation. With base 0 it is the whole record.
  *
- * <p>Large ones are cut into parts, each the base of the next. Between two parts the record is not what the owner ever
- * said: an entry that changed twice is in the later part only. So nothing counts as recent before the last part.
+ * <p>A large delta is split into parts, each the base of the next. Between two parts the record is in a state that the
+ * owner never published, because an entry that changed twice is only in the later part. Nothing is therefore refreshed
+ * before the last part.
  *
- * @param owner whose record
- * @param incarnation life of the owner
- * @param base version before
- * @param version version after
- * @param whole version after the last part; the version itself if there are no further parts
- * @param entries all that changed after the base and up to the version, by version; a removed one is {@link
- *     Content.Gone}
+ * @param owner the record's owner
+ * @param incarnation the owner's incarnation
+ * @param base the version before the delta
+ * @param version the version after the delta
+ * @param whole the version after the last part; equal to {@code version} if no part follows
+ * @param entries the entries changed after the base and up to the version, in version order; a removed one is a {@link
+ *     EntryContent.Gone}
  */
 public record RecordDelta(
         NodeId owner, long incarnation, long base, long version, long whole, List<RecordEntry> entries) {
-    /** Copies the entries and checks that their versions grow from above base to at most version. */
+    /** Copies the entries and checks that their versions increase within (base, version]. */
     public RecordDelta {
         entries = List.copyOf(entries);
         long last = base;
@@ -32,8 +33,8 @@ public record RecordDelta(
             last = entry.version();
         }
         if (base < 0 || version < base || whole < version) {
-            throw new IllegalArgumentException(
-                    "delta of %s goes from %d to %d of %d".formatted(owner, base, version, whole));
+            throw new IllegalArgumentException("delta of %s has inconsistent versions: base %d, version %d, final %d"
+                    .formatted(owner, base, version, whole));
         }
     }
 

@@ -13,8 +13,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The entries of one record, by key. Immutable; versions share what they can, so that one change among ten thousand members
- * costs no copy of all of them, and what is older than a version is skipped by page.
+ * The entries of one record, by key. Immutable, with structural sharing: one change among 10,000 members copies little,
+ * and a search for newer entries skips whole pages.
  */
 public final class RecordEntries {
     static final RecordEntries NONE = new RecordEntries(IdMap.empty(), 0, 0, 0, new TreeSet<>());
@@ -22,10 +22,10 @@ public final class RecordEntries {
     private static final int PAGE_BITS = 6;
 
     /**
-     * Entries of one kind with neighbouring ids.
+     * Entries of one kind with adjacent IDs.
      *
-     * @param entries by id
-     * @param newest no version among them is greater
+     * @param entries by ID
+     * @param newest an upper bound on their versions
      */
     private record Page(IdMap<RecordEntry> entries, long newest) {
         static final Page NONE = new Page(IdMap.empty(), 0);
@@ -35,7 +35,7 @@ public final class RecordEntries {
         }
     }
 
-    /** By kind, and by the upper bits of the id. */
+    /** Indexed by kind, then by the upper bits of the ID. */
     private final IdMap<IdMap<Page>> kinds;
 
     private final int size;
@@ -60,27 +60,27 @@ public final class RecordEntries {
                 .flatMap(page -> Optional.ofNullable(page.entries().get(key.id())));
     }
 
-    /** Returns how many keys are held. */
+    /** Returns the number of keys, including tombstones. */
     public int size() {
         return size;
     }
 
-    /** Returns how many keys are held that the owner says nothing of any more. */
+    /** Returns the number of tombstones. */
     public int gone() {
         return gone;
     }
 
-    /** Returns how many members the owner sees down. */
+    /** Returns the number of members that the owner sees down. */
     int down() {
         return down;
     }
 
-    /** Returns the members that the owner doubts. */
+    /** Returns the members that the owner suspects. */
     SortedSet<Integer> suspects() {
         return Collections.unmodifiableSortedSet(suspects);
     }
 
-    /** Returns these entries with the others put in, each in place of the one with its key. */
+    /** Returns a copy in which the given entries replace those with the same key. */
     public RecordEntries with(Collection<RecordEntry> others) {
         if (others.isEmpty()) {
             return this;
@@ -119,14 +119,14 @@ public final class RecordEntries {
                 && found.seen().suspicion() == Suspicion.SUSPECT;
     }
 
-    /** Returns these entries without those that the owner says nothing of. */
+    /** Returns a copy without tombstones. */
     public RecordEntries withoutGone() {
         List<RecordEntry> kept = new ArrayList<>(after(0));
         kept.removeIf(RecordEntry::gone);
         return NONE.with(kept);
     }
 
-    /** Returns the entries that changed after the version, by version. */
+    /** Returns the entries that changed after the version, in version order. */
     public List<RecordEntry> after(long version) {
         List<RecordEntry> found = new ArrayList<>();
         for (IdMap<Page> pages : kinds.values()) {
@@ -144,7 +144,7 @@ public final class RecordEntries {
         return Collections.unmodifiableList(found);
     }
 
-    /** Returns the entries of a kind by id, without those that are gone. */
+    /** Returns the entries of a kind by ID, without tombstones. */
     public List<RecordEntry> ofKind(int kind) {
         List<RecordEntry> found = new ArrayList<>();
         pages(kind)

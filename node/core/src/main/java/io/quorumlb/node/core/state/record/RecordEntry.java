@@ -3,16 +3,16 @@ package io.quorumlb.node.core.state.record;
 /**
  * One entry of a node's record.
  *
- * @param key what it is about
- * @param version the owner's at which it last changed, 1 or more; no two entries of a record have the same
- * @param content what it says, as far as this version understands it
- * @param original what was received, if the content does not say all of it; else empty
+ * @param key the entry's key
+ * @param version the record version of its last change, 1 or more and unique within the record
+ * @param content the content, as far as this software version understands it
+ * @param original the received bytes if the content does not represent them fully; otherwise empty
  */
 public record RecordEntry(EntryKey key, long version, EntryContent content, UnknownBytes original) {
     /** Checks the version. */
     public RecordEntry {
         if (version < 1) {
-            throw new IllegalArgumentException("entry %s version %d: 1 or more expected".formatted(key, version));
+            throw new IllegalArgumentException("entry %s has version %d; must be at least 1".formatted(key, version));
         }
     }
 

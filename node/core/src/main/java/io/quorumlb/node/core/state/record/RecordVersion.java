@@ -3,18 +3,18 @@ package io.quorumlb.node.core.state.record;
 import io.quorumlb.consensus.model.NodeId;
 
 /**
- * How much of a node's record somebody holds.
+ * The version of a node's record that another node holds.
  *
- * @param owner whose record
- * @param incarnation life of the owner, 0 if nothing is held
- * @param version of it, 0 if nothing is held
+ * @param owner the record's owner
+ * @param incarnation the owner's incarnation; 0 if nothing is held
+ * @param version the record version; 0 if nothing is held
  */
 public record RecordVersion(NodeId owner, long incarnation, long version) {
     public static RecordVersion nothing(NodeId owner) {
         return new RecordVersion(owner, 0, 0);
     }
 
-    /** Returns true if the other one says more of the same owner. */
+    /** Returns true if the other version of the same record is newer. */
     public boolean before(RecordVersion other) {
         return incarnation < other.incarnation || (incarnation == other.incarnation && version < other.version);
     }

@@ -4,14 +4,13 @@ import io.quorumlb.ovs.flow.FlowDifference;
 import java.util.List;
 
 /**
- * Own flows that were put right after somebody else had changed them, since the start.
+ * The flows repaired after external changes, since the process started.
  *
- * @param deleted flows that were gone
- * @param added flows in our name that we had not made
- * @param altered flows that did something else
+ * @param deleted flows that were missing
+ * @param added unexpected flows with quorumlb's cookie
+ * @param altered flows with changed instructions
  */
 public record RepairCounts(long deleted, long added, long altered) {
-    /** Nothing was put right. */
     public static final RepairCounts NONE = new RepairCounts(0, 0, 0);
 
     /** Returns the sum. */

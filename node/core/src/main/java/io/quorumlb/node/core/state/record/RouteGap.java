@@ -16,7 +16,6 @@ import java.util.TreeSet;
  * @param reason a message that names the VIPs and the cause
  */
 public record RouteGap(IpFamily family, SortedSet<IpAddress> vips, boolean offered, String reason) {
-    /** Copies the set. */
     public RouteGap {
         vips = Collections.unmodifiableSortedSet(new TreeSet<>(vips));
     }

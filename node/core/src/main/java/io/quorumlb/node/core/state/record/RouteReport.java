@@ -15,7 +15,6 @@ public record RouteReport(List<BgpSession> sessions, List<RouteGap> gaps, boolea
     /** Nothing is known to be missing. Nodes of releases that did not observe their sessions report this. */
     public static final RouteReport NONE = new RouteReport(List.of(), List.of(), false);
 
-    /** Copies the lists. */
     public RouteReport {
         sessions = List.copyOf(sessions);
         gaps = List.copyOf(gaps);

@@ -6,22 +6,22 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a node says of its switch.
+ * A node's report on its switch.
  *
- * @param connected true if the last read-back succeeded
- * @param untried true if the node has only just started and no read-back has ended yet
- * @param detail why not, or empty
- * @param version version of Open vSwitch, empty if not known
- * @param datapathType {@code netdev} or {@code system}, empty if not known
- * @param foreignFlows flows of others, never touched
- * @param repaired own flows that others had changed and that were put right
- * @param contested true while somebody keeps changing our flows
- * @param flowModsSent flow-mods since the start
- * @param failClosedPackets packets for a slot that nobody owns
- * @param restarts how often the switch was found empty since the start
- * @param lastOutage how long the last restart kept it from forwarding: seen gone to proven; zero if there was none
- * @param readBackAge time since the last good read-back
- * @param fingerprint what its hashes give; empty until it is known
+ * @param connected true if the last flow dump succeeded
+ * @param untried true if the node has just started and no flow dump has finished yet
+ * @param detail the reason if it is not connected; otherwise empty
+ * @param version the Open vSwitch version; empty if unknown
+ * @param datapathType {@code netdev} or {@code system}; empty if unknown
+ * @param foreignFlows the number of flows owned by other programs, which the node never touches
+ * @param repaired the flows repaired after external changes
+ * @param contested true while another program keeps changing quorumlb's flows
+ * @param flowModsSent the number of flow-mods since the process started
+ * @param failClosedPackets the packets dropped because their slot had no owner
+ * @param restarts the number of times the switch was found empty since the process started
+ * @param lastOutage the duration of the last restart, from detection to verification; zero if there was none
+ * @param readBackAge the time since the last successful flow dump
+ * @param fingerprint the hash fingerprint; empty until it is taken
  */
 @RecordBuilder
 public record SwitchReport(

@@ -3,7 +3,7 @@ package io.quorumlb.node.core.state.record;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Bytes that this version does not understand and hands on as they came. */
+/** Bytes that this version does not understand and relays unchanged. */
 public final class UnknownBytes {
     /** No bytes. */
     public static final UnknownBytes NONE = new UnknownBytes(new byte[0]);

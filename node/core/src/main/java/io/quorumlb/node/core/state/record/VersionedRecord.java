@@ -8,12 +8,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A node's record, its own or as far as it is held of another.
+ * A node's record: the local one, or the known part of a peer's.
  *
- * @param incarnation life of the owner, 0 if nothing is held
- * @param version grows by one with each entry that changes
- * @param whole version at which the entries are what the owner said; greater than the version between two parts
- * @param entries what it says
+ * @param incarnation the owner's incarnation; 0 if nothing is held
+ * @param version increases by one with each changed entry
+ * @param whole the version at which the entries match a state that the owner published; greater than {@code version}
+ *     between two parts of a delta
+ * @param entries the entries
  */
 public record VersionedRecord(long incarnation, long version, long whole, RecordEntries entries) {
     static final VersionedRecord NOTHING = new VersionedRecord(0, 0, 0, RecordEntries.NONE);
@@ -22,7 +23,7 @@ public record VersionedRecord(long incarnation, long version, long whole, Record
         return new RecordVersion(owner, incarnation, version);
     }
 
-    /** Returns what brings somebody from the stamp to this; empty if he holds as much or more. */
+    /** Returns the delta from the given version to this one; empty if that version is the same or newer. */
     public Optional<RecordDelta> since(RecordVersion from) {
         if (!from.before(stamp(from.owner()))) {
             return Optional.empty();
@@ -32,12 +33,12 @@ public record VersionedRecord(long incarnation, long version, long whole, Record
                 from.owner(), incarnation, base, version, Math.max(whole, version), entries.after(base)));
     }
 
-    /** Returns true if the delta leads on from here; one of an earlier life or of what is known leads nowhere. */
+    /** Returns true if the delta is newer than this record and leaves no gap. */
     public boolean takes(RecordDelta delta) {
         return isNews(delta) && (delta.base() == 0 || (delta.incarnation() == incarnation && delta.base() <= version));
     }
 
-    /** Returns true unless this is between two parts of a delta. */
+    /** Returns true unless a part of a delta is still missing. */
     public boolean isWhole() {
         return version >= whole;
     }
@@ -46,7 +47,7 @@ public record VersionedRecord(long incarnation, long version, long whole, Record
         return delta.incarnation() > incarnation || (delta.incarnation() == incarnation && delta.version() > version);
     }
 
-    /** Returns this with a delta that it {@link #takes}. */
+    /** Applies a delta for which {@link #takes} is true. */
     VersionedRecord with(RecordDelta delta) {
         boolean later = delta.incarnation() > incarnation;
         RecordEntries before = later ? RecordEntries.NONE : entries;
@@ -61,7 +62,7 @@ public record VersionedRecord(long incarnation, long version, long whole, Record
                 before.with(changed));
     }
 
-    /** Returns the report that the entries make up, without ages; empty until the node's own is held. */
+    /** Returns the report assembled from the entries, without ages; empty until the node entry has arrived. */
     Optional<NodeReport> report() {
         return entries.get(EntryKey.node())
                 .map(RecordEntry::content)
@@ -78,7 +79,7 @@ public record VersionedRecord(long incarnation, long version, long whole, Record
                 .toList();
     }
 
-    /** Returns what the owner has found of a member. */
+    /** Returns the owner's observation of a member. */
     Optional<EntryContent.OfMember> member(int memberId) {
         return entries.get(EntryKey.member(memberId))
                 .map(RecordEntry::content)
@@ -86,7 +87,7 @@ public record VersionedRecord(long incarnation, long version, long whole, Record
                 .map(EntryContent.OfMember.class::cast);
     }
 
-    /** Returns what the owner has found of all members, by id. */
+    /** Returns all observations of the owner, by member ID. */
     SortedMap<Integer, EntryContent.OfMember> members() {
         SortedMap<Integer, EntryContent.OfMember> found = new TreeMap<>();
         for (RecordEntry entry : entries.ofKind(EntryKey.MEMBER)) {

@@ -1,4 +1,4 @@
-/** What nodes tell each other of themselves: records of entries with versions, and the reports in them. */
+/** The data that nodes gossip: versioned records and the reports in them. */
 @NullMarked
 package io.quorumlb.node.core.state.record;
 
