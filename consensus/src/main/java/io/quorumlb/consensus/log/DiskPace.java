@@ -1,11 +1,11 @@
 package io.quorumlb.consensus.log;
 
-/** How long the disk of a node's log takes to store what is written. */
+/** The write latency class of the disk that holds the Raft log. */
 public enum DiskPace {
-    /** No time worth a word. */
+    /** Normal latency. */
     WELL,
-    /** More than a second, now or within the last minute. */
+    /** A write has taken more than one second, now or within the last minute. */
     SLOW,
-    /** It has not stored anything for two seconds. */
+    /** A write has been pending for two seconds. */
     STUCK
 }

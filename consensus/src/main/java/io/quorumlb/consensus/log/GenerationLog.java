@@ -8,32 +8,33 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The replicated log.
  *
- * <p>The consumer given when it was opened gets every {@link LogEvent} in order, from one thread at a time; it must not
- * block.
+ * <p>The consumer that was passed when opening it receives every {@link LogEvent} in order, from one thread at a time,
+ * and must not block.
  */
 public interface GenerationLog extends AutoCloseable {
     /**
-     * Proposes a command on this node; never fails exceptionally. Times out as {@link ProposeOutcome.Unknown}. What needs more
-     * than the committed feature level is refused as {@link ProposeOutcome.TooNew}, whoever leads.
+     * Proposes a command on this node. The future never completes exceptionally; a timeout gives {@link
+     * ProposeOutcome.Unknown}. A command above the committed feature level gives {@link ProposeOutcome.TooNew},
+     * whichever node leads.
      */
     CompletableFuture<ProposeOutcome> propose(Command command);
 
     /**
-     * Completes with true once this node has applied everything that the present leader had committed when it was
-     * asked, with false if no leader answered in time.
+     * Completes with true once this node has applied everything that the current leader had committed at the time of
+     * the call, or with false if no leader responded in time.
      */
     CompletableFuture<Boolean> readBarrier();
 
     /**
-     * Gives this node's leadership to another voter; never fails exceptionally. Completes with true once the other one
-     * leads, with false if this node does not lead or the other one could not take over: then this node goes on, or has
-     * stepped down and anybody may be elected.
+     * Transfers this node's leadership to another voter. The future never completes exceptionally. It completes with
+     * true once the other node leads, or with false if this node is not the leader or the transfer failed. After a
+     * failure this node either still leads or has stepped down for an open election.
      *
-     * @param to who is to lead; empty if anybody else may
+     * @param to the new leader; empty for any other voter
      */
     CompletableFuture<Boolean> handOver(Optional<NodeId> to);
 
-    /** Stops taking part; the state on disk stays. */
+    /** Leaves the Raft group and keeps the state on disk. */
     @Override
     void close();
 }

@@ -2,7 +2,7 @@ package io.quorumlb.consensus.log;
 
 import io.quorumlb.consensus.model.NodeId;
 
-/** Who leads, as far as this node knows. */
+/** The current leader, as far as this node knows. */
 public sealed interface Leadership {
     /** Returns the highest term this node has seen. */
     long term();
@@ -13,6 +13,6 @@ public sealed interface Leadership {
     /** Another node leads. */
     record Following(long term, NodeId leader) implements Leadership {}
 
-    /** Nobody is known to lead: nothing can be committed. */
+    /** No leader is known, so nothing can be committed. */
     record Searching(long term) implements Leadership {}
 }

@@ -2,27 +2,27 @@ package io.quorumlb.consensus.log;
 
 import io.quorumlb.consensus.machine.ClusterState;
 
-/** What the log tells the node, in order. */
+/** An event that the Raft log delivers to the node, in order. */
 public sealed interface LogEvent {
     /**
      * Entries were applied, or a snapshot was loaded.
      *
-     * @param index of the last entry that the state contains
-     * @param state after it
+     * @param index the index of the last entry in the state
+     * @param state the state after that entry
      */
     record Advanced(long index, ClusterState state) implements LogEvent {}
 
-    /** Who leads has changed. */
+    /** The leader changed. */
     record LeadershipChanged(Leadership leadership) implements LogEvent {}
 
-    /** The disk has become slow, or is fast again; the log goes on. */
+    /** The disk became slow or recovered. The Raft log stays open. */
     record DiskPaced(DiskPace pace) implements LogEvent {}
 
     /**
-     * The log is closed for good, for example because its disk is full: the node must stop and be started again.
+     * The Raft log closed permanently, for example because its disk is full. The node must be restarted.
      *
-     * @param fault what kind of reason
-     * @param reason for people
+     * @param fault the kind of failure
+     * @param reason a readable explanation
      */
     record Failed(LogFault fault, String reason) implements LogEvent {}
 }

@@ -1,11 +1,11 @@
 package io.quorumlb.consensus.log;
 
-/** What closes a node's log for good, or keeps it from opening. */
+/** The kind of failure that closes the Raft log or prevents it from opening. */
 public enum LogFault {
-    /** Its disk cannot be written: it is full, read-only or broken. Once that is mended the node goes on. */
+    /** The disk is full, read-only or broken. The node can continue once that is fixed. */
     DISK,
-    /** What is stored cannot be read any more: only the other nodes can give it back. */
+    /** The stored data is unreadable and can be restored only from the other nodes. */
     STORED,
-    /** Something else, which the reason says. */
+    /** Another failure, described in the reason. */
     OTHER
 }

@@ -3,15 +3,15 @@ package io.quorumlb.consensus.log;
 import java.time.Duration;
 
 /**
- * What a node's part of the log has done since its start.
+ * The counters of this node's Raft log since the process started.
  *
- * @param syncs how often it has written entries to its disk and waited until they were there
- * @param syncTime how long that took, all together
- * @param commits writes that it has taken as the leader and had a majority store
- * @param commitTime how long that took, all together
- * @param elections elections in which it was a candidate
- * @param writesRefused writes that it has not taken because too many were under way
- * @param callsRefused calls to its port that were none of a peer
+ * @param syncs the number of disk syncs for log entries
+ * @param syncTime the total time of those syncs
+ * @param commits the writes that this node committed as the leader
+ * @param commitTime the total time of those commits
+ * @param elections the elections in which this node was a candidate
+ * @param writesRefused the writes rejected because too many were in flight
+ * @param callsRefused the calls to the Raft port that did not come from a peer
  */
 public record LogFigures(
         long syncs,

@@ -4,34 +4,34 @@ import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.NodeId;
 import java.util.Optional;
 
-/** What became of a proposal. */
+/** The result of a proposal. */
 public sealed interface ProposeOutcome {
     /**
      * The entry is committed and applied.
      *
-     * @param outcome what the state machine made of it
+     * @param outcome the state machine's outcome
      */
     record Committed(Outcome outcome) implements ProposeOutcome {}
 
     /**
-     * This node does not lead; nothing was written.
+     * This node is not the leader; nothing was written.
      *
-     * @param leader who to ask; empty if nobody is known to lead
+     * @param leader the node to retry on; empty if no leader is known
      */
     record NotLeader(Optional<NodeId> leader) implements ProposeOutcome {}
 
     /**
-     * It may still be committed later, or never: only the log can tell.
+     * The entry may or may not be committed later. Only the Raft log can show which.
      *
-     * @param reason for people
+     * @param reason a readable explanation
      */
     record Unknown(String reason) implements ProposeOutcome {}
 
     /**
      * Some node could not apply the entry; nothing was written.
      *
-     * @param needed feature level of the entry
-     * @param committed feature level of the cluster, as far as this node has applied it
+     * @param needed the feature level that the entry requires
+     * @param committed the cluster's feature level, as far as this node has applied the log
      */
     record TooNew(int needed, int committed) implements ProposeOutcome {}
 }

@@ -1,4 +1,4 @@
-/** The port to the replicated log. */
+/** The interface to the replicated log. */
 @NullMarked
 package io.quorumlb.consensus.log;
 

@@ -1,9 +1,9 @@
 package io.quorumlb.consensus.machine;
 
 /**
- * The result of one command.
+ * The result of applying one command.
  *
- * @param state after it
- * @param outcome what became of it
+ * @param state the state after the command
+ * @param outcome success or rejection
  */
 public record Applied(ClusterState state, Outcome outcome) {}

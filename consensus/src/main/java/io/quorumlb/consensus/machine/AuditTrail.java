@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The last writes that were done, so that a record is lost only together with its write.
+ * The audit records of the most recent successful writes. They are part of the replicated state, so a record is as
+ * durable as its write.
  *
  * @param records oldest first, at most {@value #COUNT_MAX}
  */
 public record AuditTrail(List<WriteRecord> records) {
-    /** Most writes that are kept; one more lets the oldest go. */
+    /** The maximum number of records; a further one evicts the oldest. */
     public static final int COUNT_MAX = 10_000;
 
     /** Copies the list. */
@@ -19,7 +20,7 @@ public record AuditTrail(List<WriteRecord> records) {
         records = List.copyOf(records);
     }
 
-    /** Returns the trail of a cluster that was never written to. */
+    /** Returns an empty trail. */
     public static AuditTrail none() {
         return new AuditTrail(List.of());
     }
@@ -29,7 +30,7 @@ public record AuditTrail(List<WriteRecord> records) {
         return records.isEmpty() ? 0 : records.getLast().sequence();
     }
 
-    /** Returns the record with a sequence number; empty if it is not kept. */
+    /** Returns the record with a sequence number, or empty if it is not retained. */
     public Optional<WriteRecord> record(long sequence) {
         long at = records.isEmpty() ? -1 : sequence - records.getFirst().sequence();
         return at < 0 || at >= records.size() ? Optional.empty() : Optional.of(records.get((int) at));

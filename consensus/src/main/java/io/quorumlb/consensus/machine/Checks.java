@@ -17,16 +17,16 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Looks whether a configuration fits together after edits. Only what the edits have touched is looked at: the rest was
- * looked at before. Its cost grows with what was touched, and for new objects with the configuration, not with the number of
- * edits times it.
+ * Validates the configuration at the end of a transaction. It checks only the objects that the edits touched, because
+ * the rest was valid before. The cost grows with the number of touched objects and, for new objects, with the size of
+ * the configuration, but never with their product.
  */
 final class Checks {
     /**
-     * What a configuration cannot have.
+     * A validation failure.
      *
-     * @param subject the object whose change brought it in
-     * @param refused why
+     * @param subject the object whose change caused it
+     * @param refused the rejection to return
      */
     record Finding(Subject subject, Outcome.Refused refused) {}
 
@@ -34,7 +34,7 @@ final class Checks {
     private final Model before;
     private final Model next;
     private final Draft.Touched touched;
-    /** Released versions let no two listeners lead to one port of a member. */
+    /** At feature level 0, two listeners may not share a member port. */
     private final int sharingMax;
 
     private Checks(Draft draft, Model next) {
@@ -46,9 +46,9 @@ final class Checks {
     }
 
     /**
-     * Returns what is wrong with a configuration, the first if there is more.
+     * Returns the first validation failure, if any.
      *
-     * @param next the draft's configuration
+     * @param next the configuration that the transaction produced
      */
     static Optional<Finding> first(Draft draft, Model next) {
         var checks = new Checks(draft, next);

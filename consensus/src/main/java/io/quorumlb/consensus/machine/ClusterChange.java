@@ -15,94 +15,87 @@ import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.maglev.SlotFunction;
 import java.util.Optional;
 
-/** One difference between two committed states, as who follows the cluster is told of it. */
+/** One difference between two committed states, as delivered to watchers. */
 public sealed interface ClusterChange {
-    /** What became of an object. */
+    /** The type of change to an object. */
     enum Kind {
         CREATED,
         CHANGED,
         DELETED
     }
 
-    /** A segment, as it is or was. */
+    /** A segment was created, changed or deleted. */
     record OfSegment(Kind kind, Segment segment) implements ClusterChange {}
 
-    /** A pool, as it is or was. */
+    /** A pool was created, changed or deleted. */
     record OfPool(Kind kind, Pool pool) implements ClusterChange {}
 
     /**
-     * A member, as it is or was. One that retires is deleted: only its place in a table's base is left.
+     * A member was created, changed or deleted. A member that retires is reported as deleted.
      *
-     * @param kind what became of it
-     * @param member the member
-     * @param pool name of its pool
-     * @param segment name of its segment
+     * @param pool the name of the member's pool
+     * @param segment the name of the member's segment
      */
     record OfMember(Kind kind, Member member, String pool, String segment) implements ClusterChange {}
 
     /**
-     * A listener, as it is or was.
+     * A listener was created, changed or deleted.
      *
-     * @param kind what became of it
-     * @param listener the listener
-     * @param pool name of its pool
+     * @param pool the name of the listener's pool
      */
     record OfListener(Kind kind, Listener listener, String pool) implements ClusterChange {}
 
-    /** A load balancer, as it is or was. */
+    /** A load balancer was created, changed or deleted. */
     record OfLoadBalancer(Kind kind, LoadBalancer loadBalancer) implements ClusterChange {}
 
     /**
      * A pool has a new generation.
      *
-     * @param generation the generation
-     * @param pool name of the pool
+     * @param pool the pool name
      */
     record OfGeneration(PoolGeneration generation, String pool) implements ClusterChange {}
 
     /**
-     * A pool begins or ends to count as empty.
+     * A pool became empty or recovered.
      *
-     * @param pool name
-     * @param empty true if it begins
+     * @param pool the pool name
+     * @param empty true if it became empty
      */
     record OfEmptiness(String pool, boolean empty) implements ClusterChange {}
 
     /**
-     * A node may no longer be sent traffic, or may again.
+     * A node left or re-entered service.
      *
-     * @param node which
-     * @param service where it is now
-     * @param reason why it is out, for people; empty if it is in
+     * @param service the new service state
+     * @param reason a readable reason for being out of service; empty if the node is in service
      */
     record OfService(NodeId node, Service service, String reason) implements ClusterChange {}
 
-    /** A node of the cluster, as it is or was. */
+    /** A node was added, changed or removed. */
     record OfNode(Kind kind, ClusterNode node) implements ClusterChange {}
 
     /**
-     * An operator takes a node out of traffic, gives it back, or has another reason for it.
+     * An operator started or ended a node's maintenance, or changed its reason.
      *
-     * @param node which
-     * @param maintenance what is asked now; empty if it is given back
+     * @param maintenance the current maintenance; empty if it ended
      */
     record OfMaintenance(NodeId node, Optional<Maintenance> maintenance) implements ClusterChange {}
 
-    /** Another node answers for a gateway. */
+    /** A gateway has a new owner. */
     record OfGateway(GatewayId gateway, NodeId owner) implements ClusterChange {}
 
-    /** TCP connections get their slots by another hash. */
+    /** The hash function that maps TCP connections to slots changed. */
     record OfSlotFunction(SlotFunction function) implements ClusterChange {}
 
-    /** Every node knows this feature level: entries may need it. */
+    /** The cluster's feature level was raised. */
     record OfFeatureLevel(int level) implements ClusterChange {}
 
     /**
-     * What is to become of a member by time is another.
+     * A member's timers changed.
      *
-     * @param pool name of its pool
-     * @param member its name
-     * @param timers what it is now
+     * @param pool the pool name
+     * @param member the member name
+     * @param timers the new timers
      */
     record OfTimers(String pool, String member, MemberTimers timers) implements ClusterChange {}
 }

@@ -23,7 +23,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 
-/** Finds what differs between two committed states. */
+/** Computes the differences between two committed states. */
 public final class ClusterChanges {
     private final ClusterState before;
     private final ClusterState after;
@@ -35,8 +35,8 @@ public final class ClusterChanges {
     }
 
     /**
-     * Returns what the second state has other than the first: deleted objects first, users before what they use, then what is
-     * new or changed, then what follows from it. A function of its arguments only.
+     * Returns the changes from the first state to the second. Deletions come first, dependents before their
+     * dependencies, then new and changed objects, then derived changes. The result depends only on the arguments.
      */
     public static List<ClusterChange> between(ClusterState before, ClusterState after) {
         var found = new ClusterChanges(before, after);
@@ -79,7 +79,7 @@ public final class ClusterChanges {
         made(listeners, (kind, listener) -> of(kind, listener, now));
     }
 
-    /** An object that is not the same as before. */
+    /** The old and new versions of a changed object. */
     private record Difference<T>(Optional<T> old, Optional<T> now) {}
 
     private static <T> List<Difference<T>> differing(IdMap<T> old, IdMap<T> now) {
@@ -88,7 +88,7 @@ public final class ClusterChanges {
                 .toList();
     }
 
-    /** A retired member is nobody's any more. */
+    /** Treats a retired member as absent. */
     private static Difference<Member> present(Difference<Member> difference) {
         return new Difference<>(
                 difference.old().filter(member -> !member.retired()),

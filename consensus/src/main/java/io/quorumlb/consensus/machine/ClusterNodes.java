@@ -10,11 +10,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What is committed of the nodes.
+ * The committed state of the nodes.
  *
- * @param members who belongs to the cluster; empty until that is committed: then it is who the nodes' configuration names
- * @param outOfService nodes that must not be sent traffic, and why
- * @param maintenance nodes that an operator has taken out of traffic
+ * @param members the cluster membership; empty until it is committed, and until then the node configuration files
+ *     define it
+ * @param outOfService the nodes that must not receive traffic, with the reasons
+ * @param maintenance the nodes that an operator has taken out of traffic
  */
 @RecordBuilder
 public record ClusterNodes(
@@ -29,17 +30,17 @@ public record ClusterNodes(
         maintenance = Collections.unmodifiableSortedMap(new TreeMap<>(maintenance));
     }
 
-    /** Returns what is committed of the nodes of a new cluster. */
+    /** Returns the node state of a new cluster. */
     public static ClusterNodes none() {
         return new ClusterNodes(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
     }
 
-    /** Returns true if a node may be sent traffic: it is in service, and no operator has taken it out. */
+    /** Returns true if a node may receive traffic: it is in service and not in maintenance. */
     public boolean carries(NodeId node) {
         return !outOfService.containsKey(node) && !maintenance.containsKey(node);
     }
 
-    /** Returns an operator's word that a node is to carry no traffic; empty if there is none. */
+    /** Returns a node's maintenance, or empty if it is not in maintenance. */
     public Optional<Maintenance> maintenance(NodeId node) {
         return Optional.ofNullable(maintenance.get(node));
     }

@@ -28,21 +28,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Everything that the cluster has committed.
+ * The replicated state: everything that the cluster has committed.
  *
- * @param revision number of configuration changes so far
- * @param model configured objects
- * @param lastIds the last id given per kind: see {@link ObjectIds}
+ * @param revision the number of configuration changes so far
+ * @param model the configuration objects
+ * @param lastIds the last ID assigned per kind; see {@link ObjectIds}
  * @param history the latest generations per pool, oldest first, at most {@link #HISTORY_MAX}
- * @param nodes what is committed of the nodes
- * @param movedGateways who answers for the gateways that are away from home; those not named are at home
- * @param emptySince pools that count as empty, with the generation that left them without a member
- * @param hashing by which of the switch's hashes TCP connections get their slots
- * @param requests writes of the last minutes, and what became of them
- * @param timers what is to become of members by the log's time
- * @param featureLevel what every node knows of the log; 0 before the first was committed. What {@code apply} makes of an entry
- *     that a released version knows too may change only from a level on: ask this
- * @param revisions the last changes of the configuration, and what it was before each
+ * @param nodes the membership and service state of the nodes
+ * @param movedGateways the current owners of gateways that have failed over; all others are with their preferred owners
+ * @param emptySince the empty pools, each with the generation that left it without eligible members
+ * @param hashing the hash function that maps TCP connections to slots
+ * @param requests the outcomes of recent writes
+ * @param timers the pending member timers
+ * @param featureLevel the level that every node supports; 0 until one is committed. Any change to how {@code apply}
+ *     treats an entry that a released version knows must be conditional on this level
+ * @param revisions the recent configuration changes, each with its reverse delta
  */
 @RecordBuilder
 public record ClusterState(
@@ -59,26 +59,18 @@ public record ClusterState(
         int featureLevel,
         RevisionHistory revisions)
         implements ClusterStateBuilder.With {
-    /** Generations kept per pool. */
+    /** The number of generations retained per pool. */
     public static final int HISTORY_MAX = 64;
 
-    /**
-     * Last ids given.
-     *
-     * @param segment last segment id
-     * @param pool last pool id
-     * @param member last member id
-     * @param listener last listener id
-     * @param loadBalancer last load balancer id
-     */
+    /** The last ID assigned for each kind of object. */
     public record LastIds(int segment, int pool, int member, int listener, int loadBalancer) {
-        /** Makes the ids of a cluster that never had a load balancer. */
+        /** Creates the IDs of a cluster that never had a load balancer. */
         public LastIds(int segment, int pool, int member, int listener) {
             this(segment, pool, member, listener, 0);
         }
     }
 
-    /** Copies the small map. */
+    /** Copies the gateway map. */
     public ClusterState {
         movedGateways = Collections.unmodifiableSortedMap(new TreeMap<>(movedGateways));
     }
@@ -137,25 +129,25 @@ public record ClusterState(
     }
 
     /**
-     * Returns true if a pool is empty: a generation left it without a member that takes traffic, and none since has
-     * given it back as many as it asks for.
+     * Returns true if a pool is empty: a generation left it without eligible members, and no later one has reached its
+     * {@code min_eligible}.
      */
     public boolean empty(int poolId) {
         return emptySince.containsKey(poolId);
     }
 
-    /** Returns this state with other timers and the next revision. */
+    /** Returns a copy with the given timers and the next revision. */
     ClusterState timed(Timers other) {
         ClusterState next = with().revision(revision + 1).timers(other).build();
         return next.withEmptySince(EmptyPools.of(this, next));
     }
 
-    /** Returns what operators have asked for. */
+    /** Returns the operator-defined part of the state. */
     public Configuration configuration() {
         return new Configuration(revision, model, timers);
     }
 
-    /** Returns this state with the change of its configuration that has led to it. */
+    /** Returns a copy with the change appended to the revision history. */
     ClusterState with(Revision change) {
         return withRevisions(revisions.with(change));
     }
@@ -165,19 +157,19 @@ public record ClusterState(
         return changed.withEmptySince(EmptyPools.of(this, changed));
     }
 
-    /** Returns an operator's word on a member's health, while it lasts. */
+    /** Returns the health that an operator's hold forces on a member, if any. */
     public Optional<Health> held(int memberId) {
         return timers.of(memberId).hold().map(MemberTimers.Hold::health);
     }
 
-    /** Returns true if a member takes traffic when it is healthy: it is enabled, has a weight and is not held down. */
+    /** Returns true if a member receives traffic when healthy: it is enabled, has a weight and is not held down. */
     public boolean wants(Member member) {
         return member.wanted() && !held(member.id()).equals(Optional.of(Health.DOWN));
     }
 
     /**
-     * Returns the ids of pools of which anything is not what it was: they themselves, their members and what is to become of
-     * those by time, their listeners, their generations, whether they are empty. Pools that are gone are among them.
+     * Returns the IDs of the pools whose settings, members, member timers, listeners, generations or emptiness changed.
+     * Deleted pools are included.
      */
     public SortedSet<Integer> poolsChangedSince(ClusterState before) {
         SortedSet<Integer> pools = new TreeSet<>(model.pools().changedSince(before.model.pools()));
@@ -200,27 +192,27 @@ public record ClusterState(
         return pools;
     }
 
-    /** Returns the nodes that must not be sent traffic, and why. */
+    /** Returns the nodes that must not receive traffic, with the reasons. */
     public SortedMap<NodeId, String> outOfService() {
         return nodes.outOfService();
     }
 
-    /** Returns true if the node may be sent traffic. */
+    /** Returns true if the node is in service. */
     public boolean inService(NodeId node) {
         return !outOfService().containsKey(node);
     }
 
-    /** Returns by which of the switch's hashes TCP connections get their slots. */
+    /** Returns the hash function that maps TCP connections to slots. */
     public SlotFunction slotFunction() {
         return hashing.function();
     }
 
     ClusterState with(SlotFunction function) {
-        // A released version does not remember that there was a choice.
+        // Versions at feature level 0 do not record that a choice was made.
         return withHashing(new SlotHashing(function, hashing.chosen() || featureLevel > 0));
     }
 
-    /** Returns the gateways of all segments, at home or away. */
+    /** Returns the gateways of all segments, wherever they currently are. */
     public SortedSet<GatewayId> gateways() {
         SortedSet<GatewayId> all = new TreeSet<>();
         model.segments()
@@ -229,12 +221,12 @@ public record ClusterState(
         return all;
     }
 
-    /** Returns the node that answers for a gateway. */
+    /** Returns a gateway's current owner. */
     public NodeId ownerOf(GatewayId gateway) {
         return movedGateways.getOrDefault(gateway, gateway.home());
     }
 
-    /** Returns the addresses of a gateway; none if it does not exist. */
+    /** Returns a gateway's addresses, or an empty set if it does not exist. */
     public SortedSet<IpAddress> addressesOf(GatewayId gateway) {
         return model.segments()
                 .find(gateway.segmentId())
@@ -242,7 +234,7 @@ public record ClusterState(
                 .orElse(new TreeSet<>());
     }
 
-    /** Returns the gateway addresses in a segment that a node answers for, its own and others'. */
+    /** Returns the gateway addresses that a node currently owns in a segment, including those it took over. */
     public SortedSet<IpAddress> gatewaysOf(Segment segment, NodeId owner) {
         SortedSet<IpAddress> addresses = new TreeSet<>();
         segment.homes().stream()

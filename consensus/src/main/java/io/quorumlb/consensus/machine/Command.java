@@ -35,19 +35,22 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What a log entry asks of the replicated state. Ids in objects to create are 0: the state machine gives them. Long, as it is the list of all that can be asked. */
+/**
+ * A command to the replicated state machine; each Raft log entry holds one. Objects to create have ID 0, and the state
+ * machine assigns the real ID.
+ */
 public sealed interface Command {
-    /** A change of configured objects: alone, or a part of a batch. */
+    /** A change to configuration objects, alone or as part of a batch. */
     sealed interface Edit extends Command {}
 
     /**
-     * Many changes as one: all of them or none, and one more in the revision. Their order counts for names only: what must
-     * fit together is looked at when all are made.
+     * Several edits applied atomically as one revision. Their order matters only for resolving names; the configuration
+     * is validated after the last edit.
      *
-     * @param parts at most {@value #PARTS_MAX}; a batch with more is refused
+     * @param parts at most {@value #PARTS_MAX}; a larger batch is rejected
      */
     record Batch(List<Edit> parts) implements Command {
-        /** Most parts of a batch. */
+        /** The maximum number of edits in a batch. */
         public static final int PARTS_MAX = 20_000;
 
         /** Copies the list. */
@@ -60,35 +63,33 @@ public sealed interface Command {
     record CreateSegment(Segment segment) implements Edit {}
 
     /**
-     * Changes which node answers for which address in a segment.
+     * Replaces a segment's gateway addresses, and adds or removes an address family.
      *
-     * @param segment by its name; its networks must be those it has, its id and its labels are ignored
+     * @param segment identified by name; existing prefixes cannot change, and the ID and labels are ignored
      */
     record SetSegmentGateways(Segment segment) implements Edit {}
 
-    /** Removes a segment without members. */
+    /** Removes a segment that has no members. */
     record DeleteSegment(String name) implements Edit {}
 
     /** Adds a pool. */
     record CreatePool(Pool pool) implements Edit {}
 
     /**
-     * Asks for another table of a pool. While the pool runs, its present table stays until a generation on {@link
-     * CommitGeneration.Footing#UPGRADE} takes its place; asking for the present one cancels what was asked for before.
+     * Requests another algorithm or slot count for a pool. A running pool keeps its table until a generation with basis
+     * {@link CommitGeneration.Footing#UPGRADE} replaces it. Requesting the current values cancels a pending upgrade.
      *
-     * @param pool name
-     * @param algorithm recipe
-     * @param slots number of slots M
+     * @param slots the slot count M
      */
     record PreparePoolUpgrade(String pool, HashAlgoVersion algorithm, int slots) implements Edit {}
 
-    /** Leaves a pool the table that it has; refused if no other one was asked for. */
+    /** Cancels a pool's pending upgrade; rejected if there is none. */
     record CancelPoolUpgrade(String pool) implements Edit {}
 
-    /** Removes a pool without members and listeners. */
+    /** Removes a pool that has no members or listeners. */
     record DeletePool(String name) implements Edit {}
 
-    /** Adds a member to a pool and a segment that exist; both ids of the member are ignored. */
+    /** Adds a member to an existing pool and segment. The member's pool ID and segment ID are ignored. */
     record CreateMember(String pool, String segment, Member member) implements Edit {}
 
     /** Removes a member. */
@@ -98,46 +99,41 @@ public sealed interface Command {
     record SetMemberAdmin(String pool, String member, AdminState admin) implements Edit {}
 
     /**
-     * Lets a member take less than its weight, or all of it again, without another base of the table.
+     * Caps a member's effective weight, or lifts the cap, without changing the base of the table.
      *
-     * @param pool name
-     * @param member name
-     * @param ceiling most effective weight, 0..its weight
+     * @param ceiling the upper bound of the effective weight, 0..weight
      */
     record SetMemberCeiling(String pool, String member, int ceiling) implements Edit {}
 
     /**
-     * Says where packets to a member go, whatever the network says.
+     * Sets or clears a member's static MAC address.
      *
-     * @param pool name
-     * @param member name
-     * @param mac its MAC address; empty to ask the network again
+     * @param mac the address; empty to resolve it by ARP/ND again
      */
     record SetMemberMac(String pool, String member, Optional<MacAddress> mac) implements Edit {}
 
     /**
-     * Takes the retired members out of a pool's base; refused if that moves more slots than allowed.
+     * Removes the retired members from a pool's base; rejected if that would move too many slots.
      *
-     * @param pool name
-     * @param movedMax most slots that may move, 0..M
+     * @param movedMax the maximum number of slots to move, 0..M
      */
     record CompactPool(String pool, int movedMax) implements Command {}
 
     /** Changes the weight of a member, 0..1000. */
     record SetMemberWeight(String pool, String member, int weight) implements Edit {}
 
-    /** Adds a listener of a pool that exists; the pool id of the listener is ignored. */
+    /** Adds a listener for an existing pool. The listener's pool ID is ignored. */
     record CreateListener(String pool, Listener listener) implements Edit {}
 
     /**
-     * Gives a listener that exists another definition. It keeps its id.
+     * Replaces a listener's definition and keeps its ID.
      *
-     * @param pool name of the pool that serves it from now on
-     * @param listener by its name; its id, the id of its pool and its labels are ignored
+     * @param pool the name of the pool that serves it from now on
+     * @param listener identified by name; the ID, pool ID and labels are ignored
      */
     record SetListener(String pool, Listener listener) implements Edit {}
 
-    /** Says what becomes of a listener's packets while its pool is empty. */
+    /** Sets a listener's policy for an empty pool. */
     record SetWhenEmpty(String listener, EmptyPolicy policy) implements Edit {}
 
     /** Removes a listener. */
@@ -147,35 +143,31 @@ public sealed interface Command {
     record CreateLoadBalancer(LoadBalancer loadBalancer) implements Edit {}
 
     /**
-     * Changes a load balancer; its VIPs stay.
+     * Updates a load balancer. Its VIPs cannot change.
      *
-     * @param name which
-     * @param service whether its VIPs are announced from now on; empty if that stays
-     * @param description its description from now on; empty if that stays
+     * @param service the new state; empty to keep the current one
+     * @param description the new description; empty to keep the current one
      */
     record SetLoadBalancer(String name, Optional<LoadBalancer.Service> service, Optional<String> description)
             implements Edit {}
 
-    /** Removes a load balancer without listeners. */
+    /** Removes a load balancer that has no listeners. */
     record DeleteLoadBalancer(String name) implements Edit {}
 
     /**
-     * Gives an object other labels in place of those it has.
+     * Replaces all labels of an object.
      *
-     * @param kind what it is
-     * @param name that tells it from others of its kind; of a member with its pool's: {@code web/be1}
-     * @param labels all it has from now on
+     * @param name the object's name; for a member, qualified by its pool: {@code web/be1}
      */
     record SetLabels(ObjectKind kind, String name, Labels labels) implements Edit {}
 
     /**
-     * Takes a node out of service or back in. It is no change of the configuration: its revision stays.
+     * Takes a node out of service or returns it. The configuration revision does not change.
      *
-     * @param node which
-     * @param service where to
-     * @param reason why, for people
-     * @param staying nodes that go on serving, as the leader has seen them; taking a node out is refused if none of them,
-     *     the node itself left out, is in service
+     * @param service the new service state
+     * @param reason a readable explanation
+     * @param staying the nodes that the leader saw serving; taking a node out is rejected unless another of these is in
+     *     service
      */
     record SetService(NodeId node, Service service, String reason, SortedSet<NodeId> staying) implements Command {
         /** Copies the set. */
@@ -185,8 +177,8 @@ public sealed interface Command {
     }
 
     /**
-     * Says who belongs to the cluster. From then on it is no longer what the nodes' configuration names; refused if that was
-     * said before.
+     * Commits the initial membership, which from then on overrides the node configuration files. Rejected if a
+     * membership is already committed.
      */
     record FoundCluster(List<ClusterNode> nodes) implements Command {
         /** Copies the list. */
@@ -196,10 +188,10 @@ public sealed interface Command {
     }
 
     /**
-     * Adds a node to the cluster, or changes one.
+     * Adds or updates a cluster node (compare-and-set).
      *
-     * @param before as it is now; refused if it is not. Empty for a new node
-     * @param after as it will be
+     * @param before the expected current value; empty for a new node
+     * @param after the new value
      */
     record SetNode(Optional<ClusterNode> before, ClusterNode after) implements Command {}
 
@@ -207,11 +199,11 @@ public sealed interface Command {
     record RemoveNode(NodeId node) implements Command {}
 
     /**
-     * Says who answers for gateway addresses. It is no change of the configuration: its revision stays.
+     * Assigns gateway addresses to nodes (compare-and-set). The configuration revision does not change.
      *
-     * @param before the gateways away from home that it was planned from; refused if they have changed
-     * @param moved the gateways away from home after it
-     * @param reason why, for people
+     * @param before the failed-over gateways that the plan was based on; rejected if they have changed
+     * @param moved the failed-over gateways after this command
+     * @param reason a readable explanation
      */
     record AssignGateways(SortedMap<GatewayId, NodeId> before, SortedMap<GatewayId, NodeId> moved, String reason)
             implements Command {
@@ -223,14 +215,14 @@ public sealed interface Command {
     }
 
     /**
-     * Takes a node out of traffic until an operator gives it back. It is no change of the configuration: its revision stays.
+     * Starts or ends a node's maintenance. The configuration revision does not change.
      *
-     * @param node which
-     * @param service {@code OUT} to begin, {@code IN} to end it
-     * @param reason why, for people; empty if nobody said
-     * @param by who asks for it, for people; empty if nobody knows
-     * @param staying nodes that go on without it, as the asked node has seen them
-     * @param stayingMin so many of them, the node itself left out, must still be there; else it is refused
+     * @param service {@code OUT} to start, {@code IN} to end
+     * @param reason free text; empty if none was given
+     * @param by the requester; empty if unknown
+     * @param staying the nodes that remain, as seen by the node that received the request
+     * @param stayingMin the number of those nodes, excluding this one, that must still be forwarding; otherwise the
+     *     command is rejected
      */
     record SetMaintenance(
             NodeId node, Service service, String reason, String by, SortedSet<NodeId> staying, int stayingMin)
@@ -241,28 +233,29 @@ public sealed interface Command {
         }
     }
 
-    /** Whether a node may be sent traffic. */
+    /** Whether a node may receive traffic. */
     enum Service {
         IN,
         OUT
     }
 
     /**
-     * Makes the next generation of a pool.
+     * Commits a pool's next generation.
      *
-     * @param poolId pool
-     * @param number the current number plus one; another number is refused
-     * @param revision the configuration it was planned from; {@link ConcurrentWrites} decides whether later writes reject it
-     * @param effectiveWeights by member id; a member not named has 0
-     * @param expected digest of the table that follows
-     * @param reason why, for people
-     * @param cause why, for programs
-     * @param footing what the effective weights stand on
-     * @param evidence what the voters have found of the members that health changes, at most {@value Evidence#COUNT_MAX}
-     * @param monitorTried true if the pool's monitor no longer counts as untried: that is one more in the revision
-     * @param handoverFrom connections from before the generation after this one stay with their members; 0 if they go with their slots
-     * @param remembered which of them the switches know by now
-     * @param atMillis when the leader asks for it, milliseconds since 1970; 0 if it does not say
+     * @param number the current number plus one; any other is rejected
+     * @param revision the configuration revision that it was planned from; {@link ConcurrentWrites} decides whether
+     *     later writes invalidate it
+     * @param effectiveWeights by member ID; an absent member has 0
+     * @param expected the digest of the resulting table
+     * @param reason a readable explanation
+     * @param cause the machine-readable cause
+     * @param footing the member set that the effective weights apply to
+     * @param evidence the voters' observations of the members whose health changed, at most {@value Evidence#COUNT_MAX}
+     * @param monitorTried true if the trial of the pool's monitor ends, which increments the revision
+     * @param handoverFrom connections established up to this generation number stay on their members; 0 if connections
+     *     follow their slots
+     * @param remembered the connections of the handover that the switches already track
+     * @param atMillis the time of the proposal, in milliseconds since 1970; 0 if unspecified
      */
     @RecordBuilder
     record CommitGeneration(
@@ -280,17 +273,20 @@ public sealed interface Command {
             Remembered remembered,
             long atMillis)
             implements Command, CommandCommitGenerationBuilder.With {
-        /** What the table is built over. */
+        /** The member set that the table is built from. */
         public enum Footing {
             /** The members as configured. */
             CONFIGURED,
-            /** The members of the generation before: the configuration has a change that a guard holds. */
+            /** The members of the previous generation, because a guard holds back a configuration change. */
             PREVIOUS,
-            /** The same by another recipe or number of slots: what the pool's upgrade asks for, which is done by it. */
+            /**
+             * The members of the previous generation with the algorithm and slot count of the pending upgrade, which
+             * this completes.
+             */
             UPGRADE
         }
 
-        /** Copies the collections and cuts the evidence. */
+        /** Copies the collections and truncates the evidence. */
         public CommitGeneration {
             effectiveWeights = Collections.unmodifiableSortedMap(new TreeMap<>(effectiveWeights));
             evidence = List.copyOf(evidence.subList(0, Math.min(evidence.size(), Evidence.COUNT_MAX)));
@@ -298,77 +294,72 @@ public sealed interface Command {
     }
 
     /**
-     * Chooses the hash that TCP connections get their slots by, for the whole cluster. It is no change of any pool's
-     * configuration: its revision stays.
+     * Sets the cluster-wide hash function that maps TCP connections to slots. The configuration revision does not
+     * change.
      */
     record SetSlotFunction(SlotFunction function) implements Command {}
 
     /**
-     * Says that every node knows this feature level: from now on entries may need it. It is no change of the configuration: its
-     * revision stays.
+     * Raises the feature level once every node supports it, so that later entries may require it. The configuration
+     * revision does not change.
      *
-     * @param level refused if it is lower than the present one
+     * @param level rejected if it is below the current level
      */
     record SetFeatureLevel(int level) implements Command {}
 
     /**
-     * Says how many members must take traffic until an empty pool is no longer empty.
+     * Sets the number of eligible members that an empty pool needs to recover.
      *
-     * @param pool name
      * @param minEligible 1..{@value Pool#MIN_ELIGIBLE_MAX}
      */
     record SetMinEligible(String pool, int minEligible) implements Edit {}
 
     /**
-     * Says whose members a pool has.
+     * Links a pool to another pool, or unlinks it.
      *
-     * @param pool name
-     * @param follow the pool whose members it gets in place of its own; empty if it keeps those that it has as its own
+     * @param follow the pool whose members replace its own; empty to unlink and keep the current members
      */
     record SetPoolFollow(String pool, Optional<FollowedPool> follow) implements Edit {}
 
-    /** Changes how the members of a pool are probed. */
+    /** Replaces a pool's health monitor. */
     record SetPoolMonitor(String pool, HealthMonitor monitor) implements Edit {}
 
     /**
-     * A write that says who it is.
+     * A client's write, with its request ID and preconditions.
      *
-     * @param origin tells it from all others
-     * @param command what it asks for; not such a write itself
+     * @param origin the request ID, preconditions and audit information
+     * @param command the command to apply; not itself a {@code Requested}
      */
     record Requested(Origin origin, Command command) implements Command {
-        /** Checks that nothing is wrapped twice. */
+        /** Rejects nested requests. */
         public Requested {
             if (command instanceof Requested) {
-                throw new IllegalArgumentException("a write has one origin");
+                throw new IllegalArgumentException("a write can have only one origin");
             }
         }
 
-        /** Returns the same, proposed at another time. */
+        /** Returns a copy with the given proposal time. */
         public Requested stamped(long millis) {
             return new Requested(origin.withStampMillis(millis), command);
         }
     }
 
-    /** Changes how a pool's table is guarded. */
+    /** Replaces a pool's guard settings. */
     record SetPoolGuards(String pool, PoolGuards guards) implements Edit {}
 
     /**
-     * Lets the next generation of a pool pass guards.
+     * Lets a pool's next generation bypass guards.
      *
-     * @param pool name
-     * @param override which guards, and the pool's present generation; refused if that has changed
+     * @param override the guards and the pool's current generation; rejected if the generation has changed
      */
     record OverrideGuards(String pool, GuardOverride override) implements Command {}
 
     /**
-     * Takes a member for up or down for a time, whatever the nodes see.
+     * Forces a member up or down for a limited time, regardless of the nodes' observations.
      *
-     * @param pool name
-     * @param member name
-     * @param health what it is taken for
-     * @param durationMillis how long by the log's time, within the limits of {@link MemberTimers.Hold}
-     * @param reason why, for people
+     * @param health the forced health
+     * @param durationMillis the duration on the replicated clock, within the limits of {@link MemberTimers.Hold}
+     * @param reason free text
      */
     record HoldMember(String pool, String member, Health health, long durationMillis, String reason)
             implements Command {}
@@ -377,42 +368,36 @@ public sealed interface Command {
     record ReleaseMember(String pool, String member) implements Command {}
 
     /**
-     * Drains a member, and says what ends that.
+     * Drains a member, optionally with a deadline.
      *
-     * @param pool name
-     * @param member name
-     * @param deleteAfterMillis after how long by the log's time it is deleted; empty if it is not
+     * @param deleteAfterMillis the delay on the replicated clock after which the member is deleted; empty to keep it
      */
     record DrainMember(String pool, String member, OptionalLong deleteAfterMillis) implements Command {}
 
     /**
-     * Enables a member, which then takes more and more of its weight.
+     * Enables a member and ramps it up to its full weight.
      *
-     * @param pool name
-     * @param member name
-     * @param lengthMillis after how long by the log's time it takes all of it
-     * @param steps in how many steps, 1..{@value MemberTimers.Ramp#STEPS_MAX}
+     * @param lengthMillis the duration of the ramp on the replicated clock
+     * @param steps the number of steps, 1..{@value MemberTimers.Ramp#STEPS_MAX}
      */
     record RampMember(String pool, String member, long lengthMillis, int steps) implements Command {}
 
     /**
-     * Gives an enabled member a larger weight, of which it then takes more and more, beginning with what it may take now.
+     * Raises an enabled member's weight and ramps up to it from the current ceiling.
      *
-     * @param pool name
-     * @param member name
-     * @param weight larger than its ceiling
-     * @param lengthMillis after how long by the log's time it takes all of it
-     * @param steps in how many steps, 1..{@value MemberTimers.Ramp#STEPS_MAX}
+     * @param weight the new weight, above the current ceiling
+     * @param lengthMillis the duration of the ramp on the replicated clock
+     * @param steps the number of steps, 1..{@value MemberTimers.Ramp#STEPS_MAX}
      */
     record RampWeight(String pool, String member, int weight, long lengthMillis, int steps) implements Command {}
 
     /**
-     * Says that the log's time has come so far. What was to become of members by then becomes of them.
+     * Advances the replicated clock and fires the member timers that are due.
      *
-     * @param millis since 1970; an earlier time than the log's changes nothing
+     * @param millis milliseconds since 1970; an earlier time does not move the clock
      */
     record PassTime(long millis) implements Command {
-        /** Returns the same, or a later time. */
+        /** Returns a command with the later of the two times. */
         public PassTime atLeast(long other) {
             return new PassTime(Math.max(millis, other));
         }

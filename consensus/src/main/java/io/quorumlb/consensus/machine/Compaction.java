@@ -12,10 +12,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What compacting a pool would do.
+ * The predicted effect of compacting a pool.
  *
  * @param retired the members that leave the base
- * @param movement slots that move, from the current generation's table to one without them
+ * @param movement the slots that move between the current table and one without those members
  */
 public record Compaction(List<Member> retired, Movement movement) {
     /** Copies the list. */
@@ -23,7 +23,7 @@ public record Compaction(List<Member> retired, Movement movement) {
         retired = List.copyOf(retired);
     }
 
-    /** Returns what compacting the pool would do now. */
+    /** Computes the effect of compacting the pool now. */
     public static Compaction of(ClusterState state, Pool pool) {
         List<Member> retired = state.model().membersOf(pool.id()).stream()
                 .filter(Member::retired)

@@ -15,10 +15,10 @@ import java.util.TreeSet;
 /**
  * Decides whether a leader's proposal is still valid after writes that were committed while it was in flight.
  *
- * <p>From feature level {@value #TOLERATED_SINCE} on, a generation is built from the revision that it was planned from, as if
- * it had been committed just before those writes; the next generation reflects them. It is rejected only if that would defeat
- * one of the writes. A generation on {@link Footing#PREVIOUS} that only takes members out defeats none, so no write load can
- * keep a dead member in the table.
+ * <p>From feature level {@value #TOLERATED_SINCE} on, a generation is built from the revision that it was planned from,
+ * as if it had been committed just before those writes; the next generation reflects them. It is rejected only if it
+ * would undo one of the writes. A generation with basis {@link Footing#PREVIOUS} that only removes members undoes none,
+ * so no write load can keep a dead member in the table.
  */
 public final class ConcurrentWrites {
     /** The first feature level at which proposals survive concurrent writes. */
@@ -45,7 +45,7 @@ public final class ConcurrentWrites {
     }
 
     /**
-     * Returns the write that the generation would defeat, as text; empty if there is none.
+     * Describes the write that the generation would undo, or returns empty if there is none.
      *
      * @param planned the objects as of the generation's revision
      * @param pool the generation's pool in the current state
@@ -73,7 +73,7 @@ public final class ConcurrentWrites {
         proposed.removeIf(member -> commit.effectiveWeights().getOrDefault(member, 0) <= 0);
         boolean healthOnly = commit.footing() == Footing.PREVIOUS && !proposed.equals(serving);
         if (!healthOnly && !then.override().equals(pool.override())) {
-            // The generation would use up an override that its plan did not see.
+            // The generation would consume an override that its plan did not see.
             return Optional.of("the pool's guards were overridden");
         }
         return proposed.stream()
@@ -82,7 +82,7 @@ public final class ConcurrentWrites {
                 .findFirst();
     }
 
-    /** Checks one member that takes traffic in the proposed generation. */
+    /** Checks one member that receives traffic in the proposed generation. */
     private static Optional<String> conflict(
             ClusterState state, Member planned, SortedSet<Integer> serving, Footing footing) {
         Optional<Member> current = state.model().members().find(planned.id()).filter(member -> !member.retired());

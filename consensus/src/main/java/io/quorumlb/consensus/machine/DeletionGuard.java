@@ -22,27 +22,27 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Keeps deletions from taking more out of a table at once than {@link Guard#DISRUPTION} lets a drain take, and listeners from going to a
- * pool where nobody serves them. A drain is accepted and waits; a deleted member has no address left to send packets to, so its deletion
- * is refused instead.
+ * Applies the {@link Guard#DISRUPTION} limit to member deletions, and keeps a listener from moving to a pool without
+ * eligible members. An excessive drain is accepted and held back. A deleted member has no address left to forward to,
+ * so an excessive deletion is rejected instead.
  */
 final class DeletionGuard {
-    /** The first feature level that asks the guard. */
+    /** The first feature level at which this guard applies. */
     private static final int SINCE = 1;
 
     private static final int ALL = 100;
 
-    /** More names say no more. */
+    /** The maximum number of member names in a message. */
     private static final int NAMES_MAX = 5;
 
     private DeletionGuard() {}
 
     /**
-     * Returns why members of a pool may not be deleted now; empty if they may, and if nobody's packets come to
-     * the pool before or after.
+     * Rejects deletions that would move too many of a pool's slots. Always passes if no listener reaches the pool
+     * before or after the change.
      *
-     * @param before the state with them
-     * @param next the configuration without them
+     * @param before the state before the deletions
+     * @param next the configuration after the deletions
      */
     static Optional<Refused> refusal(ClusterState before, Model next, Pool pool) {
         Optional<PoolGeneration> current = before.generation(pool.id());
@@ -93,9 +93,9 @@ final class DeletionGuard {
         }
         return Optional.of(Refusal.limit(
                 "listener.pool",
-                ("%s: nobody in pool '%s' takes traffic, %d members of the present pool do, and listener '%s' would lose"
-                                + " them: have members of '%s' take traffic first; 'lbctl pool override %s --guard"
-                                + " disruption' lets it pass once")
+                ("%s: pool '%s' has no eligible members, and the %d eligible members of the current pool would stop serving listener '%s':"
+                                + " wait until '%s' has eligible members, or run 'lbctl pool override %s --guard"
+                                + " disruption' to allow this once")
                         .formatted(
                                 Guard.DISRUPTION.code(),
                                 pool.name(),
@@ -112,7 +112,7 @@ final class DeletionGuard {
                 .size();
     }
 
-    /** What had no owner disturbs nobody. */
+    /** Counts the slots that would move, ignoring those that had no owner. */
     private static int moved(PoolGeneration serving, SortedSet<Integer> present) {
         List<TableMember> staying = serving.members().stream()
                 .map(member -> present.contains(member.id())
@@ -133,9 +133,9 @@ final class DeletionGuard {
                 .toList();
         return Refusal.limit(
                 "member.name",
-                ("%s: deleting %s would move %d of %d slots of pool '%s', more than %d %%, and leave %s to take"
-                                + " traffic: have others take traffic first; 'lbctl pool override %s --guard disruption'"
-                                + " lets it pass once")
+                ("%s: deleting %s would move %d of %d slots of pool '%s' (limit %d %%) and leave %s to receive"
+                                + " traffic: bring other members into service first, or run 'lbctl pool override %s --guard disruption'"
+                                + " to allow this once")
                         .formatted(
                                 Guard.DISRUPTION.code(),
                                 names(model, leaving),
@@ -143,7 +143,7 @@ final class DeletionGuard {
                                 serving.slots(),
                                 pool.name(),
                                 pool.guards().movedMax(),
-                                left.isEmpty() ? "nobody" : names(model, left),
+                                left.isEmpty() ? "no member" : names(model, left),
                                 pool.name()));
     }
 

@@ -23,11 +23,15 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * A configuration while edits are made: found by name and changed in place, so that many edits cost no more each than one.
- * It notes what has to fit together again; {@link Checks} looks at that when all edits are made. Lives within one call.
+ * A mutable working copy of the configuration for one command. Objects are looked up by name and changed in place, so
+ * the cost per edit does not grow with the batch size. The transaction records the objects that it touched, and {@link
+ * Checks} validates them after the last edit.
  */
 final class Draft {
-    /** The first feature level at which retired members leave the base by themselves: with a new member, or when they are too many. */
+    /**
+     * The first feature level at which retired members leave the base automatically: when a member is added, or when
+     * there are too many.
+     */
     private static final int COMPACTED_SINCE = 1;
 
     private final ClusterState before;
@@ -41,21 +45,27 @@ final class Draft {
     private final SortedMap<String, Integer> poolIds;
     private final SortedMap<String, Integer> listenerIds;
     private final SortedMap<String, Integer> loadBalancerIds;
-    /** By pool, of those pools that an edit was about: to sort all members for each edit costs more than the edit. */
+    /**
+     * Member indexes by pool ID, built only for edited pools because indexing all members would cost more than the
+     * edit.
+     */
     private final SortedMap<Integer, Names> names = new TreeMap<>();
 
     private LastIds ids;
-    /** Nothing is made before somebody says what it is about. */
+    /** A placeholder: callers set the subject before every edit. */
     private Subject subject = new Subject(ObjectKind.SEGMENT, "");
 
     private final Touched touched = new Touched();
 
-    /** How the members of a pool are found: present ones by their names, retired ones by their keys. */
+    /** The members of one pool: live ones by name, retired ones by address and port. */
     private static final class Names {
         final SortedMap<String, Integer> present = new TreeMap<>();
         final SortedMap<MemberKey, Integer> retired = new TreeMap<>();
 
-        /** Of all of them, and of the retired ones: added up anew for each deletion it would cost the square of a pool. */
+        /**
+         * Running totals of all weight and of retired weight. Summing for each deletion would be quadratic in the pool
+         * size.
+         */
         long weight;
 
         long retiredWeight;
@@ -66,26 +76,26 @@ final class Draft {
         }
     }
 
-    /** What the edits have made, by id, with the object that each of them was about. */
+    /** The objects that the edits touched, by ID, each with the subject of the edit that touched it. */
     static final class Touched {
         final SortedMap<Integer, Subject> segments = new TreeMap<>();
-        /** New ones, and those with another number of slots. */
+        /** New pools and pools whose slot count changed. */
         final SortedMap<Integer, Subject> pools = new TreeMap<>();
 
         final SortedMap<Integer, Subject> members = new TreeMap<>();
         final SortedMap<Integer, Subject> listeners = new TreeMap<>();
         final SortedMap<Integer, Subject> loadBalancers = new TreeMap<>();
-        /** Pools that follow another one than before. */
+        /** Pools that were linked to another pool. */
         final SortedMap<Integer, Subject> following = new TreeMap<>();
-        /** What was asked of members of pools that followed another one by then, the first of each pool. */
+        /** The first member edit of each pool that was linked at the time of the edit. */
         final SortedMap<Integer, Command.Edit> ofFollowers = new TreeMap<>();
-        /** Members with another MAC address. */
+        /** Members whose static MAC address changed. */
         final SortedMap<Integer, Subject> macs = new TreeMap<>();
-        /** Pools whose table is another. */
+        /** Pools whose table inputs changed. */
         final SortedMap<Integer, Subject> tables = new TreeMap<>();
-        /** Pools of which a member retired. */
+        /** Pools in which a member retired. */
         final SortedMap<Integer, Subject> retiring = new TreeMap<>();
-        /** Pools of which a member was deleted. */
+        /** Pools from which a member was deleted. */
         final SortedMap<Integer, Subject> losing = new TreeMap<>();
 
         final SortedMap<Integer, Segment> segmentsGone = new TreeMap<>();
@@ -109,7 +119,7 @@ final class Draft {
         loadBalancerIds = new TreeMap<>(model.ids(ObjectKind.LOAD_BALANCER));
     }
 
-    /** Must be asked before the first member of the pool is changed. */
+    /** Returns a pool's member index. Must be called before the first change to a member of that pool. */
     private Names names(int poolId) {
         Names known = names.get(poolId);
         if (known == null) {
@@ -130,7 +140,7 @@ final class Draft {
         }
     }
 
-    /** Says what the edits that follow are about. */
+    /** Sets the object to which errors of the following edits are attributed. */
     void about(Subject object) {
         subject = object;
     }
@@ -139,7 +149,7 @@ final class Draft {
         return before;
     }
 
-    /** Lets the caller abandon the draft; see {@link StateMachine#apply(ClusterState, Command, Runnable)}. */
+    /** Lets the caller abandon the transaction; see {@link StateMachine#apply(ClusterState, Command, Runnable)}. */
     void checkpoint() {
         checkpoint.run();
     }
@@ -165,7 +175,7 @@ final class Draft {
         return ids;
     }
 
-    /** Returns the id that the next object of a kind gets; empty if all are in use. */
+    /** Returns the next free ID for a kind, or empty if all are in use. */
     OptionalInt nextId(ObjectKind kind) {
         IdMap<?> objects = switch (kind) {
             case SEGMENT -> segments;
@@ -193,17 +203,17 @@ final class Draft {
         return Optional.ofNullable(loadBalancerIds.get(name)).map(loadBalancers::get);
     }
 
-    /** Returns the member with the name; a retired one has none. */
+    /** Returns the named member, unless it is retired. */
     Optional<Member> member(int poolId, String name) {
         return Optional.ofNullable(names(poolId).present.get(name)).map(members::get);
     }
 
-    /** Returns how many members of a pool are not retired. */
+    /** Returns the number of a pool's members, excluding retired ones. */
     int present(int poolId) {
         return names(poolId).present.size();
     }
 
-    /** Adds a segment under the next id, and returns that. */
+    /** Adds a segment and returns its new ID. */
     int add(Segment segment) {
         int id = nextId(ObjectKind.SEGMENT).orElseThrow();
         ids = new LastIds(id, ids.pool(), ids.member(), ids.listener(), ids.loadBalancer());
@@ -213,7 +223,7 @@ final class Draft {
         return id;
     }
 
-    /** Adds a pool under the next id, and returns that. */
+    /** Adds a pool and returns its new ID. */
     int add(Pool pool) {
         int id = nextId(ObjectKind.POOL).orElseThrow();
         ids = new LastIds(ids.segment(), id, ids.member(), ids.listener(), ids.loadBalancer());
@@ -223,7 +233,7 @@ final class Draft {
         return id;
     }
 
-    /** Adds a member of a pool and a segment under the next id, and returns that; it takes the place of a retired one. */
+    /** Adds a member and returns its new ID. It replaces any retired member with the same address and port. */
     int add(Member member, int poolId, int segmentId) {
         int id = nextId(ObjectKind.MEMBER).orElseThrow();
         ids = new LastIds(ids.segment(), ids.pool(), id, ids.listener(), ids.loadBalancer());
@@ -231,7 +241,7 @@ final class Draft {
                 Optional.ofNullable(names(poolId).retired.get(member.key())).map(members::get);
         twin.ifPresent(this::remove);
         if (twin.isEmpty() && member.weight() > 0 && before.featureLevel() >= COMPACTED_SINCE) {
-            // The base is another one anyway: without the retired it moves as much as with them.
+            // The base changes anyway, and dropping the retired members moves no more slots than keeping them.
             removeRetired(poolId);
         }
         Member placed = member.placed(id, poolId, segmentId);
@@ -243,7 +253,7 @@ final class Draft {
         return id;
     }
 
-    /** Adds a listener of a pool under the next id, and returns that. */
+    /** Adds a listener and returns its new ID. */
     int add(Listener listener, int poolId) {
         int id = nextId(ObjectKind.LISTENER).orElseThrow();
         ids = new LastIds(ids.segment(), ids.pool(), ids.member(), id, ids.loadBalancer());
@@ -252,7 +262,7 @@ final class Draft {
         return id;
     }
 
-    /** Adds a load balancer under the next id, and returns that. */
+    /** Adds a load balancer and returns its new ID. */
     int add(LoadBalancer owner) {
         int id = nextId(ObjectKind.LOAD_BALANCER).orElseThrow();
         ids = new LastIds(ids.segment(), ids.pool(), ids.member(), ids.listener(), id);
@@ -262,28 +272,28 @@ final class Draft {
         return id;
     }
 
-    /** Replaces a load balancer of the same id, name and VIPs. */
+    /** Replaces a load balancer whose ID, name and VIPs are unchanged. */
     void put(LoadBalancer owner) {
         loadBalancers = loadBalancers.with(owner.id(), owner);
     }
 
-    /** Replaces a segment of the same id, name and networks. */
+    /** Replaces a segment whose ID, name and prefixes are unchanged. */
     void put(Segment segment) {
         segments = segments.with(segment.id(), segment);
     }
 
-    /** Replaces a segment by one that has gained or lost an address family. */
+    /** Replaces a segment that has gained or lost an address family. */
     void putWithOtherNetworks(Segment segment) {
         put(segment);
         touched.segments.put(segment.id(), subject);
     }
 
-    /** Replaces a pool of the same id, name and table. */
+    /** Replaces a pool whose ID, name and table are unchanged. */
     void put(Pool pool) {
         pools = pools.with(pool.id(), pool);
     }
 
-    /** Replaces a pool by one that follows another one than before. */
+    /** Replaces a pool that was linked or unlinked. */
     void putFollowing(Pool pool) {
         put(pool);
         if (pool.follow().isPresent()) {
@@ -293,19 +303,19 @@ final class Draft {
         }
     }
 
-    /** Replaces a pool by one with another table, or with one that is to come. */
+    /** Replaces a pool whose table or pending upgrade changed. */
     void resize(Pool pool) {
         put(pool);
         touched.pools.put(pool.id(), subject);
     }
 
-    /** Replaces a listener of the same id and name. */
+    /** Replaces a listener whose ID and name are unchanged. */
     void put(Listener listener) {
         listeners = listeners.with(listener.id(), listener);
         touched.listeners.put(listener.id(), subject);
     }
 
-    /** Replaces a member by one with another administrative state or weight. */
+    /** Replaces a member whose administrative state or weight changed. */
     void putWeighed(Member member) {
         Names known = names(member.poolId());
         Optional.ofNullable(members.get(member.id())).ifPresent(before -> known.weigh(before, -1));
@@ -314,28 +324,28 @@ final class Draft {
         touched.tables.put(member.poolId(), subject);
     }
 
-    /** Replaces a member by one with another ceiling. */
+    /** Replaces a member whose ceiling changed. */
     void putRamping(Member member) {
         members = members.with(member.id(), member);
     }
 
-    /** Replaces a member by one with another MAC address. */
+    /** Replaces a member whose static MAC address changed. */
     void putPinned(Member member) {
         members = members.with(member.id(), member);
         touched.macs.put(member.id(), subject);
     }
 
-    /** Replaces a member by one with other labels. */
+    /** Replaces a member whose labels changed. */
     void putLabelled(Member member) {
         members = members.with(member.id(), member);
     }
 
-    /** Replaces a listener by one with other labels. */
+    /** Replaces a listener whose labels changed. */
     void putLabelled(Listener listener) {
         listeners = listeners.with(listener.id(), listener);
     }
 
-    /** Keeps a member in the base only. */
+    /** Deletes a member but keeps it in the base of the table. */
     void retire(Member member) {
         remove(member);
         Member retired = member.withAdmin(AdminState.RETIRED);
@@ -349,7 +359,7 @@ final class Draft {
         }
     }
 
-    /** Removes a member from the base as well. */
+    /** Removes a member, also from the base of the table. */
     void remove(Member member) {
         Names known = names(member.poolId());
         known.weigh(member, -1);
@@ -402,13 +412,16 @@ final class Draft {
         touched.poolsGone.put(pool.id(), pool);
     }
 
-    /** Returns the configuration as it is now. */
+    /** Returns the configuration with all edits so far. */
     Model model() {
         touched.retiring.keySet().forEach(this::yieldPlaces);
         return before.model().next(segments, pools, members, listeners, loadBalancers);
     }
 
-    /** A place in a base is one member's: a retired one leaves it to a present one of the same key. */
+    /**
+     * Removes the retired members whose address and port a live member now uses. Each key may appear in the base only
+     * once.
+     */
     private void yieldPlaces(int poolId) {
         SortedSet<MemberKey> taken = new TreeSet<>();
         names(poolId)

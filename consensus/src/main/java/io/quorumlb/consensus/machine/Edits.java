@@ -7,7 +7,7 @@ import io.quorumlb.consensus.model.Model;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Makes edits, one or many: all of them or none. */
+/** Applies an edit or a batch of edits atomically. */
 final class Edits {
     private Edits() {}
 
@@ -45,12 +45,15 @@ final class Edits {
         return batch.parts().size() > Command.Batch.PARTS_MAX
                 ? Optional.of(Refusal.limit(
                         "parts",
-                        "%d changes in one batch, at most %d are allowed: make several of it"
+                        "batch has %d changes, at most %d are allowed: split it into smaller batches"
                                 .formatted(batch.parts().size(), Command.Batch.PARTS_MAX)))
                 : Optional.empty();
     }
 
-    /** Ends a draft; in a batch a finding must be told with its object, alone the caller knows what it has asked for. */
+    /**
+     * Validates and commits a transaction. A batch's rejection names the offending object; a single edit's caller
+     * already knows it.
+     */
     private static Applied finished(Draft draft, int id, Function<Finding, Refused> telling) {
         ClusterState state = draft.before();
         var followers = new Followers(draft);
@@ -103,7 +106,7 @@ final class Edits {
         };
     }
 
-    /** Returns the success of an edit; what revision it leads to is not known yet. */
+    /** Returns the success of one edit. Its revision is not known yet. */
     static Outcome made(int id) {
         return new Done(id, 0);
     }

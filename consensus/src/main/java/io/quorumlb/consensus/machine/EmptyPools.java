@@ -11,16 +11,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Which pools count as empty. A pool begins to when a generation has no member that takes traffic, and ends when one has
- * as many as the pool asks for: with fewer, all clients would fall on the first member that comes back. A pool that only
- * shrinks is not empty.
+ * Tracks which pools are empty. A pool becomes empty when a generation has no eligible members, and recovers when one
+ * has {@code min_eligible} of them. Without that threshold, all clients would hit the first member that returns. A pool
+ * that only shrinks is not empty.
  */
 final class EmptyPools {
     private EmptyPools() {}
 
     /**
-     * Returns the pools that count as empty after the configuration changed, with the generation since. Only a generation
-     * makes a pool empty, and how many members are enough depends on its own members only.
+     * Returns the empty pools after a configuration change, each with the generation that emptied it. Only a generation
+     * can empty a pool, and the recovery threshold depends only on the pool's own members.
      */
     static IdMap<Long> of(ClusterState before, ClusterState state) {
         SortedSet<Integer> pools =
@@ -46,7 +46,7 @@ final class EmptyPools {
         return state.model().members().find(member).stream().map(Member::poolId).toList();
     }
 
-    /** Returns the same after one pool got a generation. */
+    /** Returns the empty pools after one pool's new generation. */
     static IdMap<Long> of(ClusterState state, int poolId) {
         return put(state, poolId, state.emptySince());
     }
@@ -71,7 +71,7 @@ final class EmptyPools {
                 : OptionalLong.empty();
     }
 
-    /** More members than can come cannot be waited for. */
+    /** Caps the threshold at the number of members that can become eligible. */
     private static long enough(ClusterState state, Pool pool) {
         long enabled = state.model().membersOf(pool.id()).stream()
                 .filter(state::wants)

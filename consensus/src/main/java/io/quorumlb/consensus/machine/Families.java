@@ -16,11 +16,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Looks whether the members of a pool and the listeners that reach them are of one version of IP. */
+/** Validates that a pool's members and the listeners that reach them share one address family. */
 final class Families {
     private final Model next;
     private final Draft.Touched touched;
-    /** By pool, of those that edits have touched: the first of each version of IP. */
+    /** The first member and the first listener of each address family, for each touched pool. */
     private final SortedMap<Integer, SortedMap<IpFamily, Member>> members = new TreeMap<>();
 
     private final SortedMap<Integer, SortedMap<IpFamily, Listener>> listeners = new TreeMap<>();
@@ -73,7 +73,7 @@ final class Families {
             if (member != null && odd.isPresent()) {
                 Refused refused = Refusal.invalid(
                         "member.address",
-                        "address %s is %s, %s of its pool is not: a pool and its listeners are of one family"
+                        "address %s is %s, but %s in the same pool is not: a pool and its listeners must use one address family"
                                 .formatted(
                                         member.key().address(),
                                         member.key().address().family(),
@@ -95,7 +95,7 @@ final class Families {
             if (listener != null && odd.isPresent()) {
                 Refused refused = Refusal.invalid(
                         "listener.vip",
-                        "VIP %s is %s, %s of its pool is not: a pool and its listeners are of one family"
+                        "VIP %s is %s, but %s in the same pool is not: a pool and its listeners must use one address family"
                                 .formatted(listener.vip(), listener.vip().family(), odd.get()));
                 return Optional.of(new Finding(entry.getValue(), refused));
             }
@@ -103,7 +103,7 @@ final class Families {
         return Optional.empty();
     }
 
-    /** Returns a member or listener of the pool that is not of the family. */
+    /** Describes a member or listener of the pool that has the other address family. */
     private Optional<String> stranger(int pool, IpFamily family) {
         IpFamily other = family == IpFamily.IPV4 ? IpFamily.IPV6 : IpFamily.IPV4;
         Optional<String> member = Optional.ofNullable(members.get(pool))

@@ -18,15 +18,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Keeps the members of pools that follow another one as they are there: whatever a write does to a member, it does to its copies. They are
- * compared when all edits are made, so that no edit needs to think of them.
+ * Keeps the members of linked pools in sync with the pools that they follow. It runs once after the last edit of a
+ * transaction, so individual edits need not handle the copies.
  */
 final class Followers {
     private final Draft draft;
     private final Model edited;
     private final List<Pool> pools;
 
-    /** Looks at a draft when all edits are made. */
+    /** Inspects a transaction after its last edit. */
     Followers(Draft draft) {
         this.draft = draft;
         this.edited = draft.model();
@@ -35,7 +35,7 @@ final class Followers {
                 .toList();
     }
 
-    /** Remembers an edit of a member whose pool follows another one: it is refused unless the same write sets the pool free. */
+    /** Records an edit of a linked pool's member. The edit is rejected unless the same write unlinks the pool. */
     static void note(Draft draft, Command.Edit edit) {
         Subject subject = Subject.of(edit);
         if (subject.kind() == ObjectKind.MEMBER) {
@@ -45,7 +45,7 @@ final class Followers {
         }
     }
 
-    /** Returns a pool that cannot follow as it is to, or an edit of a member that is another pool's; the first if there is more. */
+    /** Returns the first invalid link, or the first edit of a linked pool's member. */
     Optional<Finding> misled() {
         Draft.Touched touched = draft.touched();
         return pools.stream()
@@ -75,25 +75,24 @@ final class Followers {
         }
         if (name.equals(pool.name())) {
             return Optional.of(Refusal.invalid(
-                    "pool.follow",
-                    "pool '%s' cannot follow itself: the name of another pool expected".formatted(name)));
+                    "pool.follow", "pool '%s' cannot follow itself: name another pool".formatted(name)));
         }
         Optional<String> beyond = followed.get().follow().map(FollowedPool::name);
         if (beyond.isPresent()) {
             return Optional.of(Refusal.invalid(
                     "pool.follow",
-                    "pool '%s' cannot follow '%s', which follows '%s' itself: follow '%s'"
+                    "pool '%s' cannot follow '%s', which itself follows '%s': follow '%s' instead"
                             .formatted(pool.name(), name, beyond.get(), beyond.get())));
         }
         return FollowedPool.followers(edited, pool.name()).stream()
                 .findFirst()
                 .map(other -> Refusal.invalid(
                         "pool.follow",
-                        "pool '%s' cannot follow '%s', as '%s' follows it: have that follow '%s' first"
+                        "pool '%s' cannot follow '%s' because '%s' follows it: make that pool follow '%s' first"
                                 .formatted(pool.name(), name, other.name(), name)));
     }
 
-    /** Returns the configuration in which the followers of pools with other members have these as well. */
+    /** Copies member changes to the linked pools and returns the resulting configuration. */
     Model updated() {
         if (pools.isEmpty()) {
             return edited;
@@ -109,7 +108,7 @@ final class Followers {
         return draft.model();
     }
 
-    /** Returns the pools that have other members than before, or follow another pool. */
+    /** Returns the pools whose members or link changed. */
     private SortedSet<Integer> changed() {
         SortedSet<Integer> changed = new TreeSet<>(draft.touched().pools.keySet());
         changed.addAll(draft.touched().following.keySet());
@@ -177,7 +176,7 @@ final class Followers {
         return new Subject(ObjectKind.MEMBER, pool.name() + "/" + member.name());
     }
 
-    /** Says of a finding about a copy whose it is: nobody has named it. */
+    /** Adds the link to a failure about a copied member, because the request did not name that member. */
     static Finding explained(Model next, Finding finding) {
         return finding.subject().kind() != ObjectKind.MEMBER
                 ? finding
@@ -197,14 +196,14 @@ final class Followers {
                         .orElse(finding);
     }
 
-    /** Returns why a pool that is gone cannot be, because another one follows it. */
+    /** Rejects the deletion of a pool that another pool follows. */
     static Optional<Refused> needing(Model next, Pool gone) {
         return FollowedPool.followers(next, gone.name()).stream()
                 .findFirst()
                 .map(pool -> new Refused(
                         Cause.IN_USE,
                         "name",
-                        "pool '%s' is followed by pool '%s': delete that first, or let it keep its members with 'lbctl pool set %s --unfollow'"
+                        "pool '%s' is followed by pool '%s': delete that pool first, or unlink it with 'lbctl pool set %s --unfollow'"
                                 .formatted(gone.name(), pool.name(), pool.name())));
     }
 
@@ -225,17 +224,17 @@ final class Followers {
     }
 
     /**
-     * Returns that a member of a pool that follows another one is changed there only.
+     * Returns the rejection for a direct change to a linked pool's member.
      *
-     * @param path the member, with its pool's name
-     * @param verb of the command that changes it
+     * @param path the member name, qualified by its pool
+     * @param verb the lbctl command that makes the change
      */
     static Refused refusal(Pool pool, String path, String verb) {
         String followed = pool.follow().map(FollowedPool::name).orElse("");
         return new Refused(
                 Cause.IN_USE,
                 "member.pool",
-                "pool '%s' follows '%s', and has its members as they are there: use 'lbctl member %s %s%s'"
+                "pool '%s' follows '%s' and mirrors its members: use 'lbctl member %s %s%s'"
                         .formatted(pool.name(), followed, verb, followed, path.substring(path.indexOf('/'))));
     }
 }

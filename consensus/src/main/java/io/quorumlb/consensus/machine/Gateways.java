@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Who answers for which gateway address. Only what is away from home is kept. */
+/** Applies gateway failovers. The state records only gateways that are not with their preferred owner. */
 final class Gateways {
     private Gateways() {}
 
@@ -25,7 +25,7 @@ final class Gateways {
                     state,
                     Cause.STALE,
                     "gateways.before",
-                    "gateways away from home are %s, planned from %s"
+                    "the failed-over gateways are %s, but the plan was based on %s"
                             .formatted(state.movedGateways(), assign.before()));
         }
         for (var move : assign.moved().entrySet()) {
@@ -43,19 +43,19 @@ final class Gateways {
             return Optional.of("segment id %d does not exist".formatted(gateway.segmentId()));
         }
         if (owner.equals(gateway.home())) {
-            return Optional.of("node %s is the home of its gateway in segment %s: it is not away"
+            return Optional.of("node %s is already the preferred owner of this gateway in segment %s"
                     .formatted(owner, segment.name()));
         }
         for (NodeId node : new NodeId[] {gateway.home(), owner}) {
             if (!segment.homes().contains(node)) {
-                return Optional.of("node %s has no gateway in segment %s: it is not attached there"
+                return Optional.of("node %s has no gateway in segment %s: it is not attached to that segment"
                         .formatted(node, segment.name()));
             }
         }
         return Optional.empty();
     }
 
-    /** Returns the moves whose segments are still there, with both nodes in them. */
+    /** Returns the moves whose segment still exists and still includes both nodes. */
     static SortedMap<GatewayId, NodeId> kept(SortedMap<GatewayId, NodeId> moved, SortedMap<Integer, Segment> segments) {
         SortedMap<GatewayId, NodeId> kept = new TreeMap<>(moved);
         kept.entrySet().removeIf(move -> {

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What is committed of a pool's table and of what guards it. */
+/** Applies generation commits and guard overrides. */
 final class Generations {
     private Generations() {}
 
@@ -31,7 +31,7 @@ final class Generations {
                     state,
                     Cause.STALE,
                     "generation.number",
-                    "generation %d of pool %d: %d is the next"
+                    "generation %d of pool %d is out of sequence: the next is %d"
                             .formatted(commit.number(), commit.poolId(), current + 1));
         }
         Optional<Model> planned = ConcurrentWrites.modelAt(state, commit.revision());
@@ -84,18 +84,21 @@ final class Generations {
                                 state,
                                 Cause.INVALID,
                                 "generation.footing",
-                                "pool '%s' has no generation to stand on"
+                                "pool '%s' has no previous generation"
                                         .formatted(pool.get().name())));
         };
     }
 
-    /** The pool gets the table that was asked for, by the same entry that brings it into use. */
+    /** Completes a pending upgrade: one entry changes the pool's settings and commits the new table. */
     private static Applied upgrade(ClusterState state, Model planned, Command.CommitGeneration commit, Pool pool) {
         Optional<PoolGeneration> before = state.generation(commit.poolId());
         Optional<PoolUpgrade> upgrade = pool.upgrade();
         if (before.isEmpty() || upgrade.isEmpty()) {
             return Reply.refused(
-                    state, Cause.STALE, "generation.footing", "no upgrade of pool '%s' waits".formatted(pool.name()));
+                    state,
+                    Cause.STALE,
+                    "generation.footing",
+                    "pool '%s' has no pending upgrade".formatted(pool.name()));
         }
         HashAlgoVersion algorithm = upgrade.get().algorithm();
         int slots = upgrade.get().slots();
@@ -129,7 +132,7 @@ final class Generations {
                 commit.cause(),
                 commit.evidence(),
                 settings(state, planned, commit.poolId()),
-                // What lies ahead hands nothing over.
+                // A handover cannot start at a future generation.
                 commit.handoverFrom() < 0 || commit.handoverFrom() >= commit.number() ? 0 : commit.handoverFrom(),
                 commit.remembered(),
                 commit.atMillis());
@@ -144,7 +147,7 @@ final class Generations {
         return new Applied(configured.committed(generation), new Outcome.Done(commit.poolId(), configured.revision()));
     }
 
-    /** Generations that only health asks for share what is known of the configuration. */
+    /** Returns the members' settings. Generations with unchanged settings share one instance. */
     private static PoolSettings settings(ClusterState state, Model planned, int poolId) {
         SortedMap<Integer, PoolSettings.OfMember> members = new TreeMap<>();
         planned.membersOf(poolId)
@@ -164,7 +167,7 @@ final class Generations {
                 .toList();
     }
 
-    /** A member that is deleted or retired takes nothing, whatever stands. */
+    /** Returns the previous generation's members. A deleted or retired member always gets effective weight 0. */
     private static List<TableMember> previous(Model planned, PoolGeneration before, Command.CommitGeneration commit) {
         return before.members().stream()
                 .map(member -> {
@@ -191,7 +194,7 @@ final class Generations {
                     state,
                     Cause.STALE,
                     "override.base_generation",
-                    "the override is for what follows generation %d of pool '%s', now %d: look again at what is held"
+                    "the override was for generation %d of pool '%s', but the pool is at generation %d: check the held changes again"
                             .formatted(override.baseGeneration(), name, current));
         }
         return Reply.changed(

@@ -7,7 +7,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import java.util.Optional;
 
-/** What happens to labels. Nothing else depends on them: a change of labels needs no check and moves no slot. */
+/** Applies label edits. Nothing depends on labels, so these edits need no validation and move no slots. */
 final class Labelling {
     private Labelling() {}
 

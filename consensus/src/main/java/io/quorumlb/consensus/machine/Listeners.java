@@ -23,11 +23,11 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * What happens to listeners. Which of them a reply belongs to is found by what is in the packet; of those that a member answers from
- * the very same ports the switches remember which was asked.
+ * Applies and validates listener edits. A switch identifies a reply's listener from the packet. If several listeners
+ * share a member port, it tracks which one each connection used.
  */
 final class Listeners {
-    /** The switch tells ranges that lie in each other by their priorities, of which there are not many more. */
+    /** The switch distinguishes nested ranges by flow priority, and the number of priorities is limited. */
     private static final int RANGES_MAX = 256;
 
     private Listeners() {}
@@ -128,13 +128,13 @@ final class Listeners {
         if (!listener.vip().routable()) {
             return Optional.of(Refusal.invalid(
                     "listener.vip",
-                    "VIP %s is unspecified, loopback, link-local, multicast or reserved: a unicast address that routers carry expected"
+                    "VIP %s is unspecified, loopback, link-local, multicast or reserved: a routable unicast address expected"
                             .formatted(listener.vip())));
         }
         Optional<Segment> inside = segments.containing(listener.vip());
         return inside.map(segment -> Refusal.invalid(
                 "listener.vip",
-                "VIP %s lies in segment '%s' (%s): a VIP must be outside every segment"
+                "VIP %s is inside segment '%s' (%s): a VIP must be outside every segment"
                         .formatted(listener.vip(), segment.name(), segment.prefixes())));
     }
 
@@ -143,7 +143,7 @@ final class Listeners {
                         && !listener.traffic().transport().equals(Optional.of(Protocol.UDP))
                 ? Optional.of(Refusal.invalid(
                         "listener.affinity",
-                        "affinity REMEMBERED of listener '%s', which takes %s: only flows of UDP are remembered at all times, TCP connections keep their member without it"
+                        "listener '%s' (%s) cannot use affinity REMEMBERED: it is for UDP only, and TCP connections keep their member without it"
                                 .formatted(listener.name(), listener.traffic())))
                 : Optional.empty();
     }
@@ -159,7 +159,7 @@ final class Listeners {
                                 "%s %s as listener '%s'".formatted(listener.vip(), listener.traffic(), other.name()))
                         : Refusal.invalid(
                                 "listener.port",
-                                "ports %s of %s overlap %s of listener '%s': one range may lie in another, not cross it"
+                                "ports %s of %s overlap %s of listener '%s': ranges may be nested, but may not partially overlap"
                                         .formatted(listener.traffic(), listener.vip(), other.traffic(), other.name())));
     }
 
@@ -172,7 +172,7 @@ final class Listeners {
                 ? Optional.empty()
                 : Optional.of(Refusal.limit(
                         "listener.port",
-                        "VIP %s has %d ranges of %s already, at most %d can be told apart"
+                        "VIP %s already has %d port ranges for %s, at most %d are allowed"
                                 .formatted(listener.vip(), ranges, listener.traffic(), RANGES_MAX)));
     }
 
@@ -193,11 +193,11 @@ final class Listeners {
         return pool.filter(it -> it.id() == listener.poolId())
                 .map(own -> Refusal.invalid(
                         "listener.fallback_pool",
-                        "fallback pool '%s' of listener '%s' is its own pool: another one expected"
+                        "fallback pool '%s' of listener '%s' is the listener's own pool: name another pool"
                                 .formatted(own.name(), listener.name())));
     }
 
-    /** Returns the field of a listener that is at fault when replies to it could not be told from others. */
+    /** Returns the listener field to blame for a reply key conflict. */
     static String field(ReplyKey.Clash clash, Listener listener) {
         if (clash.one().member().poolId() != listener.poolId()) {
             return "listener.fallback_pool";

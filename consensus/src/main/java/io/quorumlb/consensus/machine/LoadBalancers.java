@@ -14,7 +14,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** What happens to load balancers. A VIP is one load balancer's with all its listeners, or that of listeners that stand alone. */
+/**
+ * Applies and validates load balancer edits. A VIP belongs either to one load balancer, with all listeners on it, or to
+ * standalone listeners.
+ */
 final class LoadBalancers {
     private LoadBalancers() {}
 
@@ -56,7 +59,7 @@ final class LoadBalancers {
         return Refusal.notFound("load_balancer.name", "load balancer '%s'".formatted(name));
     }
 
-    /** Returns why what edits have made of load balancers and of the listeners on their VIPs does not fit. */
+    /** Returns the first conflict among the touched load balancers and the listeners on their VIPs. */
     static Optional<Finding> first(Draft draft, Model next, SegmentIndex segments) {
         Draft.Touched touched = draft.touched();
         if (touched.loadBalancers.isEmpty() && touched.listeners.isEmpty()) {
@@ -67,7 +70,7 @@ final class LoadBalancers {
             for (IpAddress vip : owner.vips()) {
                 LoadBalancer other = owners.putIfAbsent(vip, owner);
                 if (other != null) {
-                    // The younger one is new: those before it fitted.
+                    // The one with the higher ID is the new one, because the earlier ones were valid.
                     return finding(
                             touched.loadBalancers,
                             owner.id(),
@@ -92,7 +95,7 @@ final class LoadBalancers {
                 .findFirst()
                 .map(vip -> Refusal.invalid(
                         "load_balancer.vip",
-                        "VIP %s is unspecified, loopback, link-local, multicast or reserved: a unicast address that routers carry expected"
+                        "VIP %s is unspecified, loopback, link-local, multicast or reserved: a routable unicast address expected"
                                 .formatted(vip)))
                 .or(() -> inside(segments, owner))
                 .or(() -> taken(next, owner))
@@ -108,7 +111,7 @@ final class LoadBalancers {
                         .findFirst()
                         .map(vip -> Refusal.invalid(
                                 "load_balancer.vip",
-                                "VIP %s lies in segment '%s' (%s): a VIP must be outside every segment"
+                                "VIP %s is inside segment '%s' (%s): a VIP must be outside every segment"
                                         .formatted(vip, segment.name(), segment.prefixes()))));
     }
 
@@ -119,18 +122,18 @@ final class LoadBalancers {
                 .min(Comparator.comparingInt(Listener::id))
                 .map(listener -> Refusal.invalid(
                         "load_balancer.vip",
-                        "VIP %s is that of listener '%s', which does not name load balancer '%s': name it there in the same change"
+                        "VIP %s is used by listener '%s', which does not name load balancer '%s': set the listener's load balancer in the same change"
                                 .formatted(listener.vip(), listener.name(), owner.name())));
     }
 
-    /** A load balancer may be deleted and made anew in one change. */
+    /** Checks the existing listeners, because one change may delete and re-create a load balancer. */
     private static Optional<Refused> orphan(Model next, LoadBalancer owner) {
         return next.listenersOfLoadBalancer(owner.name()).stream()
                 .filter(listener -> !owner.vips().contains(listener.vip()))
                 .findFirst()
                 .map(listener -> Refusal.invalid(
                         "load_balancer.vip",
-                        "VIP %s of listener '%s' is none of load balancer '%s' (%s)"
+                        "VIP %s of listener '%s' does not belong to load balancer '%s' (%s)"
                                 .formatted(listener.vip(), listener.name(), owner.name(), owner.addresses())));
     }
 
@@ -143,7 +146,7 @@ final class LoadBalancers {
         if (listener.loadBalancer().isEmpty()) {
             return owner.map(it -> Refusal.invalid(
                     "listener.vip",
-                    "VIP %s is that of load balancer '%s': a listener on it must name that"
+                    "VIP %s belongs to load balancer '%s': a listener on this VIP must name that load balancer"
                             .formatted(listener.vip(), it.name())));
         }
         String name = listener.loadBalancer().get();
@@ -152,12 +155,12 @@ final class LoadBalancers {
                 .findFirst();
         return Optional.of(named.map(it -> Refusal.invalid(
                         "listener.vip",
-                        "VIP %s is none of load balancer '%s' (%s)"
+                        "VIP %s does not belong to load balancer '%s' (%s)"
                                 .formatted(listener.vip(), it.name(), it.addresses())))
                 .orElseGet(() -> Refusal.notFound("listener.load_balancer", "load balancer '%s'".formatted(name))));
     }
 
-    /** Returns why a load balancer that is gone cannot be: the listener that names it. */
+    /** Rejects the deletion of a load balancer that a listener still names. */
     static Optional<Refused> used(Model next, LoadBalancer gone) {
         return next.listenersOfLoadBalancer(gone.name()).stream()
                 .filter(_ -> next.loadBalancer(gone.name()).isEmpty())

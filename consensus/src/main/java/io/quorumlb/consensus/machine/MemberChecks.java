@@ -15,7 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Looks whether new and changed members fit their segments and each other. */
+/** Validates new and changed members against their segments and each other. */
 final class MemberChecks {
     private final Model next;
     private final Draft.Touched touched;
@@ -76,7 +76,7 @@ final class MemberChecks {
         return Refusal.exists("member.address", "%s as member '%s'".formatted(twin.key(), twin.name()));
     }
 
-    /** An address is at one place: members on several of its ports cannot have several MAC addresses. */
+    /** Members that share an IP address must have the same static MAC address. */
     private Optional<Finding> contradiction() {
         SortedSet<IpAddress> addresses = new TreeSet<>();
         touched.macs
@@ -107,7 +107,7 @@ final class MemberChecks {
     private static Refused contradicts(Member wanted, Member other) {
         return Refusal.invalid(
                 "member.static_mac",
-                "static MAC address %s of member '%s': member '%s' at the same address %s has %s"
+                "static MAC address %s of member '%s' conflicts with member '%s', which has the same address %s and MAC address %s"
                         .formatted(
                                 text(wanted),
                                 wanted.name(),

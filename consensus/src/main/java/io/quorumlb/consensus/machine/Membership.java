@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Who belongs to the cluster, and which gateways newcomers take over from those that have left. */
+/** Applies membership changes. A new node inherits the gateway addresses of a removed one. */
 final class Membership {
-    /** Most nodes of a cluster. */
+    /** The maximum number of nodes in a cluster. */
     static final int NODES_MAX = 16;
 
-    /** Most that vote: each write waits for a majority of them. */
+    /** The maximum number of voters. Every write waits for a majority of them. */
     static final int VOTERS_MAX = 5;
 
     private Membership() {}
@@ -31,7 +31,7 @@ final class Membership {
                     state,
                     Cause.STALE,
                     "nodes",
-                    "the cluster has the nodes %s already"
+                    "the cluster is already bootstrapped with nodes %s"
                             .formatted(state.nodes().members().keySet()));
         }
         SortedMap<NodeId, ClusterNode> members = new TreeMap<>();
@@ -49,8 +49,8 @@ final class Membership {
                     set.before().isEmpty() ? Cause.ALREADY_EXISTS : Cause.STALE,
                     "node.id",
                     present.isEmpty()
-                            ? "there is no node %s any more".formatted(node.id())
-                            : "there is a node %s already, at %s"
+                            ? "node %s no longer exists".formatted(node.id())
+                            : "node %s already exists, at %s"
                                     .formatted(node.id(), present.get().address()));
         }
         Optional<ClusterNode> neighbour = members.values().stream()
@@ -62,11 +62,12 @@ final class Membership {
                     state,
                     Cause.INVALID,
                     "node.address",
-                    "%s is the address of node %s: an address of its own expected"
+                    "%s is the address of node %s: each node needs its own address"
                             .formatted(node.address(), neighbour.get().id()));
         }
         if (members.size() > NODES_MAX) {
-            return Reply.refused(state, Cause.LIMIT, "node.id", "a cluster has %d nodes at most".formatted(NODES_MAX));
+            return Reply.refused(
+                    state, Cause.LIMIT, "node.id", "a cluster can have at most %d nodes".formatted(NODES_MAX));
         }
         long voters = members.values().stream()
                 .filter(other -> other.role() != VotingRole.NON_VOTER)
@@ -79,7 +80,8 @@ final class Membership {
                     state,
                     Cause.LIMIT,
                     "node.role",
-                    "%d nodes vote at most: add it without a vote, or demote another one first".formatted(VOTERS_MAX));
+                    "a cluster can have at most %d voters: add the node as a non-voter, or demote another node first"
+                            .formatted(VOTERS_MAX));
         }
         return members.values().stream().anyMatch(other -> other.role() == VotingRole.VOTER)
                 ? committed(state, members)
@@ -102,7 +104,10 @@ final class Membership {
 
     private static Applied nobodyVotes(ClusterState state, NodeId last) {
         return Reply.refused(
-                state, Cause.LIMIT, "node", "node %s is the last one that votes: it has to stay".formatted(last));
+                state,
+                Cause.LIMIT,
+                "node",
+                "node %s is the last voter: it cannot be removed or demoted".formatted(last));
     }
 
     private static Applied committed(ClusterState state, SortedMap<NodeId, ClusterNode> members) {
@@ -119,7 +124,10 @@ final class Membership {
         return kept;
     }
 
-    /** In each segment who has no gateway takes over those of a node that is gone: no member's route has to change. */
+    /**
+     * In each segment, gives a removed node's gateway addresses to a new node that has none, so that no member's route
+     * has to change.
+     */
     private static ClusterState withHeirs(ClusterState state, SortedSet<NodeId> members) {
         Model model = state.model();
         SortedMap<GatewayId, NodeId> moved = new TreeMap<>(state.movedGateways());
@@ -129,13 +137,13 @@ final class Membership {
             orphans.removeAll(members);
             SortedSet<NodeId> heirs = new TreeSet<>(members);
             heirs.removeAll(segment.homes());
-            // Only who has just come: others have no gateway there because an operator wants it so.
+            // Only new nodes inherit. An existing node without a gateway was configured that way on purpose.
             heirs.removeAll(state.nodes().members().keySet());
             if (!state.nodes().members().isEmpty() && !orphans.isEmpty() && !heirs.isEmpty()) {
                 NodeId gone = orphans.first();
                 NodeId heir = heirs.first();
                 segments = segments.with(segment.id(), segment.inherited(gone, heir));
-                // Until the newcomer forwards, whoever answers for them goes on.
+                // The current owner keeps the addresses until the new node is forwarding.
                 NodeId owner = moved.getOrDefault(new GatewayId(segment.id(), gone), gone);
                 moved.remove(new GatewayId(segment.id(), gone));
                 Stream.of(owner)

@@ -9,8 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Which nodes may be sent traffic. A node leaves only while another one stays: that is checked here, where all changes
- * come one after another, and not only by the leader that proposed it.
+ * Applies changes to the nodes' service state and maintenance. A node may leave only while another one stays. The
+ * proposing leader checks that too, but only the state machine sees all changes in order.
  */
 final class NodeService {
     private NodeService() {}
@@ -25,7 +25,7 @@ final class NodeService {
                     state,
                     Cause.LIMIT,
                     "service.node",
-                    "node %s would be the last to leave: of %s none is in service".formatted(node, set.staying()));
+                    "node %s is the last node in service: none of %s is in service".formatted(node, set.staying()));
         }
         SortedMap<NodeId, String> next = new TreeMap<>(state.outOfService());
         if (out) {
@@ -37,7 +37,9 @@ final class NodeService {
                 state.withNodes(state.nodes().withOutOfService(next)), new Outcome.Done(0, state.revision()));
     }
 
-    /** What an operator has asked for stays until an operator takes it back, whatever becomes of the other nodes. */
+    /**
+     * Starts or ends maintenance. It lasts until an operator ends it, regardless of what happens to the other nodes.
+     */
     static Applied maintain(ClusterState state, Command.SetMaintenance set) {
         NodeId node = set.node();
         SortedMap<NodeId, Maintenance> next = new TreeMap<>(state.nodes().maintenance());
@@ -51,10 +53,10 @@ final class NodeService {
                         state,
                         Cause.LIMIT,
                         "maintenance.node",
-                        "without node %s only %s would go on, at least %d must: somebody else has taken a node out meanwhile"
+                        "without node %s only %s would be forwarding, but at least %d are required: another node was taken out in the meantime"
                                 .formatted(node, going, set.stayingMin()));
             }
-            // Asked again it is told how far the node is; only another reason is news.
+            // A repeated request only polls progress, so it changes nothing unless it gives a new reason.
             next.put(
                     node,
                     before == null

@@ -11,11 +11,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Which id the next object of a kind gets. Ids are given in turn: after the greatest the free ones are given again from 1 on, so
- * that as many others as there are lie between two objects of one id. By then no flow, count or probe of the first is left.
+ * Allocates object IDs round-robin. After the maximum, allocation wraps around to the free IDs from 1, so an ID is
+ * reused as late as possible. By then no flow, counter or probe of its earlier object remains.
  */
 public final class ObjectIds {
-    /** The first feature level at which ids are given again. */
+    /** The first feature level at which IDs are reused. */
     private static final int AGAIN_SINCE = 1;
 
     private static final int MAX = 65_535;
@@ -25,11 +25,11 @@ public final class ObjectIds {
     private ObjectIds() {}
 
     /**
-     * Returns the id of the next object; empty if there is none left.
+     * Returns the next ID, or empty if none is free.
      *
-     * @param before the state before the write: what the write itself deletes keeps its id until after it
-     * @param last the last ids given
-     * @param now the objects of the kind so far
+     * @param before the state before the write; an ID that the write frees is not reused by the same write
+     * @param last the last IDs assigned
+     * @param now the objects of this kind so far
      */
     static OptionalInt next(ClusterState before, LastIds last, ObjectKind kind, IdMap<?> now) {
         int max = max(kind);
@@ -48,7 +48,10 @@ public final class ObjectIds {
         return OptionalInt.empty();
     }
 
-    /** Returns the kinds of objects of which four fifths of all ids are used: those given, or those in use once ids are given again. */
+    /**
+     * Returns the kinds that have used 80 % of their IDs. That counts all IDs ever assigned, or only the live ones once
+     * IDs are reused.
+     */
     public static SortedSet<ObjectKind> scarce(ClusterState state) {
         SortedSet<ObjectKind> scarce = new TreeSet<>();
         for (ObjectKind kind : ObjectKind.values()) {

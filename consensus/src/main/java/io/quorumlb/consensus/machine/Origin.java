@@ -6,15 +6,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a write says of itself beside what it asks for.
+ * The metadata of a client's write.
  *
- * @param request tells it from all other writes; asked again it does nothing twice
- * @param content digest of what it asks for: another write under the same id is a mistake of its author
- * @param stampMillis when the leader proposed it, milliseconds since 1970 by its clock
- * @param expectedRevision the configuration must still be this one; empty if it does not matter
- * @param expectedObjectRevision the object that it is about must have been changed last by this revision; empty if it does
- *     not matter
- * @param author who asked for it; empty if nobody knows, then there is no record of it
+ * @param request the unique ID that makes retries idempotent
+ * @param content a digest of the request; reusing the ID with other content is a client error
+ * @param stampMillis the time of the proposal on the leader's clock, in milliseconds since 1970
+ * @param expectedRevision the required configuration revision; empty for no precondition
+ * @param expectedObjectRevision the required revision of the target object; empty for no precondition
+ * @param author the audit information; empty if the caller is unknown, in which case no audit record is written
  * @param response returned to retries of the write; empty if only its outcome is kept
  */
 @RecordBuilder
@@ -38,7 +37,7 @@ public record Origin(
         this(request, content, stampMillis, expectedRevision, expectedObjectRevision, author, Optional.empty());
     }
 
-    /** Returns the same on a configuration that must be this one. */
+    /** Returns a copy that requires the given configuration revision. */
     public Origin expecting(long revision) {
         return withExpectedRevision(OptionalLong.of(revision));
     }

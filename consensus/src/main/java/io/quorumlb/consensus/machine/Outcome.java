@@ -1,41 +1,42 @@
 package io.quorumlb.consensus.machine;
 
-/** What became of a command. */
+/** The outcome of applying a command. */
 public sealed interface Outcome {
     /**
-     * It changed the state.
+     * The command succeeded.
      *
-     * @param id of the object that was made or changed
-     * @param revision of the configuration after it; a generation changes it only if it ends the trial of a monitor
+     * @param id the ID of the object that was created or changed
+     * @param revision the configuration revision afterwards; a generation changes it only if it ends a monitor's trial
+     *     or completes an upgrade
      */
     record Done(int id, long revision) implements Outcome {}
 
     /**
-     * It was refused and changed nothing.
+     * The command was rejected and changed nothing.
      *
-     * @param cause kind of refusal
-     * @param field what was wrong, for programs, for example {@code member.address}
-     * @param message the same for people, with value and limit
+     * @param cause the kind of rejection
+     * @param field the path of the offending field, for example {@code member.address}
+     * @param message a readable explanation with the value and the limit
      */
     record Refused(Cause cause, String field, String message) implements Outcome {}
 
-    /** Kinds of refusal. */
+    /** The kinds of rejection. */
     enum Cause {
-        /** The command itself is wrong. */
+        /** The command is invalid. */
         INVALID,
-        /** It names something that does not exist. */
+        /** The command names an object that does not exist. */
         NOT_FOUND,
-        /** It would make a name or an address exist twice. */
+        /** The command would duplicate a name or an address. */
         ALREADY_EXISTS,
-        /** Something still uses what it would remove. */
+        /** The command would remove an object that is still in use. */
         IN_USE,
-        /** It would cross a limit that guards traffic. */
+        /** The command would exceed a limit that protects traffic. */
         LIMIT,
-        /** It was made from a state that has changed since. */
+        /** The command was derived from a state that has since changed. */
         STALE,
-        /** Its author expects another configuration than the present one. */
+        /** The client's revision precondition failed. */
         CHANGED,
-        /** More such commands came than can be kept. */
+        /** The request cache is full. */
         TOO_MANY
     }
 }

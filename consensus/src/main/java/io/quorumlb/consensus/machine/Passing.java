@@ -14,17 +14,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * The log's time goes on, and what was to become of members by then becomes of them: as one change of the configuration.
- */
+/** Advances the replicated clock and fires the member timers that are due. All resulting changes form one revision. */
 final class Passing {
-    /** What is due beyond that is done when time passes again. */
+    /** The maximum number of timers per entry. The rest fire when the clock next advances. */
     private static final int DUE_MAX = 1000;
 
-    /** The first feature level at which a deletion that was refused at a drain's deadline is tried again. */
+    /** The first feature level at which a deletion that was rejected at a drain's deadline is retried. */
     private static final int AGAIN_SINCE = 1;
 
-    /** Until it is tried again: each time is a change of the configuration. */
+    /** The delay between those retries. It is long because each retry creates a revision. */
     private static final long AGAIN_MILLIS = 600_000;
 
     private Passing() {}
@@ -53,7 +51,7 @@ final class Passing {
                     .ifPresent(member -> become(now.model(), member, timers, clock, raises, deletions));
         }
         if (due.isEmpty()) {
-            // With something due they wait until time passes again: one entry is one revision at most.
+            // Upgrades expire only when no timer is due, because one entry creates at most one revision.
             ClusterState next = Pools.withoutOldUpgrades(now);
             return new Applied(next, new Outcome.Done(0, next.revision()));
         }
@@ -72,7 +70,7 @@ final class Passing {
         return new Applied(next, new Outcome.Done(0, next.revision()));
     }
 
-    /** Counts from the deadline, not from now: when time was asked to pass does not matter. */
+    /** Schedules the retry relative to the deadline, so the result does not depend on when the clock advanced. */
     private static DrainEnd again(DrainEnd end, long clock) {
         long tried = (clock - end.untilMillis()) / AGAIN_MILLIS;
         return new DrainEnd(MemberTimers.later(end.untilMillis(), (tried + 1) * AGAIN_MILLIS));
@@ -117,7 +115,7 @@ final class Passing {
                 : Optional.of(new Command.SetMemberCeiling(pool, member.name(), ceiling));
     }
 
-    /** A member that cannot be deleted now stays drained. */
+    /** Applies the edits. A member that cannot be deleted now stays drained. */
     private static ClusterState edited(ClusterState state, List<Command.Edit> raises, List<Command.Edit> deletions) {
         List<Command.Edit> all = new ArrayList<>(raises);
         all.addAll(deletions);

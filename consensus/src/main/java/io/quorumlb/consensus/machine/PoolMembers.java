@@ -19,12 +19,13 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
- * What happens to the members of a pool. The configured members are the base of a version 2 table: a deleted one stays
- * in it as retired, so that deleting after draining moves nothing, until a new one comes, there are too many, or the pool is compacted.
+ * Applies member edits. The configured members form the base of a version 2 table. A deleted member stays in the base
+ * as retired, so deleting a drained member moves no slots. Retired members leave when a member is added, when there are
+ * too many, or when the pool is compacted.
  */
 final class PoolMembers {
     /**
-     * At most one part in so many of the base's weight may be retired, but always one member: else nothing could be
+     * At most 1/4 of the base's weight may be retired. One retired member is always allowed, or nothing could be
      * deleted from a small pool.
      */
     private static final int RETIRED_PART = 4;
@@ -68,7 +69,7 @@ final class PoolMembers {
         }
     }
 
-    /** Returns true if taking the member away would build another base. */
+    /** Returns true if removing the member would change the base of the table. */
     private static boolean inBase(ClusterState state, Pool pool, Member member) {
         return pool.algorithm() != HashAlgoVersion.V1
                 && member.weight() > 0
@@ -78,9 +79,9 @@ final class PoolMembers {
     }
 
     /**
-     * Returns why no more members of a pool can be retired.
+     * Rejects deletions that would leave too much retired weight in a pool's base.
      *
-     * @param before the configuration in which those to delete are not retired
+     * @param before the configuration before the deletions
      */
     static Optional<Refused> crowded(Model before, Pool pool, List<Member> members) {
         long base = weight(members);
@@ -90,23 +91,23 @@ final class PoolMembers {
         }
         return Optional.of(Refusal.limit(
                 "member.name",
-                ("deleting member '%s' would leave retired members with weight %d of %d in the base of pool '%s', at"
+                ("deleting member '%s' would leave retired members with weight %d of %d in the base of pool '%s', but at"
                                 + " most a quarter is allowed: compact the pool first")
                         .formatted(deleted(before, retired), weight(retired), base, pool.name())));
     }
 
     /**
-     * Returns true if more members are retired than a base may hold.
+     * Returns true if a base has too many retired members.
      *
-     * @param retired how many
-     * @param retiredWeight theirs together
-     * @param weight that of the whole base
+     * @param retired the number of retired members
+     * @param retiredWeight their total weight
+     * @param weight the total weight of the base
      */
     static boolean crowded(int retired, long retiredWeight, long weight) {
         return retired > 1 && retiredWeight * RETIRED_PART > weight;
     }
 
-    /** Of many, those that were retired before are nobody's question now. */
+    /** Returns the names of the members that this change retires. */
     private static String deleted(Model before, List<Member> retired) {
         return retired.stream()
                 .filter(member -> before.members()
@@ -173,7 +174,7 @@ final class PoolMembers {
                         Refusal.notFound("member.name", "member '%s' in pool '%s'".formatted(memberName, poolName)));
     }
 
-    /** Returns why a table of these members is not defined: it names member, value and limit. */
+    /** Rejects members that define no valid table. The message names the member, the value and the limit. */
     static Optional<Refused> undefined(Pool pool, List<Member> members) {
         List<TableMember> wanted = members.stream()
                 .map(member -> new TableMember(
@@ -195,7 +196,7 @@ final class PoolMembers {
                     state,
                     Cause.LIMIT,
                     "moved_max",
-                    "compacting pool '%s' moves %d of %d slots, allowed are %d: allow more, or wait for a quiet hour"
+                    "compacting pool '%s' would move %d of %d slots, but the limit is %d: raise the limit, or compact when traffic is low"
                             .formatted(
                                     poolName,
                                     compaction.movement().moved(),

@@ -18,18 +18,24 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/** What happens to pools, but for their members and generations. */
+/** Applies pool edits. Members and generations are handled elsewhere. */
 public final class Pools {
-    /** The first feature level at which a changed monitor is tried before it empties a pool. */
+    /** The first feature level at which a changed monitor goes through a trial before it can empty a pool. */
     private static final int MONITOR_TRIED_SINCE = 1;
 
-    /** The first feature level at which the slots of all pools have a limit together. */
+    /** The first feature level at which the total slot count is limited. */
     private static final int SLOTS_LIMITED_SINCE = 1;
 
-    /** Most slots of all pools together: each is a row of every switch, and a node reads all rows back when it starts. */
+    /**
+     * The maximum total slot count of all pools. Each slot is a flow in every switch, and a node reads all flows back
+     * when it starts.
+     */
     public static final long SLOTS_MAX = 1 << 19;
 
-    /** An upgrade that the nodes do not agree on by then is given up. They need seconds, a node that is away may need minutes. */
+    /**
+     * The time after which an upgrade is abandoned unless the nodes agree. They normally need seconds, but an absent
+     * node may need minutes.
+     */
     private static final long UPGRADE_MILLIS = 600_000;
 
     private Pools() {}
@@ -43,7 +49,7 @@ public final class Pools {
                 : Edits.made(draft.add(pool.withMonitorUntried(false).withUpgrade(Optional.empty())));
     }
 
-    /** A pool that has never had a table has nothing to lose: it gets the other one at once. */
+    /** Records a pending upgrade. A pool without a generation has no traffic to protect, so it changes at once. */
     static Outcome prepareUpgrade(Draft draft, Command.PreparePoolUpgrade asked) {
         if (!SlotTable.allowsSlots(asked.slots())) {
             return Refusal.invalid("pool.slots", new TableRefusal.SlotsNotAllowed(asked.slots()).message());
@@ -67,7 +73,7 @@ public final class Pools {
             draft.resize(next);
         } else {
             long until = MemberTimers.later(before.requests().clockMillis(), UPGRADE_MILLIS);
-            // One entry is one revision, whatever else it changes.
+            // The entry creates exactly one revision, whatever else it changes.
             draft.resize(present.withUpgrade(
                     Optional.of(new PoolUpgrade(asked.algorithm(), asked.slots(), before.revision() + 1, until))));
         }
@@ -80,13 +86,13 @@ public final class Pools {
                 ? new Refused(
                         Outcome.Cause.STALE,
                         "pool.upgrade",
-                        "no upgrade of pool '%s' waits: it has algorithm %s and %d slots"
+                        "pool '%s' has no pending upgrade: it uses algorithm %s and %d slots"
                                 .formatted(
                                         name, idle.get().algorithm(), idle.get().slots()))
                 : changed(draft, name, pool -> pool.withUpgrade(Optional.empty()));
     }
 
-    /** Returns the state without the upgrades whose time is over; the same if there is none. */
+    /** Drops the pending upgrades that have expired. Returns the same state if there are none. */
     static ClusterState withoutOldUpgrades(ClusterState state) {
         long clock = state.requests().clockMillis();
         List<Pool> late = state.model().pools().values().stream()
@@ -112,7 +118,10 @@ public final class Pools {
                         .withMonitorUntried(pool.monitorUntried() || leavesUntried(draft.before(), pool, monitor)));
     }
 
-    /** Those who take traffic have passed the monitor before; what the new one makes of them nobody knows. */
+    /**
+     * Returns true if eligible members have passed only the old monitor, so their results under the new one are
+     * unknown.
+     */
     private static boolean leavesUntried(ClusterState before, Pool pool, HealthMonitor monitor) {
         return before.featureLevel() >= MONITOR_TRIED_SINCE
                 && !monitor.equals(pool.monitor())
@@ -157,7 +166,7 @@ public final class Pools {
         return Refusal.notFound("pool.name", "pool '%s'".formatted(name));
     }
 
-    /** Returns why a pool that is gone cannot be: who still needs it. */
+    /** Rejects the deletion of a pool that a listener, a linked pool or a member still uses. */
     static Optional<Refused> used(Model next, Pool gone) {
         String text = "pool '%s'".formatted(gone.name());
         Optional<Refused> served = next.listenersOf(gone.id()).stream()
@@ -171,7 +180,7 @@ public final class Pools {
                         .map(member -> Refusal.inUse(text, "member '%s'".formatted(member.name()))));
     }
 
-    /** Returns why a configuration has too many slots, if the one before had fewer. */
+    /** Rejects a configuration that exceeds the slot limit and has more slots than before. */
     static Optional<Refused> tooManySlots(ClusterState before, Model next) {
         if (before.featureLevel() < SLOTS_LIMITED_SINCE) {
             return Optional.empty();
@@ -180,12 +189,12 @@ public final class Pools {
         return slots > SLOTS_MAX && slots > slots(before.model())
                 ? Optional.of(Refusal.limit(
                         "pool.slots",
-                        "all pools together would have %d slots, those with a listener that fails open counted twice; %d is the most: choose smaller pools or delete some"
+                        "all pools together would have %d slots (pools with a fail-open listener count twice), at most %d are allowed: use fewer slots or delete pools"
                                 .formatted(slots, SLOTS_MAX)))
                 : Optional.empty();
     }
 
-    /** Returns the slots of all pools together, twice those of a pool with a listener that fails open. */
+    /** Returns the total slot count of all pools. A pool with a fail-open listener counts twice. */
     public static long slots(Model model) {
         SortedSet<Integer> twice = new TreeSet<>();
         model.listeners().values().stream()

@@ -3,7 +3,10 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.machine.Outcome.Refused;
 
-/** Refusals in the forms that all edits share. */
+/**
+ * Factories for the rejections that all edits share. Clients and other nodes match on the endings "does not exist" and
+ * "exists already", so those must not change.
+ */
 final class Refusal {
     private Refusal() {}
 
@@ -28,6 +31,6 @@ final class Refusal {
     }
 
     static Refused idsUsedUp(String kind) {
-        return invalid(kind + ".id", "all %s ids have been given".formatted(kind));
+        return invalid(kind + ".id", "all %s IDs are in use".formatted(kind));
     }
 }

@@ -4,7 +4,7 @@ import io.quorumlb.consensus.machine.ClusterState.LastIds;
 import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.model.Model;
 
-/** What becomes of a command, in the forms that all commands share. */
+/** Factories for the results that all commands share. */
 final class Reply {
     private Reply() {}
 

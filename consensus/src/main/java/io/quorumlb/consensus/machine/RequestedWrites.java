@@ -4,7 +4,7 @@ import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.model.ObjectKind;
 import java.util.Optional;
 
-/** Writes that say who they are: done once, however often they are asked, and only on the configuration they expect. */
+/** Applies client writes at most once per request ID, and only if their revision preconditions hold. */
 final class RequestedWrites {
     private static final String EXPECTED_OBJECT = "options.expected_object_revision";
 
@@ -25,7 +25,7 @@ final class RequestedWrites {
                             state,
                             Cause.INVALID,
                             "options.request_id",
-                            "request id '%s' was used for another write: an id of its own expected for each write"
+                            "request ID '%s' was already used for a different write: use a new ID for each write"
                                     .formatted(origin.request()));
         }
         if (origin.expectedRevision().isPresent() && origin.expectedRevision().getAsLong() != state.revision()) {
@@ -33,7 +33,7 @@ final class RequestedWrites {
                     state,
                     Cause.CHANGED,
                     "options.expected_revision",
-                    "the configuration is at revision %d, %d was expected: read it again and decide anew"
+                    "the configuration is at revision %d, but %d was expected: read it again and retry"
                             .formatted(
                                     state.revision(), origin.expectedRevision().getAsLong()));
         }
@@ -49,23 +49,23 @@ final class RequestedWrites {
                     state,
                     Cause.TOO_MANY,
                     "options.request_id",
-                    "%d writes were made within ten minutes, more cannot be told apart: try again in a minute"
+                    "%d writes were made within ten minutes, which is the limit for tracking request IDs: retry in a minute"
                             .formatted(Requests.COUNT_MAX));
         }
-        // What lasts for a time begins at the time of the write that asks for it.
+        // Timers start at the time of the write that sets them.
         Applied applied = StateMachine.made(state.withRequests(requests), write.command(), checkpoint);
         return applied.outcome() instanceof Outcome.Done done
                 ? new Applied(applied.state().withRequests(requests.with(origin, done)), done)
                 : new Applied(state, applied.outcome());
     }
 
-    /** Returns why the object that a write is about is not the one its author has seen. */
+    /** Rejects the write if its target object has changed since the expected revision. */
     private static Optional<Outcome.Refused> unexpected(ClusterState state, Command command, long expected) {
         Optional<Subject> subject = subject(command);
         if (subject.isEmpty()) {
             return Optional.of(Refusal.invalid(
                     EXPECTED_OBJECT,
-                    "expected_object_revision %d: only a write of one object can have it, this one has expected_revision"
+                    "expected_object_revision %d applies only to a write of one object: use expected_revision"
                             .formatted(expected)));
         }
         Optional<Long> changed = state.model()
@@ -75,15 +75,14 @@ final class RequestedWrites {
             return Optional.of(new Outcome.Refused(
                     Cause.CHANGED,
                     EXPECTED_OBJECT,
-                    "%s does not exist, it was expected as revision %d has left it"
-                            .formatted(subject.get(), expected)));
+                    "%s does not exist, but it was expected at revision %d".formatted(subject.get(), expected)));
         }
         return changed.get() == expected
                 ? Optional.empty()
                 : Optional.of(new Outcome.Refused(
                         Cause.CHANGED,
                         EXPECTED_OBJECT,
-                        "%s was last changed by revision %d, %d was expected: read it again and decide anew"
+                        "%s was last changed by revision %d, but %d was expected: read it again and retry"
                                 .formatted(subject.get(), changed.get(), expected)));
     }
 

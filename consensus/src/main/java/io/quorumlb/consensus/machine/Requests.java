@@ -7,42 +7,49 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The writes of the last minutes and their outcomes, so that one that is asked again is answered and not done again. Only what
- * was done is kept: what was refused changed nothing and may be asked again.
+ * The outcomes of recent writes by request ID, so that a retry returns the first result instead of being applied again.
+ * Only successful writes are kept; a rejected one changed nothing and may be retried.
  *
- * <p>Time is that of the log: the highest stamp of a leader so far. It never goes back, and no node's own clock is in it.
+ * <p>This record also holds the replicated clock: the highest leader timestamp so far. It never goes back and does not
+ * depend on the applying node's clock.
  *
- * @param clockMillis time of the log, milliseconds since 1970
- * @param minutes what was done, by the minute of the log's time and by id; at most {@value #COUNT_MAX} together
- * @param audit the last writes that were done, and who asked for them; these are kept however old they are
+ * @param clockMillis the replicated clock, in milliseconds since 1970
+ * @param minutes the results by minute of the replicated clock and by request ID; at most {@value #COUNT_MAX} in total
+ * @param audit the audit records, which are kept regardless of age
  */
 public record Requests(long clockMillis, SortedMap<Long, SortedMap<RequestId, Answer>> minutes, AuditTrail audit) {
-    /** Most writes that are remembered; one more is refused until the oldest minute is over. */
+    /** The maximum number of cached writes. Further writes are rejected until the oldest minute expires. */
     public static final int COUNT_MAX = 65_536;
 
     /** Size limit of all stored responses together. A write beyond it succeeds, and only its outcome is kept. */
     static final int RESPONSE_BYTES_MAX = 4 << 20;
 
-    /** The minute under way and so many before it: ten minutes at the least. */
+    /** The number of minutes kept before the current one, so a result stays for at least ten minutes. */
     private static final long MINUTES_KEPT = 10;
 
     private static final long MINUTE_MILLIS = 60_000;
 
-    /** The first feature level at which stamps far ahead are refused, and writes forgotten where time stands still. */
+    /**
+     * The first feature level at which far-future timestamps are rejected, and results are evicted while the clock is
+     * stalled.
+     */
     private static final int BOUNDED_SINCE = 1;
 
-    /** The year 2020: a clock that says less was never set, and says nothing of the next one. */
+    /** The year 2020. An earlier replicated clock was never set, so it cannot bound the next timestamp. */
     private static final long SET_MILLIS = 1_577_836_800_000L;
 
-    /** No site is left alone for so long; a clock that is wrong by more would end every hold and every drain. */
+    /**
+     * The largest accepted clock jump. No cluster is idle for this long, and a clock that is so far off would end every
+     * hold and drain.
+     */
     private static final long AHEAD_MAX_MILLIS = 10L * 365 * 24 * 3_600 * 1_000;
 
     /**
-     * What became of a write.
+     * The cached result of a write.
      *
-     * @param content digest of what it asked for
+     * @param content the digest of the request
      * @param done the outcome
-     * @param response the first response; empty if the write brought none or there was no room for it
+     * @param response the first response; empty if the write supplied none or there was no room for it
      */
     public record Answer(String content, Outcome.Done done, Optional<StoredResponse> response) {
         /** Creates a result without a stored response. */
@@ -51,22 +58,22 @@ public record Requests(long clockMillis, SortedMap<Long, SortedMap<RequestId, An
         }
     }
 
-    /** Copies the map of minutes; what belongs to one minute is shared. */
+    /** Copies the outer map. The per-minute maps are shared. */
     public Requests {
         minutes = Collections.unmodifiableSortedMap(new TreeMap<>(minutes));
     }
 
-    /** Returns the memory of a cluster that was never written to. */
+    /** Returns an empty cache. */
     public static Requests none() {
         return new Requests(0, new TreeMap<>(), AuditTrail.none());
     }
 
-    /** Returns the minute that a time of the log lies in. */
+    /** Returns the minute that contains a time on the replicated clock. */
     public static long minute(long millis) {
         return Math.floorDiv(millis, MINUTE_MILLIS);
     }
 
-    /** Returns what became of a write of the last minutes; empty if nothing was done under the id. */
+    /** Returns the result of a recent write, or empty if no write with this ID succeeded. */
     public Optional<Answer> answer(RequestId request) {
         for (SortedMap<RequestId, Answer> minute : minutes.values()) {
             Answer answer = minute.get(request);
@@ -85,21 +92,21 @@ public record Requests(long clockMillis, SortedMap<Long, SortedMap<RequestId, An
         return minutes.values().stream().mapToInt(SortedMap::size).sum();
     }
 
-    /** Returns why the time of an entry cannot be: it would be the log's from then on, and that never goes back. */
+    /** Rejects an implausibly late timestamp. The replicated clock would adopt it and could never go back. */
     Optional<Outcome.Refused> farAhead(long millis, int featureLevel) {
         return featureLevel < BOUNDED_SINCE || clockMillis < SET_MILLIS || millis - clockMillis <= AHEAD_MAX_MILLIS
                 ? Optional.empty()
                 : Optional.of(Refusal.limit(
                         "stamp_millis",
-                        "the clock of the leading node says %d ms since 1970, more than ten years after the last entry (%d): set it right"
+                        "the leader's clock reads %d ms since 1970, more than ten years after the last entry (%d): correct the leader's clock"
                                 .formatted(millis, clockMillis)));
     }
 
     /**
-     * Returns the memory with room for one more write. Where time stands still, because a leader's clock was ahead of those of
-     * all others, no minute is ever over: there the older half is forgotten.
+     * Evicts the older half of a full cache if the replicated clock is stalled. That happens after a leader whose clock
+     * was ahead of all others, and no minute would expire until they catch up.
      *
-     * @param millis when the leader proposed that write, by its clock
+     * @param millis the time of the next write on the leader's clock
      */
     Requests roomy(long millis, int featureLevel) {
         boolean stands = minute(millis) < minute(clockMillis) - MINUTES_KEPT;
@@ -121,7 +128,7 @@ public record Requests(long clockMillis, SortedMap<Long, SortedMap<RequestId, An
         return new Requests(clockMillis, kept, audit);
     }
 
-    /** Returns the memory at a later time; at an earlier one it stays as it is. */
+    /** Advances the clock and drops expired minutes. An earlier time changes nothing. */
     Requests at(long millis) {
         if (millis <= clockMillis) {
             return this;

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What happens to segments. */
+/** Applies and validates segment edits. */
 final class Segments {
     /** The first feature level at which a segment can gain or lose an address family. */
     private static final int FAMILIES_CHANGE_SINCE = 2;
@@ -61,7 +61,7 @@ final class Segments {
     private static Refused cannotBecome(Segment present, Segment wanted, String reason) {
         return Refusal.invalid(
                 "segment.prefix",
-                "segment '%s' is %s and cannot become %s: %s"
+                "segment '%s' cannot change from %s to %s: %s"
                         .formatted(wanted.name(), present.prefixes(), wanted.prefixes(), reason));
     }
 
@@ -124,7 +124,7 @@ final class Segments {
                     return new Refused(
                             Outcome.Cause.IN_USE,
                             member.key().address().family() == IpFamily.IPV4 ? "segment.prefix" : "segment.prefix6",
-                            "the %s network of segment '%s' cannot be removed, it contains %smember '%s/%s' (%s): %s first"
+                            "the %s network of segment '%s' cannot be removed because it contains %smember '%s/%s' (%s): %s first"
                                     .formatted(
                                             member.key().address().family(),
                                             after.name(),
@@ -144,7 +144,7 @@ final class Segments {
                 .findFirst()
                 .map(odd -> Refusal.invalid(
                         "segment.prefix",
-                        "network %s is loopback, link-local, multicast or reserved: a network that routers carry expected"
+                        "network %s is loopback, link-local, multicast or reserved: a routable network expected"
                                 .formatted(odd)));
     }
 
@@ -177,7 +177,7 @@ final class Segments {
                                 .formatted(segment.prefixes(), listener.vip(), listener.name())));
     }
 
-    /** Returns why a segment that is gone cannot be: the member that it holds. */
+    /** Rejects the deletion of a segment that still contains a member. */
     static Optional<Refused> used(List<Member> members, Segment gone) {
         Optional<Member> user = members.stream().findFirst();
         return user.map(member -> Refusal.inUse(

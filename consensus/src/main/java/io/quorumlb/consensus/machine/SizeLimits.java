@@ -26,7 +26,7 @@ final class SizeLimits {
                                 .formatted(count, MAX)));
     }
 
-    /** Rejects too many members in pools that follow another pool. */
+    /** Rejects too many members in linked pools. */
     static Optional<Refused> copies(ClusterState before, Model next) {
         return exceeded(before, next, SizeLimits::countCopies)
                 .map(count -> Refusal.limit(

@@ -3,9 +3,9 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.revision.Revision;
 
-/** Applies commands: every node that applies the same commands in the same order has the same state. */
+/** The deterministic state machine: nodes that apply the same commands in the same order reach the same state. */
 public final class StateMachine {
-    /** The checkpoint of a caller that never gives up. */
+    /** A checkpoint that never abandons the command. */
     static final Runnable RUN_TO_COMPLETION = () -> {};
 
     /** The field that a rejection names if its cause is a bug in this program. */
@@ -13,10 +13,10 @@ public final class StateMachine {
 
     private StateMachine() {}
 
-    /** The first feature level at which the state knows what its configuration was. */
+    /** The first feature level at which the state keeps a revision history. */
     private static final int REVISIONS_SINCE = 1;
 
-    /** Returns the state after the command and what became of it; a refused command leaves the state as it was. */
+    /** Applies a command and returns the next state and the outcome. A rejected command leaves the state unchanged. */
     public static Applied apply(ClusterState state, Command command) {
         return apply(state, command, RUN_TO_COMPLETION);
     }
@@ -68,7 +68,7 @@ public final class StateMachine {
                 write == before.requests().audit().last() ? 0 : write);
     }
 
-    /** Returns what becomes of a command, also of one that a write with an origin asks for. */
+    /** Applies a command without recording its revision. Also called for the command inside a client's write. */
     static Applied made(ClusterState state, Command command, Runnable checkpoint) {
         return switch (command) {
             case Command.Edit edit -> Edits.apply(state, edit);
@@ -95,14 +95,14 @@ public final class StateMachine {
         };
     }
 
-    /** Nodes may have forgotten how to do without what a level brought: there is no way back. */
+    /** The level never falls, because the state may already use features of the current one. */
     private static Applied raise(ClusterState state, int level) {
         return level < state.featureLevel()
                 ? Reply.refused(
                         state,
                         Cause.STALE,
                         "feature_level",
-                        "the cluster is at feature level %d: it does not go back to %d"
+                        "the cluster is at feature level %d and cannot go back to %d"
                                 .formatted(state.featureLevel(), level))
                 : new Applied(state.withFeatureLevel(level), new Outcome.Done(0, state.revision()));
     }

@@ -4,10 +4,9 @@ import io.quorumlb.consensus.machine.Outcome.Refused;
 import io.quorumlb.consensus.model.ObjectKind;
 
 /**
- * The object that a part of a batch is about.
+ * A reference to the object that an edit targets.
  *
- * @param kind what it is
- * @param name that tells it from others of the kind: {@code web/be1}
+ * @param name the object's name; for a member, qualified by its pool: {@code web/be1}
  */
 record Subject(ObjectKind kind, String name) {
     static Subject of(Command.Edit edit) {
@@ -60,19 +59,19 @@ record Subject(ObjectKind kind, String name) {
         return new Subject(ObjectKind.LOAD_BALANCER, name);
     }
 
-    /** Returns the name of the pool of a member. */
+    /** Returns a member's pool name. */
     String pool() {
         return name.substring(0, Math.max(0, name.indexOf('/')));
     }
 
-    /** Returns a refusal that says which object it is about: {@code members[web/be1].address}. */
+    /** Returns the rejection with this object in its field path and message: {@code members[web/be1].address}. */
     Refused names(Refused refused) {
         String field = refused.field().substring(refused.field().indexOf('.') + 1);
         return new Refused(
                 refused.cause(), "%s.%s".formatted(this, field), "%s: %s".formatted(this, refused.message()));
     }
 
-    /** Returns for example {@code members[web/be1]}. */
+    /** Returns the reference as a path, for example {@code members[web/be1]}. */
     @Override
     public String toString() {
         return "%s[%s]".formatted(kind.plural(), name);

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
-/** What operators ask of members for a time, or by a time. */
+/** Applies the commands that set member timers: holds, drain deadlines and ramps. */
 final class TimedMembers {
     private TimedMembers() {}
 
@@ -46,7 +46,7 @@ final class TimedMembers {
                 member -> changed(state, member, state.timers().of(member.id()).withHold(Optional.empty())));
     }
 
-    /** Drains at once; what ends an earlier drain is forgotten. */
+    /** Drains a member at once and replaces any earlier deadline. */
     static Applied drain(ClusterState state, Command.DrainMember drain) {
         Optional<Refused> wrong = drain.deleteAfterMillis().isEmpty()
                 ? Optional.empty()
@@ -72,7 +72,7 @@ final class TimedMembers {
                         new DrainEnd(MemberTimers.later(state.requests().clockMillis(), afterMillis.getAsLong())));
     }
 
-    /** Enables a member and raises its ceiling step by step from a part of its weight. */
+    /** Enables a member and raises its ceiling in steps, starting from a fraction of its weight. */
     static Applied ramp(ClusterState state, Command.RampMember ramp) {
         Optional<Refused> wrong = unfit(ramp.lengthMillis(), ramp.steps());
         if (wrong.isPresent()) {
@@ -84,7 +84,7 @@ final class TimedMembers {
                         state,
                         Refusal.invalid(
                                 "ramp_millis",
-                                "member '%s' has weight %d: there is nothing between 0 and 1 to ramp over, give the members of the pool larger weights"
+                                "member '%s' has weight %d, which is too small to ramp: give the pool's members larger weights"
                                         .formatted(member.name(), member.weight())));
             }
             var begun = new Ramp(state.requests().clockMillis(), ramp.lengthMillis(), ramp.steps(), 0, 0);
@@ -97,7 +97,7 @@ final class TimedMembers {
         });
     }
 
-    /** Gives a member a larger weight and raises its ceiling step by step from where it is. */
+    /** Raises a member's weight, then raises its ceiling in steps from the current value. */
     static Applied rampWeight(ClusterState state, Command.RampWeight ramp) {
         Optional<Refused> wrong = unfit(ramp.lengthMillis(), ramp.steps())
                 .or(() -> outside("weight", ramp.weight(), 0, TableMember.WEIGHT_MAX));
@@ -124,19 +124,19 @@ final class TimedMembers {
         if (member.admin() != AdminState.ENABLED) {
             return Optional.of(Refusal.limit(
                     "ramp_millis",
-                    "member '%s' is drained: set its weight without a ramp, then enable it with one"
+                    "member '%s' is drained: set its weight without a ramp, then enable it with a ramp"
                             .formatted(member.name())));
         }
         if (weight < member.ceiling()) {
             return Optional.of(Refusal.invalid(
                     "ramp_millis",
-                    "weight %d is less than the %d that member '%s' may take now: only a rise is ramped, set a smaller weight without ramp_millis"
+                    "weight %d is below the current ceiling %d of member '%s': only an increase can be ramped, so omit ramp_millis"
                             .formatted(weight, member.ceiling(), member.name())));
         }
         return weight - member.ceiling() < 2
                 ? Optional.of(Refusal.invalid(
                         "ramp_millis",
-                        "member '%s' may take %d now: there is nothing between that and weight %d to ramp over"
+                        "member '%s' has ceiling %d: the step to weight %d is too small to ramp"
                                 .formatted(member.name(), member.ceiling(), weight)))
                 : Optional.empty();
     }
@@ -146,7 +146,7 @@ final class TimedMembers {
                 .or(() -> outside("ramp_steps", steps, 1, Ramp.STEPS_MAX));
     }
 
-    /** Returns the timers on top of an edit, as one change. */
+    /** Changes a member's timers after an edit, so that both form one revision. */
     private static Applied then(
             ClusterState before, Applied edited, Member member, Function<MemberTimers, MemberTimers> change) {
         if (!(edited.outcome() instanceof Outcome.Done)) {
@@ -174,7 +174,7 @@ final class TimedMembers {
                 : Optional.of(Refusal.invalid(field, "%s %d is outside %d..%d".formatted(field, value, min, max)));
     }
 
-    /** Refuses what a member of a pool that follows another one can be asked there only. */
+    /** Applies the change, unless the member belongs to a linked pool. */
     private static Applied withOwnMember(
             ClusterState state, String poolName, String memberName, String verb, Function<Member, Applied> change) {
         return state.model()

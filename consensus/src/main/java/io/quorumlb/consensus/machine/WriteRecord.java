@@ -3,12 +3,12 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.model.RequestId;
 
 /**
- * A write that was done, and who asked for it.
+ * The audit record of a successful write.
  *
- * @param sequence number of the record, one more than that of the record before it
- * @param millis when, by the time of the log; milliseconds since 1970
- * @param author who asked for it
- * @param request its id
- * @param revision of the configuration after it
+ * @param sequence the record number, without gaps
+ * @param millis the time on the replicated clock, in milliseconds since 1970
+ * @param author the caller and the call
+ * @param request the request ID
+ * @param revision the configuration revision after the write
  */
 public record WriteRecord(long sequence, long millis, Authorship author, RequestId request, long revision) {}

@@ -1,4 +1,4 @@
-/** The replicated state and how a command changes it. Pure. */
+/** The replicated state and the state machine that applies commands to it. Pure. */
 @NullMarked
 package io.quorumlb.consensus.machine;
 

@@ -2,13 +2,13 @@ package io.quorumlb.consensus.manifest;
 
 import io.quorumlb.consensus.machine.Command;
 
-/** What an edit changes of an object: two edits of different aspects do not get into each other's way. */
+/** The part of an object that an edit changes. Edits of different aspects do not conflict. */
 enum Aspect {
     EXISTENCE("existence"),
     GATEWAYS("gateways"),
     MONITOR("health monitor"),
     GUARDS("guards"),
-    TABLE("algorithm or number of slots"),
+    TABLE("algorithm or slot count"),
     MIN_ELIGIBLE("min-eligible"),
     FOLLOW("followed pool"),
     ADMIN("administrative state"),
@@ -51,7 +51,7 @@ enum Aspect {
         };
     }
 
-    /** Returns what people call it. */
+    /** Returns the name used in messages. */
     @Override
     public String toString() {
         return word;

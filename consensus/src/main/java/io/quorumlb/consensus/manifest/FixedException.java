@@ -3,7 +3,7 @@ package io.quorumlb.consensus.manifest;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.Outcome.Cause;
 
-/** Ends the search for changes: something is asked for that nothing can change. Never leaves the package. */
+/** Aborts a diff because the manifest changes an immutable field. It never leaves this package. */
 final class FixedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

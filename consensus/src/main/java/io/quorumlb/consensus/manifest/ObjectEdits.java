@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * How an object that exists becomes another of the same name. Each edit says what it makes of the object, and at the end it must be
- * the wanted one: a field that nobody thought of is an error here, never a change that is lost.
+ * Computes the edits that turn an existing object into the desired one. Each edit is also applied to a working copy,
+ * which must end up equal to the desired object, so a forgotten field fails loudly instead of losing a change.
  *
- * @param <T> kind of the object
+ * @param <T> the object type
  */
 final class ObjectEdits<T> {
     private final List<Command.Edit> edits = new ArrayList<>();
@@ -29,7 +29,7 @@ final class ObjectEdits<T> {
         reached = before;
     }
 
-    /** Adds the edit if what it makes of the object is another one. */
+    /** Adds the edit if it changes the working copy. */
     private ObjectEdits<T> edit(UnaryOperator<T> change, Command.Edit edit) {
         T next = change.apply(reached);
         if (!next.equals(reached)) {
@@ -41,7 +41,7 @@ final class ObjectEdits<T> {
 
     private List<Command.Edit> reaching(T wanted) {
         if (!reached.equals(wanted)) {
-            throw new IllegalStateException("no edit makes %s of %s".formatted(wanted, reached));
+            throw new IllegalStateException("no edit produces %s from %s".formatted(wanted, reached));
         }
         return List.copyOf(edits);
     }
@@ -51,7 +51,7 @@ final class ObjectEdits<T> {
         if (before.isRenumberedBy(after)) {
             throw new FixedException(
                     "segments[%s].prefix".formatted(name),
-                    "segments[%s]: its network is %s and cannot become %s: create another segment, move the members, delete this one"
+                    "segments[%s]: the network cannot change from %s to %s: create another segment, move the members, then delete this one"
                             .formatted(name, before.prefixes(), after.prefixes()));
         }
         return new ObjectEdits<>(before)
@@ -102,7 +102,7 @@ final class ObjectEdits<T> {
     private static FixedException fixedMember(String name, String field, Object before, Object after) {
         return new FixedException(
                 "members[%s].%s".formatted(name, field),
-                "members[%s]: %s is %s and cannot become %s: create another member, then delete this one"
+                "members[%s]: %s cannot change from %s to %s: create another member, then delete this one"
                         .formatted(name, field, before, after));
     }
 
@@ -111,7 +111,7 @@ final class ObjectEdits<T> {
         if (!before.vips().equals(after.vips())) {
             throw new FixedException(
                     "load_balancers[%s].vip".formatted(name),
-                    "load_balancers[%s]: its VIPs are %s and cannot become %s: create another load balancer, lead its listeners there, delete this one"
+                    "load_balancers[%s]: the VIPs cannot change from %s to %s: create another load balancer, move the listeners to it, then delete this one"
                             .formatted(name, before.addresses(), after.addresses()));
         }
         return new ObjectEdits<>(before)

@@ -23,14 +23,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Objects as somebody wants them, without ids: what refers to another object names it. What a pool's operators ask for in
- * passing is no part of it: overrides of guards and ceilings of members.
+ * A desired configuration without IDs, in which objects refer to each other by name. Transient settings, namely guard
+ * overrides and member ceilings, are not part of it.
  *
- * @param segments by name
- * @param pools by name
- * @param members by pool and name
- * @param listeners by name
- * @param loadBalancers by name
+ * @param segments sorted by name
+ * @param pools sorted by name
+ * @param members sorted by pool and name
+ * @param listeners sorted by name
+ * @param loadBalancers sorted by name
  */
 public record Site(
         List<Segment> segments,
@@ -39,9 +39,9 @@ public record Site(
         List<CreateListener> listeners,
         List<LoadBalancer> loadBalancers) {
     /**
-     * Sorts the objects and takes ids and what is in passing away.
+     * Sorts the objects and strips IDs and transient settings.
      *
-     * @throws IllegalArgumentException naming an object that is there twice
+     * @throws IllegalArgumentException naming a duplicate object
      */
     public Site {
         segments = byName("segments", segments, Segment::name, Site::lasting);
@@ -51,18 +51,18 @@ public record Site(
         loadBalancers = byName("load_balancers", loadBalancers, LoadBalancer::name, Site::lasting);
     }
 
-    /** Makes a site all of whose listeners stand alone. */
+    /** Creates a manifest without load balancers. */
     public Site(List<Segment> segments, List<Pool> pools, List<CreateMember> members, List<CreateListener> listeners) {
         this(segments, pools, members, listeners, List.of());
     }
 
-    /** Returns what operators have asked for: of a pool that follows another one no members. */
+    /** Returns the manifest of a model, omitting the copied members of linked pools. */
     public static Site of(Model model) {
         Site all = withCopies(model);
         return all.without(all.copied());
     }
 
-    /** Returns the pools whose members are those of another one. */
+    /** Returns the names of the linked pools. */
     SortedSet<String> copied() {
         return pools.stream()
                 .filter(pool -> pool.follow().isPresent())
@@ -70,7 +70,7 @@ public record Site(
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the same without the members of some pools. */
+    /** Returns a copy without the members of the given pools. */
     Site without(SortedSet<String> membersOf) {
         return membersOf.isEmpty()
                 ? this
@@ -84,7 +84,7 @@ public record Site(
                         loadBalancers);
     }
 
-    /** Returns all configured objects but the retired members. */
+    /** Returns all objects of a model, including the members of linked pools but not retired members. */
     public static Site withCopies(Model model) {
         return new Site(
                 List.copyOf(model.segments().values()),
@@ -99,7 +99,7 @@ public record Site(
                 List.copyOf(model.loadBalancers().values()));
     }
 
-    /** Returns the objects that a selector chooses by their labels. */
+    /** Returns the objects whose labels match the selector. */
     public Site chosenBy(LabelSelector selector) {
         if (selector.equals(LabelSelector.ALL)) {
             return this;
@@ -118,7 +118,7 @@ public record Site(
                 .toList();
     }
 
-    /** Returns one configured object alone; no object if there is none with the name. */
+    /** Returns a manifest with only the named object, or an empty one if the object does not exist. */
     static Site of(Model model, ObjectKind kind, String name) {
         return model.object(kind, name)
                 .map(object -> switch (object) {
@@ -152,13 +152,13 @@ public record Site(
         for (T object : objects) {
             if (sorted.putIfAbsent(name.apply(object), lasting.apply(object)) != null) {
                 throw new IllegalArgumentException(
-                        "site.%s: '%s' is there twice, once expected".formatted(kind, name.apply(object)));
+                        "site.%s: '%s' is defined twice".formatted(kind, name.apply(object)));
             }
         }
         return List.copyOf(sorted.values());
     }
 
-    /** Returns the name that tells a member from all others. */
+    /** Returns the member's name, qualified by its pool. */
     static String name(CreateMember wanted) {
         return wanted.pool() + "/" + wanted.member().name();
     }
@@ -175,7 +175,7 @@ public record Site(
         return owner.withId(0).withMeta(owner.meta().at(0));
     }
 
-    /** What was asked for last is what is wanted, whether it is in use yet or not. */
+    /** A pending upgrade counts as the desired algorithm and slot count. */
     private static Pool lasting(Pool pool) {
         return new Pool(
                 0,

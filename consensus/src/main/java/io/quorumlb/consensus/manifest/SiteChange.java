@@ -5,15 +5,14 @@ import io.quorumlb.consensus.model.ObjectKind;
 import java.util.List;
 
 /**
- * What becomes of one object.
+ * The planned change to one object.
  *
- * @param kind what it is
- * @param name that tells it from others of its kind; of a member with its pool's: {@code web/be1}
- * @param verb what is done with it
- * @param edits how it is done
+ * @param name the object's name; for a member, qualified by its pool: {@code web/be1}
+ * @param verb the type of change
+ * @param edits the edits that perform it
  */
 public record SiteChange(ObjectKind kind, String name, Verb verb, List<Command.Edit> edits) {
-    /** What is done with an object. */
+    /** The type of change. */
     public enum Verb {
         CREATE,
         SET,

@@ -23,13 +23,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Finds what has to change until a configuration is what a site asks for. Objects are known by their names; the order in
- * which the site has them does not matter.
+ * Computes the changes that bring the configuration in line with a manifest. Objects are matched by name, and their
+ * order in the manifest does not matter.
  */
 public final class SiteDiff {
     private final Site wanted;
     private final Site present;
-    /** What goes if the wanted site does not have it. */
+    /** The objects to delete if the manifest omits them. */
     private final Site owned;
 
     private SiteDiff(Site wanted, Site present, Site owned) {
@@ -40,9 +40,9 @@ public final class SiteDiff {
     }
 
     /**
-     * Returns the pools that have the members of another one when all is done: nobody creates or deletes these one by one.
+     * Returns the pools that are linked after the changes. Their members are never created or deleted individually.
      *
-     * @throws FixedException if the wanted site has such a member
+     * @throws FixedException if the manifest lists a member of such a pool
      */
     private static SortedSet<String> copied(Site wanted, Site present) {
         SortedSet<String> copied = present.copied();
@@ -54,7 +54,7 @@ public final class SiteDiff {
                 .ifPresent(member -> {
                     throw new FixedException(
                             "members[%s].pool".formatted(Site.name(member)),
-                            "members[%s]: pool '%s' follows '%s', and has its members as they are there: this is for %s/%s to say"
+                            "members[%s]: pool '%s' follows '%s' and mirrors its members: define %s/%s instead"
                                     .formatted(
                                             Site.name(member),
                                             member.pool(),
@@ -74,16 +74,16 @@ public final class SiteDiff {
                 .orElse("");
     }
 
-    /** What becomes of objects that the site does not have. */
+    /** The treatment of existing objects that the manifest omits. */
     public enum Absent {
         KEPT,
         DELETED
     }
 
     /**
-     * Returns what has to change for a site that has part of the objects.
+     * Returns the plan for a manifest that may cover only some of the objects.
      *
-     * @param owned which objects are absent if the site does not have them
+     * @param owned selects the objects that count as absent if the manifest omits them
      */
     public static SitePlan between(Site wanted, Model present, Absent absent, LabelSelector owned) {
         Site all = Site.withCopies(present);
@@ -103,8 +103,8 @@ public final class SiteDiff {
     }
 
     /**
-     * Returns why a site cannot give a pool another table: that moves most of its slots, and some of it breaks connections. There is a
-     * command that says so beforehand.
+     * Rejects a change of a pool's algorithm or slot count. It moves most slots and can break connections, so it has
+     * its own command with a preview.
      */
     private static Optional<Outcome.Refused> anotherTable(Site wanted, Site present) {
         SortedMap<String, Pool> known = index(present.pools(), Pool::name);
@@ -127,22 +127,22 @@ public final class SiteDiff {
         return new Outcome.Refused(
                 Outcome.Cause.INVALID,
                 "pools[%s].%s".formatted(pool.name(), field),
-                "pools[%s]: %s is %s and cannot become %s by a site: 'lbctl pool upgrade %s %s --plan' shows what that moves, without --plan it is done"
+                "pools[%s]: a manifest cannot change %s from %s to %s: preview the change with 'lbctl pool upgrade %s %s --plan', then run it without --plan"
                         .formatted(pool.name(), field, before, after, pool.name(), option));
     }
 
     /**
-     * Returns what makes one site of another.
+     * Returns the changes that turn the current manifest into the desired one.
      *
-     * @throws FixedException if nothing does
+     * @throws FixedException if an immutable field differs
      */
     static List<SiteChange> changes(Site wanted, Site present) {
         return new SiteDiff(wanted, present, present).changes();
     }
 
     /**
-     * What goes, goes first, so that a pool all of whose members are replaced gets a new base; but what others stand on comes
-     * before them and goes after them.
+     * Orders the changes. Listeners and members are deleted first, so that a pool whose members are all replaced gets a
+     * new base. Dependencies are created before their dependents and deleted after them.
      */
     private List<SiteChange> changes() {
         List<SiteChange> changes = new ArrayList<>();

@@ -4,12 +4,12 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
 import java.util.List;
 
-/** How a configuration becomes what a site asks for. */
+/** The result of comparing a manifest with the configuration. */
 public sealed interface SitePlan {
     /**
-     * It can.
+     * The manifest can be applied.
      *
-     * @param changes in the order in which they are made; none if it is so already
+     * @param changes in execution order; empty if the configuration already matches
      */
     record Changes(List<SiteChange> changes) implements SitePlan {
         /** Copies the list. */
@@ -17,13 +17,13 @@ public sealed interface SitePlan {
             changes = List.copyOf(changes);
         }
 
-        /** Returns all changes as one. */
+        /** Returns all changes as one batch. */
         public Command.Batch batch() {
             return new Command.Batch(
                     changes.stream().flatMap(change -> change.edits().stream()).toList());
         }
     }
 
-    /** It asks for something that nothing can change. */
+    /** The manifest changes an immutable field. */
     record Fixed(Outcome.Refused refused) implements SitePlan {}
 }

@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Takes back what an operator has asked of one member by time: a hold, its end, the deadline of a drain. What is left of the time
- * then is left of it now.
+ * Plans the undo of a revision that set or released one member's hold, or set its drain deadline. A restored timer
+ * keeps its original end time.
  */
 final class TimersBack {
     private final ClusterState state;
@@ -34,9 +34,9 @@ final class TimersBack {
     }
 
     /**
-     * Returns how that is taken back; empty if the revision has asked nothing by time, or edits alone take it back.
+     * Returns the plan, or empty if the revision set no timer or the edits alone revert it.
      *
-     * @param edits what is to change besides
+     * @param edits the other edits of the undo
      */
     Optional<UndoPlan> plan(List<Command.Edit> edits) {
         SortedSet<Integer> members =
@@ -83,7 +83,10 @@ final class TimersBack {
         return Optional.empty();
     }
 
-    /** Returns the command if what was asked still stands, and none if it is as it was before or over. */
+    /**
+     * Returns the inverse command if the timer is unchanged since the revision, or a no-op if it has been restored or
+     * has expired.
+     */
     private UndoPlan plan(int member, Function<MemberTimers, Optional<?>> part, String name, Command back) {
         Optional<?> was = part.apply(timers(revision.number() - 1, member));
         Optional<?> left = part.apply(timers(revision.number(), member));
@@ -101,10 +104,10 @@ final class TimersBack {
             later = next.equals(one) ? later : then.revision();
             one = next;
         }
-        return new UndoPlan.Blocked(List.of(new UndoPlan.Obstacle(name + " was changed since", later)));
+        return new UndoPlan.Blocked(List.of(new UndoPlan.Obstacle(name + " has changed since", later)));
     }
 
-    /** Returns true if the member is to be drained after the edits, and nothing else is to change. */
+    /** Returns true if the edits leave the member drained and change nothing else. */
     private static boolean drained(Member member, List<Command.Edit> edits) {
         return edits.isEmpty()
                 ? member.admin() == AdminState.DRAINED

@@ -3,19 +3,19 @@ package io.quorumlb.consensus.manifest;
 import io.quorumlb.consensus.machine.Command;
 import java.util.List;
 
-/** How one revision of the configuration is taken back. */
+/** The plan for reverting one configuration revision. */
 public sealed interface UndoPlan {
     /**
-     * It can be, as far as what was changed since is concerned.
+     * No later change conflicts with the undo.
      *
-     * @param command what does it; a batch without parts if all is as it was before already
+     * @param command the command that reverts the revision; an empty batch if it is already reverted
      */
     record Possible(Command command) implements UndoPlan {}
 
     /**
-     * It cannot be as things are.
+     * The revision cannot be reverted in the current state.
      *
-     * @param obstacles why, one at least
+     * @param obstacles the reasons, at least one
      */
     record Blocked(List<Obstacle> obstacles) implements UndoPlan {
         /** Copies the list. */
@@ -24,14 +24,14 @@ public sealed interface UndoPlan {
         }
     }
 
-    /** The revision is older than what is kept, or there was none with the number. */
+    /** The revision is no longer retained or never existed. */
     record Unknown() implements UndoPlan {}
 
     /**
-     * What stands against it.
+     * A reason that blocks the undo.
      *
-     * @param reason for people
-     * @param revision the later one that has changed what would have to change back; 0 if it is something else
+     * @param reason a readable explanation
+     * @param revision the later revision that changed the same field; 0 if the cause is something else
      */
     record Obstacle(String reason, long revision) {}
 }

@@ -23,8 +23,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Finds what takes one revision back: what it has changed becomes what it was, all else stays as it is now. What somebody has
- * changed since is never overwritten: that is an obstacle.
+ * Plans the undo of one revision as a three-way merge: the fields that it changed get their previous values, and
+ * everything else stays as it is now. A later change to the same field is never overwritten; it is reported as a
+ * conflict.
  */
 public final class Undoing {
     private final ClusterState state;
@@ -45,7 +46,7 @@ public final class Undoing {
         this.now = state.model();
     }
 
-    /** Returns how a revision is taken back; whether what follows is allowed is for the state machine to say. */
+    /** Returns the plan for reverting a revision. The state machine still validates the resulting command. */
     public static UndoPlan of(ClusterState state, long revision) {
         return state.revisions()
                 .revision(revision)
@@ -94,13 +95,13 @@ public final class Undoing {
     private String nothing() {
         return switch (revision.cause()) {
             case WRITE ->
-                "no field of an object was changed by it; what is for one generation only, as an override of guards or"
-                        + " a compaction, is not taken back";
-            case TIME -> "something was over by then, and that stays so";
-            case TRIAL -> "a new health monitor was tried, and that stays so";
+                "it changed no object field; an action that affects only one generation, such as a guard override or"
+                        + " a compaction, cannot be reverted";
+            case TIME -> "a timer expired, which cannot be reverted";
+            case TRIAL -> "a new health monitor passed its trial, which cannot be reverted";
             case UPGRADE ->
-                "a pool got the algorithm or number of slots that an earlier revision had asked for: take that one"
-                        + " back";
+                "a pool switched to the algorithm or slot count that an earlier revision requested: revert that"
+                        + " revision instead";
         };
     }
 
@@ -108,7 +109,7 @@ public final class Undoing {
         return kind + " " + name;
     }
 
-    /** Returns the objects that somebody has changed since, by kind and name. */
+    /** Returns the objects that changed after the revision, by kind and name. */
     private SortedSet<String> touched() {
         SortedSet<String> names = new TreeSet<>();
         touched(ObjectKind.SEGMENT, after.segments(), now.segments(), names);
@@ -135,7 +136,7 @@ public final class Undoing {
         return model.pools().find(member.poolId()).map(Pool::name).orElse("") + "/" + member.name();
     }
 
-    /** Takes in what is left to do of a change whose object is not as the revision has left it. */
+    /** Merges the inverse change for an object that was modified after the revision. */
     private void merge(SiteChange change) {
         Site was = Site.of(before, change.kind(), change.name());
         Site left = Site.of(after, change.kind(), change.name());
@@ -163,7 +164,7 @@ public final class Undoing {
         }
     }
 
-    /** A pool that follows another one again loses what its members were asked for meanwhile. */
+    /** Relinking a pool would discard later changes to its members, so those are conflicts. */
     private void followed(SortedSet<String> touched) {
         for (Command.Edit edit : edits) {
             if (edit instanceof Command.SetPoolFollow(String pool, var follow) && follow.isPresent()) {
@@ -178,7 +179,7 @@ public final class Undoing {
         }
     }
 
-    /** Returns true if a pool has the members of another one after the edits. */
+    /** Returns true if the pool is linked after the edits. */
     private boolean follows(String pool) {
         boolean follows = now.pool(pool).flatMap(Pool::follow).isPresent();
         for (Command.Edit edit : edits) {
@@ -188,14 +189,16 @@ public final class Undoing {
                 case Command.SetPoolFollow(String name, var follow)
                 when name.equals(pool) -> follows = follow.isPresent();
                 default -> {
-                    // No other one changes that.
+                    // No other edit changes the link.
                 }
             }
         }
         return follows;
     }
 
-    /** Returns in what two objects of one name differ; in their existence if one cannot become the other. */
+    /**
+     * Returns the aspects in which two versions of an object differ, or its existence if an immutable field differs.
+     */
     private static SortedSet<Aspect> aspects(Site from, Site to) {
         SortedSet<Aspect> aspects = new TreeSet<>();
         try {
@@ -217,18 +220,18 @@ public final class Undoing {
         boolean wasThere = after.object(kind, name).isPresent();
         String what;
         if (gone) {
-            what = object + " was deleted since";
+            what = object + " has been deleted since";
         } else if (!wasThere) {
-            what = "there is another %s since".formatted(object);
+            what = "another %s has been created since".formatted(object);
         } else if (aspect == Aspect.EXISTENCE) {
-            what = object + " was changed since";
+            what = object + " has changed since";
         } else {
-            what = "%s of %s was changed since".formatted(aspect, object);
+            what = "%s of %s has changed since".formatted(aspect, object);
         }
         obstacles.add(new Obstacle(what, later));
     }
 
-    /** Returns the last revision that changed an object in such aspects; 0 if none did. */
+    /** Returns the last revision that changed the given aspects of an object, or 0 if none did. */
     private long last(ObjectKind kind, String name, Predicate<SortedSet<Aspect>> wanted) {
         long found = 0;
         Site one = Site.of(after, kind, name);
@@ -242,7 +245,7 @@ public final class Undoing {
         return found;
     }
 
-    /** A site says nothing of ceilings. */
+    /** Reverts member ceilings, which manifests do not cover. */
     private void ceilings() {
         SortedMap<String, Aspect> done = new TreeMap<>();
         edits.forEach(edit -> {
@@ -251,7 +254,7 @@ public final class Undoing {
                 case Command.SetMemberWeight(String pool, String member, int _) ->
                     done.put(pool + "/" + member, Aspect.WEIGHT);
                 default -> {
-                    // No other one touches a ceiling.
+                    // No other edit changes a ceiling.
                 }
             }
         });
@@ -279,21 +282,21 @@ public final class Undoing {
         }
         boolean weighed = left.get().weight() != old.weight();
         if (done.isEmpty() && (weighed || left.get().ceiling() == old.ceiling())) {
-            // Nothing to do, or what is in the way of the weight is said already.
+            // There is nothing to revert, or the weight conflict is already reported.
             return;
         }
         boolean untouched = is.get().ceiling() == left.get().ceiling();
         long later = untouched ? 0 : asked(id);
         if (later != 0 && is.get().ceiling() != old.ceiling()) {
             obstacles.add(new Obstacle(
-                    "%s of member %s was changed since".formatted(Aspect.CEILING, name(before, old)), later));
+                    "%s of member %s has changed since".formatted(Aspect.CEILING, name(before, old)), later));
         } else if (done.isPresent() ? !whole : is.get().ceiling() != old.ceiling()) {
             int weight = done.isPresent() ? old.weight() : is.get().weight();
             edits.add(new Command.SetMemberCeiling(pool, old.name(), Math.min(old.ceiling(), weight)));
         }
     }
 
-    /** Returns the last revision in which somebody has set a member's ceiling; steps of a ramp are nobody's word. */
+    /** Returns the last revision in which a client set the member's ceiling. Ramp steps do not count. */
     private long asked(int id) {
         long found = 0;
         Optional<Integer> one = ceiling(after, id);

@@ -1,4 +1,4 @@
-/** Sets of objects as somebody wants them, and what has to change until they are so. Pure. */
+/** Manifests (desired configurations), their diff against the current configuration, and undo planning. Pure. */
 @NullMarked
 package io.quorumlb.consensus.manifest;
 

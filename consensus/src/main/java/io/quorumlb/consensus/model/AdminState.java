@@ -1,14 +1,14 @@
 package io.quorumlb.consensus.model;
 
-/** What an operator wants of a member. */
+/** The administrative state of a member, set by an operator. */
 public enum AdminState {
-    /** Takes traffic while it is healthy. */
+    /** Receives traffic while it is healthy. */
     ENABLED,
-    /** Takes no new traffic, however healthy. */
+    /** Receives no new traffic, even if it is healthy. */
     DRAINED,
     /**
-     * Deleted, but still in the base of the pool's table, so that its going moves no slot of the others; it is shown to
-     * nobody and goes with the pool's compaction.
+     * Deleted, but still in the base of the pool's table so that the deletion moves no other member's slots. A retired
+     * member is hidden from the API and is removed when the pool is compacted.
      */
     RETIRED
 }

@@ -1,9 +1,9 @@
 package io.quorumlb.consensus.model;
 
-/** What keeps a flow with its member. */
+/** The mechanism that keeps a flow on its member. */
 public enum Affinity {
-    /** Its slot, and while the slot changes hands the switch's memory. */
+    /** The slot table, plus conntrack while the slot moves to another member. */
     SLOT,
-    /** The switch's memory at all times. */
+    /** Conntrack at all times. */
     REMEMBERED
 }

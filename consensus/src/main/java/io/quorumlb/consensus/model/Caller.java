@@ -3,20 +3,20 @@ package io.quorumlb.consensus.model;
 import io.quorumlb.net.PlainText;
 
 /**
- * Who makes a call.
+ * The identity and role of an API client.
  *
  * @param name 1..64 letters, digits, spaces and {@code . _ @ : + = / - # , ( ) '}
- * @param role what it may do
- * @param address where the call came from, for people; at most 64 printable ASCII characters
+ * @param role determines the calls that the client may make
+ * @param address the source of the call, for display; at most 64 printable ASCII characters
  */
 public record Caller(String name, Role role, String address) {
-    /** Most characters of a name. */
+    /** Maximum name length in characters. */
     public static final int NAME_MAX = 64;
 
     private static final int ADDRESS_MAX = 64;
     private static final String MARKS = " ._@:+=/-#,()'";
 
-    /** Checks the forms. */
+    /** Validates the name and the address. */
     public Caller {
         if (name.isBlank()
                 || name.length() > NAME_MAX

@@ -3,12 +3,11 @@ package io.quorumlb.consensus.model;
 import io.quorumlb.net.IpAddress;
 
 /**
- * A node of the cluster, as it is committed.
+ * A node in the committed cluster membership.
  *
- * @param id which
- * @param address by which the others reach it
+ * @param address the address at which the other nodes reach it
  * @param role whether it votes
- * @param disk tells the folder of its log from any other that it may come with; empty until the cluster has seen one
+ * @param disk the ID of its data directory; empty until the cluster has seen one
  * @param enrollment identifies the {@code node add} or {@code node replace} that admitted it
  */
 public record ClusterNode(NodeId id, IpAddress address, VotingRole role, String disk, Enrollment enrollment) {
@@ -17,12 +16,12 @@ public record ClusterNode(NodeId id, IpAddress address, VotingRole role, String 
         this(id, address, role, disk, Enrollment.NONE);
     }
 
-    /** Returns the same node with another role. */
+    /** Returns a copy with the given role. */
     public ClusterNode with(VotingRole other) {
         return new ClusterNode(id, address, other, disk, enrollment);
     }
 
-    /** Returns the same node with another folder. */
+    /** Returns a copy with the given data directory ID. */
     public ClusterNode withDisk(String other) {
         return new ClusterNode(id, address, role, other, enrollment);
     }
@@ -32,7 +31,7 @@ public record ClusterNode(NodeId id, IpAddress address, VotingRole role, String 
         return disk.isEmpty() && role != VotingRole.VOTER;
     }
 
-    /** Returns true if the node is awaited or has not yet earned the vote that it is to have. */
+    /** Returns true if the node is awaited or has not yet been promoted to voter. */
     public boolean isJoining() {
         return isAwaited() || role == VotingRole.JOINING;
     }

@@ -1,13 +1,13 @@
 package io.quorumlb.consensus.model;
 
-/** An object that operators configure. */
+/** An object in the cluster configuration. */
 public sealed interface Configured permits Listener, LoadBalancer, Member, Pool, Segment {
-    /** Returns its id, given by the state machine; 0 before. */
+    /** Returns the ID that the state machine assigned, or 0 if none is assigned yet. */
     int id();
 
-    /** Returns its name. */
+    /** Returns the name. */
     String name();
 
-    /** Returns its labels and the revision that changed it last. */
+    /** Returns the labels and the revision of the last change. */
     ObjectMeta meta();
 }

@@ -1,16 +1,16 @@
 package io.quorumlb.consensus.model;
 
 /**
- * What a version knows of the log, as a number that only grows. Nodes tell each other theirs, the least of all is committed, and
- * no entry needs more than that: a cluster may be of several versions while it is upgraded.
+ * The version of the Raft log format that this build supports. Nodes report their levels to each other, the leader
+ * commits the minimum, and no entry may require more than that. This allows mixed versions during a rolling upgrade.
  */
 public final class FeatureLevel {
-    /** One more with the first new field or value of a release. */
+    /** Incremented with the first new log field or value of a release. */
     private static final int KNOWN = 2;
 
     private FeatureLevel() {}
 
-    /** Returns the highest level that this version knows. */
+    /** Returns the highest level that this version supports. */
     public static int known() {
         return KNOWN;
     }

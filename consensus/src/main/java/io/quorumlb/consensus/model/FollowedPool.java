@@ -5,35 +5,36 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The pool whose members another one has, on a port of its own: the same servers, where two of their ports differ in health.
+ * The source of a linked pool's members. A linked pool has the same hosts as the pool that it follows, on another port
+ * with independent health.
  *
- * @param name of the pool that is followed
- * @param port of the members of the pool that follows, 1..65535
+ * @param name the followed pool
+ * @param port the port of the linked pool's members, 1..65535
  */
 public record FollowedPool(String name, int port) {
     private static final int PORT_MAX = 65_535;
 
-    /** Checks both. */
+    /** Validates the name and the port. */
     public FollowedPool {
         ObjectName.require("pool follow", name);
         if (port < 1 || port > PORT_MAX) {
             throw new IllegalArgumentException(
-                    "pool.port %d is outside 1..%d: the port that the members of '%s' serve this pool on expected"
+                    "pool.port %d is outside 1..%d: set the port on which the members of '%s' serve this pool"
                             .formatted(port, PORT_MAX, name));
         }
     }
 
-    /** Returns where the pool that follows finds a member of the followed one. */
+    /** Returns the address and port that a member of the followed pool has in the linked pool. */
     public MemberKey key(Member member) {
         return new MemberKey(member.key().address(), port);
     }
 
-    /** Returns the pools that follow the one with the name, by id. */
+    /** Returns the pools that follow the named pool, in ID order. */
     public static List<Pool> followers(Model model, String pool) {
         return model.followersOf(pool);
     }
 
-    /** Returns the member of a followed pool that another one is on its own port; empty if its pool follows none. */
+    /** Returns the member that the given member is a copy of, or empty if its pool is not linked. */
     public static Optional<Member> original(Model model, Member member) {
         return model.pools()
                 .find(member.poolId())
@@ -42,7 +43,7 @@ public record FollowedPool(String name, int port) {
                 .flatMap(followed -> model.member(followed.id(), member.name()));
     }
 
-    /** Returns the members of other pools that are the given one on their own ports. */
+    /** Returns the copies of a member in linked pools. */
     public static List<Member> copies(Model model, Member member) {
         return model.pools().find(member.poolId()).stream()
                 .flatMap(pool -> followers(model, pool.name()).stream())

@@ -3,10 +3,9 @@ package io.quorumlb.consensus.model;
 import java.util.Comparator;
 
 /**
- * The gateway addresses that one node has in one segment. They stay together: where one goes, all go.
+ * Identifies the gateway addresses of one node in one segment. These addresses always fail over together.
  *
- * @param segmentId segment
- * @param home node that the configuration gives them to
+ * @param home the preferred owner, to which the configuration assigns them
  */
 public record GatewayId(int segmentId, NodeId home) implements Comparable<GatewayId> {
     private static final Comparator<GatewayId> ORDER =

@@ -1,16 +1,19 @@
 package io.quorumlb.consensus.model;
 
-/** What may hold a change of a pool's table back until it is safe, or until an operator overrides it once. */
+/**
+ * A safety check that holds back a change to a pool's table until the change is safe or an operator overrides the guard
+ * once.
+ */
 public enum Guard {
-    /** Most of the pool would go down and not every fresh voter agrees. */
+    /** Most of the pool would go down, and not every voter with a fresh observation agrees. */
     MASS_FAILURE("mass-failure-held"),
-    /** A majority sees a member down and another voter sees it up: others may be about to follow. */
+    /** A majority sees a member down while another voter sees it up, so more members may be about to fail. */
     DISPUTED("disputed"),
     /** The member's health changed too often in a short time. */
     FLAPPING("held-down-flapping"),
-    /** A new leader has not yet heard a majority of the voters for long enough. */
+    /** A new leader has not yet received observations from a majority of the voters for long enough. */
     SETTLING("settling"),
-    /** More slots would move, without need, than one change may move. */
+    /** The change would needlessly move more slots than the pool's limit allows. */
     DISRUPTION("disruption-held");
 
     private final String code;
@@ -19,7 +22,7 @@ public enum Guard {
         this.code = code;
     }
 
-    /** Returns the reason code that events and reports carry. */
+    /** Returns the reason code used in events and reports. */
     public String code() {
         return code;
     }

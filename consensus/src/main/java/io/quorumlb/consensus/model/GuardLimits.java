@@ -2,7 +2,10 @@ package io.quorumlb.consensus.model;
 
 import java.time.Duration;
 
-/** Checks numbers of {@link PoolGuards} and of its parts; a class of its own, because the defaults of both need it. */
+/**
+ * Range checks for {@link PoolGuards} and its nested records. A separate class, because the static defaults of both
+ * need it.
+ */
 final class GuardLimits {
     private static final int ALL = 100;
 

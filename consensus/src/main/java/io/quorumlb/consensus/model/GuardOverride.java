@@ -5,14 +5,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * An operator's word that the next generation of a pool may pass some guards. It is used up by that generation, whatever
- * it changes: no clock decides how long it holds.
+ * An operator's permission for a pool's next generation to bypass some guards. That generation consumes the override,
+ * whatever it changes. The override does not expire.
  *
- * @param guards which
- * @param baseGeneration number of the generation before; 0 before the first
+ * @param guards the guards to bypass
+ * @param baseGeneration the number of the preceding generation; 0 before the first
  */
 public record GuardOverride(SortedSet<Guard> guards, long baseGeneration) {
-    /** Checks the number and copies the set. */
+    /** Validates the arguments and copies the set. */
     public GuardOverride {
         if (baseGeneration < 0) {
             throw new IllegalArgumentException("override base generation %d is below 0".formatted(baseGeneration));

@@ -20,11 +20,11 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map by id that shares what it can with the map that it was made from: another value for one id among many
- * costs a few short arrays, and what differs between two versions is found at the cost of what differs. A tree of pages of
- * 32, each holding only what is there; equal maps have equal trees.
+ * A persistent (immutable, structurally shared) map keyed by ID. An update copies a few short arrays, and the cost of
+ * comparing two versions is proportional to their difference. It is a trie of sparse 32-slot pages; equal maps have
+ * equal tries.
  *
- * @param <V> what is found by an id of 0 or more
+ * @param <V> the value type; IDs are 0 or greater
  */
 public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap<Integer, V> {
     private static final int BITS = 5;
@@ -32,7 +32,7 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
     private static final IdMap<?> EMPTY = new IdMap<>(IdPage.NONE, 0, 0);
 
     private final IdPage root;
-    /** How many bits of an id are below the root's. */
+    /** The number of ID bits that the levels below the root consume. */
     private final int shift;
 
     private final int size;
@@ -43,13 +43,13 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
         this.size = size;
     }
 
-    /** Returns the map without entries. */
+    /** Returns the empty map. */
     @SuppressWarnings("unchecked")
     public static <V> IdMap<V> empty() {
         return (IdMap<V>) EMPTY;
     }
 
-    /** Returns a map with the same entries; the same map if it is of this kind. */
+    /** Returns a map with the same entries, or the argument itself if it is an {@code IdMap}. */
     public static <V> IdMap<V> of(SortedMap<Integer, V> map) {
         if (map instanceof IdMap<V> same) {
             return same;
@@ -87,7 +87,7 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
         return id instanceof Integer number ? at(number) : null;
     }
 
-    /** Returns the value of an id, if there is one. */
+    /** Returns the value for an ID, if present. */
     public Optional<V> find(int id) {
         return Optional.ofNullable(at(id));
     }
@@ -97,7 +97,7 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
         return get(id) != null;
     }
 
-    /** Returns this map with another value for an id, of 0 or more; this map if it has the very same value. */
+    /** Returns a copy with the value set for an ID (0 or greater), or this map if it already holds that instance. */
     public IdMap<V> with(int id, V value) {
         if (id < 0) {
             throw new IllegalArgumentException("id %d: at least 0 expected".formatted(id));
@@ -115,7 +115,8 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
         return new IdMap<>(put(grown, level, id, value), level, before == null ? size + 1 : size);
     }
 
-    @SuppressWarnings("ReferenceEquality") // What is shared is found by identity; what is only equal costs a page.
+    @SuppressWarnings(
+            "ReferenceEquality") // Sharing is detected by identity; an equal but distinct value only costs a page copy.
     private static boolean isSame(@Nullable Object one, @Nullable Object other) {
         return one == other;
     }
@@ -125,7 +126,7 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
         return page.with(number, level == 0 ? value : put(page(page.get(number)), level - BITS, id, value));
     }
 
-    /** Returns this map without an id. */
+    /** Returns a copy without the ID. */
     public IdMap<V> without(int id) {
         if (at(id) == null) {
             return this;
@@ -148,7 +149,7 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
         return below.present == 0 ? page.without(number) : page.with(number, below);
     }
 
-    /** Returns the ids that only one of two maps has, or for which they have unequal values. */
+    /** Returns the IDs that were added, removed or changed since the given map. */
     public SortedSet<Integer> changedSince(IdMap<V> before) {
         SortedSet<Integer> changed = new TreeSet<>();
         int level = Math.max(shift, before.shift);
@@ -257,11 +258,11 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
         };
     }
 
-    /** Walks the tree in order of ids. */
+    /** Iterates over the trie in ID order. */
     private final class Entries implements Iterator<Map.Entry<Integer, V>> {
         private final Deque<Place> path = new ArrayDeque<>();
 
-        /** A page of the path, and what of it is still to come. */
+        /** A page on the current path and its unvisited slots. */
         private static final class Place {
             final IdPage page;
             final int level;

@@ -3,14 +3,14 @@ package io.quorumlb.consensus.model;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A page of an {@link IdMap}: up to 32 values, or pages of the level below, of which it holds those that are there. Never changed. */
+/** An immutable page of an {@link IdMap}: a sparse array of up to 32 values or child pages. */
 final class IdPage {
     static final IdPage NONE = new IdPage(0, new Object[0]);
 
-    /** One bit for each that is there. */
+    /** Bitmap of the occupied slots. */
     final int present;
 
-    /** Those that are there, in order. */
+    /** The occupied slots, in order. */
     final Object[] slots;
 
     IdPage(int present, Object[] slots) {
@@ -18,7 +18,7 @@ final class IdPage {
         this.slots = slots;
     }
 
-    /** Returns where the number's slot is, or below 0 if it is not there. */
+    /** Returns the array index for a slot number, or a negative value if the slot is empty. */
     int find(int number) {
         return (present >>> number & 1) == 0 ? -1 : rank(number);
     }

@@ -6,15 +6,15 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
 
 /**
- * A network of either version of IP.
+ * An IPv4 or IPv6 network.
  *
- * @param network its first address; host bits are zero
+ * @param network the first address; host bits are zero
  * @param length 8..30 for IPv4, 16..126 for IPv6
  */
 public record IpPrefix(IpAddress network, int length) {
     private static final int DIGITS_MAX = 3;
 
-    /** Checks length and host bits. */
+    /** Validates the length and the host bits. */
     public IpPrefix {
         int min = network.family() == IpFamily.IPV4 ? 8 : 16;
         int max = network.family() == IpFamily.IPV4 ? 30 : 126;
@@ -25,14 +25,14 @@ public record IpPrefix(IpAddress network, int length) {
         IpAddress first = masked(network, length);
         if (!first.equals(network)) {
             throw new IllegalArgumentException(
-                    "network %s/%d has host bits set: %s/%d is the network".formatted(network, length, first, length));
+                    "network %s/%d has host bits set: use %s/%d".formatted(network, length, first, length));
         }
     }
 
     /**
-     * Reads {@code 10.20.0.0/24} or {@code fd00:20::/64}.
+     * Parses {@code 10.20.0.0/24} or {@code fd00:20::/64}.
      *
-     * @throws IllegalArgumentException naming what is wrong
+     * @throws IllegalArgumentException if the text is not a valid prefix
      */
     public static IpPrefix parse(String text) {
         int slash = text.indexOf('/');
@@ -60,22 +60,22 @@ public record IpPrefix(IpAddress network, int length) {
         };
     }
 
-    /** Returns the highest {@code length} bits set, 0..64. */
+    /** Returns a mask with the highest {@code length} bits set, 0..64. */
     private static long mask(int length) {
         return length == 0 ? 0 : -1L << (Long.SIZE - length);
     }
 
-    /** Returns the version of IP. */
+    /** Returns the address family. */
     public IpFamily family() {
         return network.family();
     }
 
-    /** Returns true if the address lies in the network; none of the other version does. */
+    /** Returns true if the network contains the address. An address of the other family is never contained. */
     public boolean contains(IpAddress address) {
         return address.family() == family() && masked(address, length).equals(network);
     }
 
-    /** Returns true if some address lies in both networks. */
+    /** Returns true if the networks have an address in common. */
     public boolean overlaps(IpPrefix other) {
         return contains(other.network) || other.contains(network);
     }

@@ -5,29 +5,29 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Chooses objects by their labels: those that fit every term.
+ * Selects the objects whose labels match every term.
  *
- * @param terms none chooses all
+ * @param terms an empty list selects all objects
  */
 public record LabelSelector(List<Term> terms) {
-    /** Most characters of a selector. */
+    /** Maximum selector length in characters. */
     public static final int LENGTH_MAX = 1024;
 
-    /** Chooses every object. */
+    /** Selects every object. */
     public static final LabelSelector ALL = new LabelSelector(List.of());
 
     /** One condition. */
     public sealed interface Term {
-        /** The object has the key with the value. */
+        /** The label is present and has the value. */
         record Equal(String key, String value) implements Term {}
 
-        /** The object has not the key with the value: another value, or not the key. */
+        /** The label is absent or has another value. */
         record Unequal(String key, String value) implements Term {}
 
-        /** The object has the key. */
+        /** The label is present. */
         record Present(String key) implements Term {}
 
-        /** The object has not the key. */
+        /** The label is absent. */
         record Absent(String key) implements Term {}
     }
 
@@ -37,15 +37,15 @@ public record LabelSelector(List<Term> terms) {
     }
 
     /**
-     * Returns the selector of a text, for example {@code site=a,tier!=db,rack,!old}; blanks around terms and their parts do
-     * not count. An empty text chooses all. A value with a comma in it cannot be written here.
+     * Parses a selector such as {@code site=a,tier!=db,rack,!old}. Whitespace around terms, keys and values is ignored,
+     * and empty text selects all objects. A value that contains a comma cannot be expressed.
      *
-     * @throws IllegalArgumentException naming the term and what was expected
+     * @throws IllegalArgumentException naming the term and the expected syntax
      */
     public static LabelSelector parse(String text) {
         if (text.length() > LENGTH_MAX) {
             throw new IllegalArgumentException(
-                    "selector of %d characters, at most %d are allowed".formatted(text.length(), LENGTH_MAX));
+                    "selector has %d characters, at most %d are allowed".formatted(text.length(), LENGTH_MAX));
         }
         if (text.isBlank()) {
             return ALL;
@@ -83,11 +83,11 @@ public record LabelSelector(List<Term> terms) {
 
     private static IllegalArgumentException wrong(String term, int number) {
         return new IllegalArgumentException(
-                "term %d '%s': KEY=VALUE, KEY!=VALUE, KEY or !KEY expected, as labels have them"
+                "term %d '%s': KEY=VALUE, KEY!=VALUE, KEY or !KEY expected, with a valid label key and value"
                         .formatted(number, Labels.shown(term, LENGTH_MAX)));
     }
 
-    /** Returns true if an object with the labels is chosen. */
+    /** Returns true if the labels match every term. */
     public boolean chooses(Labels labels) {
         return terms.stream().allMatch(term -> fits(term, labels));
     }

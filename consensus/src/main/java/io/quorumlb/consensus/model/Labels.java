@@ -6,13 +6,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * An operator's words for an object, by key.
+ * The key-value labels that an operator attaches to an object.
  *
- * @param values at most {@value #COUNT_MAX}; keys are 1..{@value #KEY_MAX} of {@code a-z 0-9 . _ / -}, a letter or digit
- *     first, values 0..{@value #VALUE_MAX} printable ASCII characters
+ * @param values at most {@value #COUNT_MAX}; keys are 1..{@value #KEY_MAX} of {@code a-z 0-9 . _ / -}, a letter or
+ *     digit first, values 0..{@value #VALUE_MAX} printable ASCII characters
  */
 public record Labels(SortedMap<String, String> values) {
-    /** Most labels of one object. */
+    /** Maximum number of labels per object. */
     public static final int COUNT_MAX = 16;
 
     /** No labels. */
@@ -21,7 +21,7 @@ public record Labels(SortedMap<String, String> values) {
     private static final int KEY_MAX = 63;
     private static final int VALUE_MAX = 63;
 
-    /** Checks keys, values and their number. */
+    /** Validates the keys, the values and the count. */
     public Labels {
         values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
         if (values.size() > COUNT_MAX) {
@@ -43,7 +43,7 @@ public record Labels(SortedMap<String, String> values) {
         }
     }
 
-    /** Returns true if a label can have the key. */
+    /** Returns true if the text is a valid label key. */
     static boolean isKey(String key) {
         return !key.isEmpty()
                 && key.length() <= KEY_MAX
@@ -51,7 +51,7 @@ public record Labels(SortedMap<String, String> values) {
                 && key.chars().allMatch(c -> isLetterOrDigit(c) || c == '.' || c == '_' || c == '/' || c == '-');
     }
 
-    /** Returns true if a label can have the value. */
+    /** Returns true if the text is a valid label value. */
     static boolean isValue(String value) {
         return value.length() <= VALUE_MAX && value.chars().allMatch(c -> c >= ' ' && c <= '~');
     }
@@ -60,12 +60,12 @@ public record Labels(SortedMap<String, String> values) {
         return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
     }
 
-    /** Returns text from outside as a message can have it: cut, and without characters that a terminal would obey. */
+    /** Makes untrusted text safe for a message: truncates it and replaces terminal control characters. */
     static String shown(String text, int lengthMax) {
         return text.substring(0, Math.min(text.length(), lengthMax)).replaceAll("[^ -~]", "?");
     }
 
-    /** Returns for example {@code site=a,tier=web}, by key; empty if there are none. */
+    /** Returns the labels in key order, for example {@code site=a,tier=web}, or an empty string if there are none. */
     @Override
     public String toString() {
         return values.entrySet().stream()

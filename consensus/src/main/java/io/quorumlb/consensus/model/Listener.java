@@ -8,18 +8,18 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
- * Where clients connect.
+ * A VIP and its ports, on which clients connect.
  *
- * @param id 1..65535, given by the state machine
+ * @param id 1..65535, assigned by the state machine
  * @param name unique among listeners
- * @param vip address that the nodes announce
- * @param traffic which packets to the address it takes
- * @param poolId the pool that serves it
- * @param hash what of a packet decides its slot
- * @param affinity what keeps a flow with its member
- * @param whenEmpty what becomes of its packets while the pool is empty
- * @param loadBalancer name of the load balancer whose VIP it is; empty if it stands alone
- * @param meta its labels, and what changed it last
+ * @param vip the address that the nodes announce
+ * @param traffic the protocol and ports that the listener accepts
+ * @param poolId the pool that serves the listener
+ * @param hash the packet fields that determine the slot
+ * @param affinity the mechanism that keeps a flow on its member
+ * @param whenEmpty the policy for packets while the pool is empty
+ * @param loadBalancer the name of the load balancer that owns the VIP; empty for a standalone listener
+ * @param meta labels and the revision of the last change
  */
 @RecordBuilder
 public record Listener(
@@ -34,17 +34,17 @@ public record Listener(
         Optional<String> loadBalancer,
         ObjectMeta meta)
         implements Configured, ListenerBuilder.With {
-    /** Checks the name. */
+    /** Validates the name. */
     public Listener {
         ObjectName.require("listener name", name);
     }
 
-    /** Returns this listener under the id the state machine gave, served by a pool. */
+    /** Returns a copy with the given listener ID and pool ID. */
     public Listener placed(int given, int pool) {
         return new Listener(given, name, vip, traffic, pool, hash, affinity, whenEmpty, loadBalancer, meta);
     }
 
-    /** Returns the name of the pool that serves it while its own is empty; empty if none does. */
+    /** Returns the name of the fallback pool, which serves the listener while its own pool is empty. */
     public Optional<String> fallback() {
         return whenEmpty instanceof EmptyPolicy.FallbackPool(String pool) ? Optional.of(pool) : Optional.empty();
     }

@@ -8,47 +8,47 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The owner of VIPs: only listeners that name it may listen on them.
+ * A named group of VIPs. Only listeners that name the load balancer may listen on them.
  *
- * @param id 1..65535, given by the state machine
+ * @param id 1..65535, assigned by the state machine
  * @param name unique among load balancers
- * @param vips one address or two of different versions of IP
- * @param service whether the nodes announce its VIPs
- * @param description an operator's words, 0..{@value #DESCRIPTION_MAX} printable characters
- * @param meta its labels, and what changed it last
+ * @param vips one address, or one of each address family
+ * @param service whether the nodes announce the VIPs
+ * @param description free text, 0..{@value #DESCRIPTION_MAX} printable characters
+ * @param meta labels and the revision of the last change
  */
 @RecordBuilder
 public record LoadBalancer(
         int id, String name, SortedSet<IpAddress> vips, Service service, String description, ObjectMeta meta)
         implements Configured, LoadBalancerBuilder.With {
-    /** Most characters of a description. */
+    /** Maximum description length in characters. */
     public static final int DESCRIPTION_MAX = 255;
 
     /** Whether clients can reach a load balancer. */
     public enum Service {
-        /** The nodes announce its VIPs as far as they can serve them. */
+        /** The nodes announce the VIPs that they can serve. */
         ENABLED,
-        /** No node announces its VIPs; the switches go on with what still arrives. */
+        /** No node announces the VIPs. The switches keep forwarding packets that still arrive. */
         DISABLED
     }
 
-    /** Checks name, addresses and description. */
+    /** Validates the name, the addresses and the description. */
     public LoadBalancer {
         ObjectName.require("load balancer name", name);
         vips = Collections.unmodifiableSortedSet(new TreeSet<>(vips));
         long families = vips.stream().map(IpAddress::family).distinct().count();
         if (vips.isEmpty() || families < vips.size()) {
             throw new IllegalArgumentException(
-                    "load balancer %s has VIPs %s: one address, or one of each version of IP expected"
+                    "load balancer %s has VIPs %s: one address, or one per address family, expected"
                             .formatted(name, vips));
         }
         requireDescription(description);
     }
 
     /**
-     * Returns the description if it has the form.
+     * Returns the description if it is valid.
      *
-     * @throws IllegalArgumentException naming length and limit
+     * @throws IllegalArgumentException naming the length and the limit
      */
     public static String requireDescription(String description) {
         if (description.length() > DESCRIPTION_MAX || description.chars().anyMatch(Character::isISOControl)) {
@@ -59,7 +59,7 @@ public record LoadBalancer(
         return description;
     }
 
-    /** Returns the addresses for people, for example {@code 10.99.0.10, fd00:99::10}. */
+    /** Returns the VIPs for display, for example {@code 10.99.0.10, fd00:99::10}. */
     public String addresses() {
         return vips.stream().map(IpAddress::toString).collect(Collectors.joining(", "));
     }

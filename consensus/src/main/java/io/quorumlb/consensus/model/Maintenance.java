@@ -5,16 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An operator's word that a node is to carry no traffic.
+ * An operator's request to take a node out of traffic.
  *
- * @param reason why, for people; empty if nobody said
- * @param sinceMillis since when by the log's time, since 1970; 0 if that is not known
- * @param by who asked for it; empty if nobody knows
+ * @param reason free text; empty if none was given
+ * @param sinceMillis the start on the replicated clock, in milliseconds since 1970; 0 if unknown
+ * @param by the requester; empty if unknown
  */
 public record Maintenance(String reason, long sinceMillis, String by) {
     private static final long MILLIS_PER_SECOND = 1000;
 
-    /** Returns it in words: {@code maintenance (new disk, since 2026-12-24T04:12:00Z, by admin)}. */
+    /** Returns a description such as {@code maintenance (new disk, since 2026-12-24T04:12:00Z, by admin)}. */
     public String words() {
         List<String> parts = new ArrayList<>();
         if (!reason.isEmpty()) {

@@ -7,18 +7,18 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
- * An address and port that serves.
+ * A backend server in a pool: an address and a port.
  *
- * @param id 1..16777215, given by the state machine, used again only after all others
- * @param poolId its pool
- * @param segmentId the segment its address lies in
- * @param name unique in its pool
+ * @param id 1..16777215, assigned by the state machine and reused only after all other IDs
+ * @param poolId the member's pool
+ * @param segmentId the segment that contains the address
+ * @param name unique in the pool
  * @param key address and port, unique in the cluster
- * @param weight share of the slots among the members of the pool, 0..1000
- * @param admin what an operator wants of it
- * @param ceiling most effective weight, 0..{@code weight}: below the weight while the member ramps
- * @param staticMac MAC address to send to, whatever the network says; empty to ask the network
- * @param meta its labels, and what changed it last
+ * @param weight the relative share of the pool's slots, 0..1000
+ * @param admin the administrative state
+ * @param ceiling the upper bound of the effective weight, 0..{@code weight}; below the weight during a ramp
+ * @param staticMac a fixed MAC address that overrides ARP/ND; empty to resolve the address
+ * @param meta labels and the revision of the last change
  */
 @RecordBuilder
 public record Member(
@@ -33,7 +33,7 @@ public record Member(
         Optional<MacAddress> staticMac,
         ObjectMeta meta)
         implements Configured, MemberBuilder.With {
-    /** Checks name, weight and ceiling. */
+    /** Validates the name, the weight and the ceiling. */
     public Member {
         ObjectName.require("member name", name);
         if (weight < 0 || weight > TableMember.WEIGHT_MAX) {
@@ -46,28 +46,28 @@ public record Member(
         }
     }
 
-    /** Makes a member that takes its whole weight and is found by asking the network. */
+    /** Creates a member with no ceiling, static MAC address or labels. */
     public Member(int id, int poolId, int segmentId, String name, MemberKey key, int weight, AdminState admin) {
         this(id, poolId, segmentId, name, key, weight, admin, weight, Optional.empty(), ObjectMeta.NONE);
     }
 
-    /** Returns true if it takes traffic when it is healthy. */
+    /** Returns true if the member is enabled and has a weight, so it receives traffic when healthy. */
     public boolean wanted() {
         return admin == AdminState.ENABLED && weight > 0;
     }
 
-    /** Returns true if it was deleted and only its place in the base is left. */
+    /** Returns true if the member was deleted and remains only in the base of the table. */
     public boolean retired() {
         return admin == AdminState.RETIRED;
     }
 
-    /** Returns this member with another weight, all of which it takes. */
+    /** Returns a copy with the given weight, and the ceiling reset to that weight. */
     @Override
     public Member withWeight(int wanted) {
         return new Member(id, poolId, segmentId, name, key, wanted, admin, wanted, staticMac, meta);
     }
 
-    /** Returns this member under the ids that the state machine gave, with its whole weight. */
+    /** Returns a copy with the given IDs, and the ceiling reset to the weight. */
     public Member placed(int given, int pool, int segment) {
         return new Member(given, pool, segment, name, key, weight, admin, weight, staticMac, meta);
     }

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All configured objects, each kind by id. A value: equal if all objects are. No record, because what is asked for all the
- * time, the members of a pool, is found once for each model and not among all members each time.
+ * All configuration objects, indexed by kind and ID. Two models are equal if their objects are equal. This is not a
+ * record because it caches derived indexes, such as the members of each pool.
  */
 public final class Model {
     private final IdMap<Segment> segments;
@@ -29,7 +29,7 @@ public final class Model {
     private final Names names;
     private final ModelIndex index;
 
-    /** Ids by name, of all kinds whose names are unique. */
+    /** IDs by name, for the kinds with cluster-wide unique names. */
     private record Names(
             SortedMap<String, Integer> segments,
             SortedMap<String, Integer> pools,
@@ -38,7 +38,7 @@ public final class Model {
         static final Names NONE = new Names(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
     }
 
-    /** Makes a model of objects, each kind by id. */
+    /** Creates a model from objects keyed by ID. */
     public Model(
             SortedMap<Integer, Segment> segments,
             SortedMap<Integer, Pool> pools,
@@ -80,7 +80,7 @@ public final class Model {
                 .orElseGet(() -> new ModelIndex(pools, listeners, loadBalancers));
     }
 
-    /** Sorts names anew if an object has come or gone or has another one. */
+    /** Returns the updated name index, or the same instance if no object was added, removed or renamed. */
     private static <T extends Configured> SortedMap<String, Integer> names(
             SortedMap<String, Integer> known, IdMap<T> before, IdMap<T> now) {
         SortedMap<String, Integer> next = new TreeMap<>();
@@ -100,7 +100,9 @@ public final class Model {
         return same ? known : Collections.unmodifiableSortedMap(next);
     }
 
-    /** Returns the ids of the objects of a kind by name; of members none, their names are unique in their pools only. */
+    /**
+     * Returns the IDs of one kind by name. The result is empty for members, whose names are unique only within a pool.
+     */
     public SortedMap<String, Integer> ids(ObjectKind kind) {
         return switch (kind) {
             case SEGMENT -> names.segments();
@@ -111,7 +113,7 @@ public final class Model {
         };
     }
 
-    /** Sorts anew the members of those pools whose members are others than before. */
+    /** Rebuilds the member lists of the pools whose members changed. */
     private static IdMap<List<Member>> byPool(IdMap<List<Member>> known, IdMap<Member> before, IdMap<Member> now) {
         SortedMap<Integer, SortedMap<Integer, Member>> changed = new TreeMap<>();
         for (int id : now.changedSince(before)) {
@@ -138,7 +140,7 @@ public final class Model {
         });
     }
 
-    /** Returns a model of other objects; what it shares with this one costs nothing. */
+    /** Returns a model with the given objects. It reuses this model's indexes for everything that is unchanged. */
     public Model next(
             IdMap<Segment> otherSegments,
             IdMap<Pool> otherPools,
@@ -160,7 +162,7 @@ public final class Model {
                 Optional.of(index));
     }
 
-    /** Makes a model all of whose listeners stand alone. */
+    /** Creates a model without load balancers. */
     public Model(
             SortedMap<Integer, Segment> segments,
             SortedMap<Integer, Pool> pools,
@@ -169,47 +171,47 @@ public final class Model {
         this(segments, pools, members, listeners, new TreeMap<>());
     }
 
-    /** Returns a model without objects. */
+    /** Returns an empty model. */
     public static Model empty() {
         return new Model(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
     }
 
-    /** Returns the segments by id. */
+    /** Returns the segments by ID. */
     public IdMap<Segment> segments() {
         return segments;
     }
 
-    /** Returns the pools by id. */
+    /** Returns the pools by ID. */
     public IdMap<Pool> pools() {
         return pools;
     }
 
-    /** Returns the members by id, retired ones among them. */
+    /** Returns the members by ID, including retired ones. */
     public IdMap<Member> members() {
         return members;
     }
 
-    /** Returns the listeners by id. */
+    /** Returns the listeners by ID. */
     public IdMap<Listener> listeners() {
         return listeners;
     }
 
-    /** Returns the load balancers by id. */
+    /** Returns the load balancers by ID. */
     public IdMap<LoadBalancer> loadBalancers() {
         return loadBalancers;
     }
 
-    /** Returns the members of a pool by id, without the retired. */
+    /** Returns a pool's members in ID order, excluding retired ones. */
     public List<Member> presentMembersOf(int poolId) {
         return membersOf(poolId).stream().filter(member -> !member.retired()).toList();
     }
 
-    /** Returns all members of a pool by id, retired ones among them: what its table is built from. */
+    /** Returns a pool's members in ID order, including retired ones. The pool's table is built from these. */
     public List<Member> membersOf(int poolId) {
         return membersByPool.getOrDefault(poolId, List.of());
     }
 
-    /** Returns the listeners that a pool serves, by id. */
+    /** Returns the listeners that a pool serves, in ID order. */
     public List<Listener> listenersOf(int poolId) {
         return index.listenersByPool.get().getOrDefault(poolId, List.of());
     }
@@ -239,10 +241,7 @@ public final class Model {
         return index.followersByPool.get().getOrDefault(pool, List.of());
     }
 
-    /**
-     * Returns the listeners whose packets the members of a pool may get, by id: those that it serves, and those that fall
-     * back to it.
-     */
+    /** Returns the listeners that a pool serves directly or as their fallback, in ID order. */
     public List<Listener> listenersReaching(int poolId) {
         List<Listener> fallingBack = pools.find(poolId)
                 .map(pool -> listenersFallingBackTo(pool.name()))
@@ -256,46 +255,46 @@ public final class Model {
                         .toList();
     }
 
-    /** Returns the pool that a listener falls back to. */
+    /** Returns a listener's fallback pool. */
     public Optional<Pool> fallbackOf(Listener listener) {
         return listener.fallback().flatMap(this::pool);
     }
 
-    /** Returns the segment with the name. */
+    /** Returns the named segment. */
     public Optional<Segment> segment(String name) {
         return Optional.ofNullable(names.segments().get(name)).map(segments::get);
     }
 
-    /** Returns the pool with the name. */
+    /** Returns the named pool. */
     public Optional<Pool> pool(String name) {
         return Optional.ofNullable(names.pools().get(name)).map(pools::get);
     }
 
-    /** Returns the member with the name in the pool; a retired one has none. */
+    /** Returns the named member of a pool, unless it is retired. */
     public Optional<Member> member(int poolId, String name) {
         return first(
                 membersOf(poolId), member -> !member.retired() && member.name().equals(name));
     }
 
-    /** Returns the listener with the name. */
+    /** Returns the named listener. */
     public Optional<Listener> listener(String name) {
         return Optional.ofNullable(names.listeners().get(name)).map(listeners::get);
     }
 
-    /** Returns the load balancer with the name. */
+    /** Returns the named load balancer. */
     public Optional<LoadBalancer> loadBalancer(String name) {
         return Optional.ofNullable(names.loadBalancers().get(name)).map(loadBalancers::get);
     }
 
-    /** Returns the VIPs that no node may announce, because their load balancers are disabled. */
+    /** Returns the VIPs of disabled load balancers, which no node may announce. */
     public SortedSet<IpAddress> disabledVips() {
         return index.disabledVips.get();
     }
 
     /**
-     * Returns an object by its name.
+     * Returns the named object. Retired members are not found.
      *
-     * @param name of a member with its pool's: {@code web/be1}; a retired one has none
+     * @param name for a member, qualified by its pool: {@code web/be1}
      */
     public Optional<Configured> object(ObjectKind kind, String name) {
         return switch (kind) {
@@ -311,10 +310,10 @@ public final class Model {
     }
 
     /**
-     * Returns this model with every object that another one has not, or has otherwise, marked as changed last by a revision.
+     * Returns a copy in which every new or changed object carries the given revision.
      *
-     * @param before the other one
-     * @param revision of this one
+     * @param before the model to compare with
+     * @param revision the revision of this model
      */
     public Model stamped(Model before, long revision) {
         return next(
@@ -348,12 +347,12 @@ public final class Model {
         return next;
     }
 
-    /** Returns this model with the pool added or replaced. */
+    /** Returns a copy with the pool added or replaced. */
     public Model with(Pool pool) {
         return next(segments, pools.with(pool.id(), pool), members, listeners, loadBalancers);
     }
 
-    /** Returns this model without the member. */
+    /** Returns a copy without the member. */
     public Model withoutMember(int id) {
         return next(segments, pools, members.without(id), listeners, loadBalancers);
     }

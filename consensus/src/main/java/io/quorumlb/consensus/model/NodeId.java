@@ -1,12 +1,12 @@
 package io.quorumlb.consensus.model;
 
 /**
- * Names an LB node for its whole life.
+ * The permanent name of a node.
  *
- * @param value as {@link ObjectName} has it
+ * @param value in the narrow format of {@link ObjectName}
  */
 public record NodeId(String value) implements Comparable<NodeId> {
-    /** Checks the form. */
+    /** Validates the format. */
     public NodeId {
         ObjectName.requireNarrow("node id", value);
     }

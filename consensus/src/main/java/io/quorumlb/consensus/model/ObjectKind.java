@@ -2,7 +2,7 @@ package io.quorumlb.consensus.model;
 
 import java.util.Locale;
 
-/** Kinds of configured objects. */
+/** The kinds of configuration object. */
 public enum ObjectKind {
     SEGMENT("segments"),
     POOL("pools"),
@@ -16,12 +16,12 @@ public enum ObjectKind {
         this.plural = plural;
     }
 
-    /** Returns what people call one such object. */
+    /** Returns the singular name used in messages. */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    /** Returns how lists of such objects are named. */
+    /** Returns the plural name used in manifests and field paths. */
     public String plural() {
         return plural;
     }

@@ -1,21 +1,21 @@
 package io.quorumlb.consensus.model;
 
 /**
- * What every configured object has beside what it is for.
+ * The metadata that every configuration object has.
  *
- * @param labels an operator's words for it
- * @param revision of the configuration that changed it last; 0 until the state machine has taken it in
+ * @param labels the operator's labels
+ * @param revision the configuration revision that last changed the object; 0 until the state machine has stored it
  */
 public record ObjectMeta(Labels labels, long revision) {
-    /** Of an object without labels that the state machine has not taken in. */
+    /** The metadata of an unlabelled object that is not stored yet. */
     public static final ObjectMeta NONE = new ObjectMeta(Labels.NONE, 0);
 
-    /** Returns the same with other labels. */
+    /** Returns a copy with the given labels. */
     public ObjectMeta labelled(Labels wanted) {
         return new ObjectMeta(wanted, revision);
     }
 
-    /** Returns the same, changed last by another revision. */
+    /** Returns a copy with the given revision. */
     public ObjectMeta at(long changed) {
         return new ObjectMeta(labels, changed);
     }

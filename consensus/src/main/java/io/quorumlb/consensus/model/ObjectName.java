@@ -4,8 +4,8 @@ import io.quorumlb.net.PlainText;
 import java.util.function.IntPredicate;
 
 /**
- * The form of every name: 1 to 63 of {@code A-Z a-z 0-9 . _ -}, a letter or digit first. Names of nodes are narrower, as all
- * were at feature level 0: {@code a-z 0-9 -}.
+ * Validates names: 1 to 63 of {@code A-Z a-z 0-9 . _ -}, a letter or digit first. Node names use the narrow format
+ * {@code a-z 0-9 -}, which applied to all names at feature level 0.
  */
 public final class ObjectName {
     private static final int LENGTH_MAX = 63;
@@ -13,9 +13,9 @@ public final class ObjectName {
     private ObjectName() {}
 
     /**
-     * Returns the name if it has the form.
+     * Returns the name if it is valid.
      *
-     * @throws IllegalArgumentException naming the field and the value, with a name that has the form
+     * @throws IllegalArgumentException naming the field and the value, and suggesting a valid name
      */
     static String require(String field, String name) {
         if (!hasForm(name, ObjectName::isWide)) {
@@ -32,7 +32,7 @@ public final class ObjectName {
     }
 
     /**
-     * Returns the name if it is one that a node can have.
+     * Returns the name if it is valid in the narrow format.
      *
      * @throws IllegalArgumentException naming the field and the value
      */
@@ -44,7 +44,7 @@ public final class ObjectName {
         return name;
     }
 
-    /** Returns true if versions of feature level 0 take it as a name. */
+    /** Returns true if the name is valid at feature level 0. */
     public static boolean isNarrow(String name) {
         return hasForm(name, c -> c == '-' || isNarrowLetterOrDigit(c));
     }
@@ -68,7 +68,10 @@ public final class ObjectName {
         return isLetterOrDigit(c) || c == '.' || c == '_' || c == '-';
     }
 
-    /** Returns a name that has the form and looks like the text: without its domain if it is too long; empty if none does. */
+    /**
+     * Returns a valid name that resembles the text, or an empty string if there is none. An overlong name loses its
+     * domain.
+     */
     private static String near(String text) {
         String host = text.length() > LENGTH_MAX && text.indexOf('.') > 0 ? text.substring(0, text.indexOf('.')) : text;
         StringBuilder near = new StringBuilder();

@@ -1,21 +1,21 @@
 package io.quorumlb.consensus.model;
 
-/** Why a node refused another one, or somebody at the ports that are for nodes only. */
+/** The reason for rejecting a client on a port that is reserved for nodes. */
 public enum PeerRefusal {
-    /** It belongs to another cluster. */
+    /** The peer belongs to another cluster. */
     OTHER_CLUSTER,
-    /** It, or the owner of a record it sent, is not in the node list. */
+    /** The peer, or the owner of a record that it sent, is not in the node list. */
     UNLISTED,
-    /** It says it is this node. */
+    /** The peer claims to be this node. */
     SELF,
-    /** Its message cannot be read. */
+    /** The peer's message cannot be parsed. */
     MALFORMED,
-    /** It speaks plain text, where TLS is required. */
+    /** The peer uses plaintext where TLS is required. */
     PLAIN_TEXT,
-    /** It has no certificate, or none of a node of this cluster. */
+    /** The peer has no certificate, or none for a node of this cluster. */
     CERTIFICATE,
-    /** It says it is another node than its certificate does. */
+    /** The peer's node ID differs from the one in its certificate. */
     IMPOSTOR,
-    /** It asks for what is not for nodes. */
+    /** The peer called a method that nodes do not use. */
     FOREIGN_CALL
 }

@@ -1,32 +1,37 @@
 package io.quorumlb.consensus.model;
 
-/** How a node speaks with the other nodes. A running cluster changes over by giving each node the next of these. */
+/**
+ * The TLS mode between nodes. To enable TLS in a running cluster, move all nodes through these modes one step at a
+ * time.
+ */
 public enum PeerTls {
-    /** Plain text only: the node has no certificate. */
+    /** Plaintext only: the node has no certificate. */
     OFF,
-    /** It speaks plain text, and takes TLS as well. */
+    /** Connects in plaintext and accepts both. */
     ACCEPT,
-    /** It speaks TLS, and takes plain text as well. */
+    /** Connects with TLS and accepts both. */
     SPEAK,
     /** TLS only. */
     REQUIRE;
 
-    /** Returns true if the node itself connects by TLS. */
+    /** Returns true if outgoing connections use TLS. */
     public boolean spoken() {
         return this == SPEAK || this == REQUIRE;
     }
 
-    /** Returns true if the node takes connections by TLS. */
+    /** Returns true if the node accepts TLS connections. */
     public boolean taken() {
         return this != OFF;
     }
 
-    /** Returns true if the node takes connections in plain text. */
+    /** Returns true if the node accepts plaintext connections. */
     public boolean plainTextTaken() {
         return this != REQUIRE;
     }
 
-    /** Returns true if two nodes can connect to each other; so it is if they are one step apart at most. */
+    /**
+     * Returns true if two nodes can connect to each other, which is the case if their modes are at most one step apart.
+     */
     public boolean fits(PeerTls other) {
         return reaches(other) && other.reaches(this);
     }

@@ -7,21 +7,21 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
- * Members that share one slot table.
+ * A group of members that share one slot table.
  *
- * @param id 1..65535, given by the state machine
+ * @param id 1..65535, assigned by the state machine
  * @param name unique among pools
- * @param algorithm recipe of the table
- * @param slots number of slots M, a power of two, 256..65536
- * @param monitor how members are probed
- * @param guards how its table is kept from changing too much or too often
- * @param override the last override of guards that an operator asked for; empty if there never was one
- * @param minEligible once it is empty, so many members must take traffic until it is not, or all that
- *     are enabled if these are fewer; 1..{@value #MIN_ELIGIBLE_MAX}
- * @param monitorUntried true while most of those who take traffic have passed an earlier monitor only, not the present one
- * @param follow the pool whose members it has; empty if it has its own
- * @param upgrade another recipe or number of slots that was asked for and is not in use yet
- * @param meta its labels, and what changed it last
+ * @param algorithm the algorithm that builds the table
+ * @param slots the slot count M, a power of two, 256..65536
+ * @param monitor the health monitor
+ * @param guards limits on how much and how often the table may change
+ * @param override the most recent guard override; empty if there never was one
+ * @param minEligible the number of eligible members that an empty pool needs to recover, capped at the number of
+ *     enabled members; 1..{@value #MIN_ELIGIBLE_MAX}
+ * @param monitorUntried true while most eligible members have passed only an earlier monitor, not the current one
+ * @param follow the source of a linked pool's members; empty if the pool has its own
+ * @param upgrade a requested algorithm or slot count that is not in use yet
+ * @param meta labels and the revision of the last change
  */
 @RecordBuilder
 public record Pool(
@@ -38,10 +38,10 @@ public record Pool(
         Optional<PoolUpgrade> upgrade,
         ObjectMeta meta)
         implements Configured, PoolBuilder.With {
-    /** The greatest {@link #minEligible}. */
+    /** The maximum of {@link #minEligible}. */
     public static final int MIN_ELIGIBLE_MAX = 65_535;
 
-    /** Checks name, M and the number of members. */
+    /** Validates the name, the slot count and {@code minEligible}. */
     public Pool {
         ObjectName.require("pool name", name);
         SlotTable.requireSlots(slots);
@@ -51,17 +51,17 @@ public record Pool(
         }
     }
 
-    /** Returns this pool with another recipe and number of slots in use; none is to come. */
+    /** Returns a copy with the given algorithm and slot count in use and no pending upgrade. */
     public Pool withTable(HashAlgoVersion wanted, int number) {
         return with().algorithm(wanted).slots(number).upgrade(Optional.empty()).build();
     }
 
-    /** Returns true if its members are those of the pool with the name. */
+    /** Returns true if this pool is linked to the named pool. */
     public boolean follows(String pool) {
         return follow.filter(followed -> followed.name().equals(pool)).isPresent();
     }
 
-    /** Returns true if an operator has said that the generation after this one may pass the guard. */
+    /** Returns true if an operator allowed the successor of the given generation to bypass the guard. */
     public boolean overridden(Guard guard, long generation) {
         return override.filter(word ->
                         word.baseGeneration() == generation && word.guards().contains(guard))

@@ -4,15 +4,16 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
 
 /**
- * The table that was asked for while a pool runs: every node builds it beside the present one, and it takes its place when all agree.
+ * A pending change of a running pool's algorithm or slot count. Every node builds the new table next to the current
+ * one, and the pool switches when all nodes agree.
  *
- * @param algorithm its recipe
- * @param slots its number of slots M
- * @param revision of the configuration that asked for it
- * @param untilMillis when it is given up, by the log's time; milliseconds since 1970
+ * @param algorithm the new algorithm
+ * @param slots the new slot count M
+ * @param revision the configuration revision that requested the upgrade
+ * @param untilMillis the time at which the upgrade is abandoned, on the replicated clock, in milliseconds since 1970
  */
 public record PoolUpgrade(HashAlgoVersion algorithm, int slots, long revision, long untilMillis) {
-    /** Checks M. */
+    /** Validates the slot count. */
     public PoolUpgrade {
         SlotTable.requireSlots(slots);
     }

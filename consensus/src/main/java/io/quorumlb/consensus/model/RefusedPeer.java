@@ -4,44 +4,45 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Somebody who was refused where only nodes speak with each other.
+ * A client that was rejected on a port that is reserved for nodes.
  *
- * @param reason kind of refusal
- * @param port {@code raft} or {@code peer}, as the configuration calls them
- * @param address whom the connection came from or led to, {@code host:port}
- * @param message what was wrong, for people; may have names that a stranger chose
+ * @param reason the kind of rejection
+ * @param port {@code raft} or {@code peer}, as in the node configuration
+ * @param address the remote end of the connection, {@code host:port}
+ * @param message a readable explanation; may contain names chosen by an unauthenticated client
  */
 public record RefusedPeer(PeerRefusal reason, String port, String address, String message) {
-    /** Leaves out what Java writes before an address. */
+    /** Strips the {@code hostname/} prefix that Java prints before an address. */
     public RefusedPeer {
         address = address.substring(address.lastIndexOf('/') + 1);
     }
 
     /**
-     * Returns what is wrong with a node whose log is not the one of this node's cluster, though the names are the same.
+     * Returns the message for a peer that has the same cluster name but a different Raft log.
      *
-     * @param node as it calls itself
+     * @param node the ID that the peer claims
      */
     public static String ofOtherLog(String node, String cluster) {
-        return ("node '%s' has another log than this node: cluster '%s' was recovered or restored since. Which of the two is left behind?"
-                        + " Stop that one, let it begin anew with 'lbnode reset', and start it again")
+        return ("node '%s' has a different Raft log than this node: cluster '%s' was recovered or restored."
+                        + " Stop the node that still has the old log, run 'lbnode reset' on it, and start it again")
                 .formatted(node, cluster);
     }
 
-    /** Returns one that speaks plain text to a node that takes TLS only. */
+    /** Returns the rejection of a plaintext client by a node that requires TLS. */
     public static RefusedPeer ofPlainText(String port, String address) {
-        return new RefusedPeer(PeerRefusal.PLAIN_TEXT, port, address, "it speaks plain text, this node takes TLS only");
+        return new RefusedPeer(
+                PeerRefusal.PLAIN_TEXT, port, address, "the peer uses plaintext, but this node requires TLS");
     }
 
-    /** How the JDK tells that the other side has ended a handshake, and did not like what it saw or only went away. */
+    /** The JDK's messages for a handshake that the peer aborted or closed. */
     private static final List<String> ENDED_BY_IT = List.of(
             "Received fatal alert: ",
             "Unexpected plaintext alert received: ",
             "Received close_notify during handshake");
 
     /**
-     * Returns one whose handshake has failed; what was wrong in the first place is the innermost cause. Empty if it was not
-     * refused but has ended the handshake itself.
+     * Returns the rejection for a failed handshake, using the message of the root cause. Returns empty if the peer
+     * aborted the handshake itself.
      */
     public static Optional<RefusedPeer> of(String port, String address, Throwable failure) {
         Throwable cause = failure;
@@ -49,7 +50,7 @@ public record RefusedPeer(PeerRefusal reason, String port, String address, Strin
             cause = cause.getCause();
         }
         String said = Optional.ofNullable(cause.getMessage()).orElseGet(cause::toString);
-        // Some versions put the name of the alert before it.
+        // Some JDK versions prefix the message with the alert name.
         String plain =
                 said.startsWith("(") ? said.substring(said.indexOf(')') + 1).strip() : said;
         return ENDED_BY_IT.stream().anyMatch(plain::startsWith)

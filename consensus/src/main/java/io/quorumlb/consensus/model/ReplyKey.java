@@ -10,33 +10,32 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * By what a switch tells the replies of one member to one listener from all others: the member's address, the protocol and the ports that
- * they come from. Listeners that share all of that lead to one port of the member; the switches remember then which was asked.
+ * The fields by which a switch matches one member's replies to one listener: the member's address, the protocol and the
+ * source ports. Listeners with equal keys share a member port, and the switches then track which listener each
+ * connection used.
  *
- * @param listener that clients asked
- * @param member that replies
+ * @param listener the listener that the clients connected to
+ * @param member the member that replies
  */
 public record ReplyKey(Listener listener, Member member) {
-    /** Most listeners that may lead to the same port of a member: the switches tell each other by few bits which was asked. */
+    /** The maximum number of listeners per member port. The switches exchange the listener's index in a few bits. */
     public static final int SHARING_MAX = 8;
 
     /**
-     * Two keys that one packet may have.
+     * Two keys that the same packet could match.
      *
-     * @param one a key
-     * @param other another
-     * @param sharingMax how many listeners may lead to one port of a member
+     * @param sharingMax the maximum number of listeners per member port
      */
     public record Clash(ReplyKey one, ReplyKey other, int sharingMax) {
-        /** Returns it for people. */
+        /** Returns a readable description. */
         public String text() {
             boolean same = one.member.equals(other.member);
-            return "replies of %s to listener '%s' (%s) could not be told from %s listener '%s' (%s)"
+            return "replies from %s to listener '%s' (%s) would be indistinguishable from %s listener '%s' (%s)"
                             .formatted(
                                     one.member.key(),
                                     one.listener.name(),
                                     one.listener.traffic(),
-                                    same ? "those to" : "those of %s to".formatted(other.member.key()),
+                                    same ? "those to" : "those from %s to".formatted(other.member.key()),
                                     other.listener.name(),
                                     other.listener.traffic())
                     + (one.shares(other) ? why() : "");
@@ -44,36 +43,40 @@ public record ReplyKey(Listener listener, Member member) {
 
         private String why() {
             return sharingMax > 1
-                    ? ": at most %d listeners lead to one port of a member".formatted(sharingMax)
-                    : ": they can once every node is of a version that remembers who was asked";
+                    ? ": at most %d listeners may share a member port".formatted(sharingMax)
+                    : ": sharing a member port needs feature level 1, upgrade all nodes first";
         }
     }
 
-    /** Returns true if one member sends both from the same ports, and nothing else: then the switches remember which listener was asked. */
+    /**
+     * Returns true if both keys have the same member and exactly the same source ports. The switches then track which
+     * listener each connection used.
+     */
     public boolean shares(ReplyKey other) {
         return member.equals(other.member)
                 && listener.traffic()
                         .repliesAlike(other.listener.traffic(), member.key().port());
     }
 
-    /** Returns true if a packet may have both keys. */
+    /** Returns true if a packet could match both keys. */
     public boolean overlaps(ReplyKey other) {
         return member.key().address().equals(other.member.key().address())
                 && listener.traffic().sharesProtocol(other.listener.traffic())
                 && ports().overlaps(other.ports());
     }
 
-    /** Returns the ports that the replies come from. */
+    /** Returns the source ports of the replies. */
     PortRange ports() {
         return listener.traffic().repliesFrom(member.key().port());
     }
 
     /**
-     * Returns a clash of one of the wanted keys with any other, the first by the ids of members and listeners.
+     * Returns the first conflict between a selected key and any other key, ordered by member ID and listener ID.
      *
-     * @param model whose present members and listeners have the keys
-     * @param wanted which keys are looked at; every key is compared with them
-     * @param sharingMax how many listeners may lead to one port of a member, 1 if a reply must tell which was asked
+     * @param model supplies the keys of all listeners and non-retired members
+     * @param wanted selects the keys to check; they are compared with all keys
+     * @param sharingMax the maximum number of listeners per member port; 1 if the reply alone must identify the
+     *     listener
      * @param checkpoint runs between steps and may throw to abandon the search
      */
     public static Optional<Clash> clash(Model model, Predicate<ReplyKey> wanted, int sharingMax, Runnable checkpoint) {

@@ -1,14 +1,14 @@
 package io.quorumlb.consensus.model;
 
 /**
- * Tells one write from all others, so that asking again does nothing twice.
+ * The unique ID of a write, which makes retries idempotent.
  *
  * @param value 1..64 printable ASCII characters without spaces
  */
 public record RequestId(String value) implements Comparable<RequestId> {
     private static final int LENGTH_MAX = 64;
 
-    /** Checks the form. */
+    /** Validates the format. */
     public RequestId {
         if (value.isEmpty()
                 || value.length() > LENGTH_MAX

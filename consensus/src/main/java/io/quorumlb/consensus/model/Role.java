@@ -1,12 +1,12 @@
 package io.quorumlb.consensus.model;
 
-/** What a caller may do; each role may do what the ones before it may. */
+/** A caller's permissions. Each role includes those before it. */
 public enum Role {
-    /** Reads. */
+    /** May read. */
     VIEWER(1, "viewer"),
-    /** Changes what is there. */
+    /** May change the configuration. */
     OPERATOR(2, "operator"),
-    /** Deletes what serves clients, and changes the whole cluster at once. */
+    /** May delete objects that serve clients and make cluster-wide changes. */
     ADMIN(3, "admin");
 
     private final int level;
@@ -17,7 +17,7 @@ public enum Role {
         this.word = word;
     }
 
-    /** Returns true if this role may do what takes the needed one. */
+    /** Returns true if this role includes the required one. */
     public boolean covers(Role needed) {
         return level >= needed.level;
     }

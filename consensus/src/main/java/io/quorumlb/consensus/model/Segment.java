@@ -13,24 +13,24 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * An L2 network with members.
+ * An L2 network that contains members.
  *
- * @param id 1..65535, given by the state machine
+ * @param id 1..65535, assigned by the state machine
  * @param name unique among segments
- * @param networks what it is for IP: one or two, of different versions, IPv4 first
- * @param meta its labels, and what changed it last
+ * @param networks one IP network per address family, IPv4 first
+ * @param meta labels and the revision of the last change
  */
 @RecordBuilder
 public record Segment(int id, String name, List<Network> networks, ObjectMeta meta)
         implements Configured, SegmentBuilder.With {
     /**
-     * A segment as one version of IP sees it.
+     * A segment's network in one address family.
      *
-     * @param prefix its network
-     * @param gateways the address that each node answers for, over which members send their replies
+     * @param prefix the network prefix
+     * @param gateways each node's gateway address, through which members send their replies
      */
     public record Network(IpPrefix prefix, SortedMap<NodeId, IpAddress> gateways) {
-        /** Checks that the gateways lie in the network and differ. */
+        /** Validates that the gateway addresses are distinct and inside the prefix. */
         public Network {
             gateways = Collections.unmodifiableSortedMap(new TreeMap<>(gateways));
             gateways.forEach((node, address) -> {
@@ -40,12 +40,13 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
                 }
             });
             if (new TreeSet<>(gateways.values()).size() < gateways.size()) {
-                throw new IllegalArgumentException("a gateway address of %s is given to two nodes".formatted(prefix));
+                throw new IllegalArgumentException(
+                        "a gateway address in %s is assigned to two nodes".formatted(prefix));
             }
         }
     }
 
-    /** Checks that there is one network of a version at least and at most. */
+    /** Validates that there is at least one network, and at most one per address family. */
     public Segment {
         ObjectName.require("segment name", name);
         networks = networks.stream()
@@ -62,21 +63,21 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
                         .count()
                 < networks.size()) {
             throw new IllegalArgumentException(
-                    "segment %s has two networks of one version of IP: %s".formatted(name, text(networks)));
+                    "segment %s has two networks of the same address family: %s".formatted(name, text(networks)));
         }
     }
 
-    /** Makes a segment without labels. */
+    /** Creates a segment without labels. */
     public Segment(int id, String name, List<Network> networks) {
         this(id, name, networks, ObjectMeta.NONE);
     }
 
-    /** Makes a segment of one version of IP. */
+    /** Creates a segment with one address family. */
     public Segment(int id, String name, IpPrefix prefix, SortedMap<NodeId, ? extends IpAddress> gateways) {
         this(id, name, List.of(new Network(prefix, new TreeMap<>(gateways))));
     }
 
-    /** Returns the network of a version of IP, if the segment has one. */
+    /** Returns the network of an address family, if the segment has one. */
     public Optional<Network> network(IpFamily family) {
         return networks.stream()
                 .filter(network -> network.prefix().family() == family)
@@ -92,7 +93,7 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
                         .isPresent());
     }
 
-    /** Returns the same segment where one node has the gateways of another. */
+    /** Returns a copy in which the gateway addresses of one node belong to another. */
     public Segment inherited(NodeId from, NodeId to) {
         return new Segment(
                 id,
@@ -107,19 +108,19 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
                 meta);
     }
 
-    /** Returns true if the address lies in one of its networks. */
+    /** Returns true if one of the networks contains the address. */
     public boolean contains(IpAddress address) {
         return networks.stream().anyMatch(network -> network.prefix().contains(address));
     }
 
-    /** Returns the nodes that have gateway addresses here. */
+    /** Returns the nodes that have gateway addresses in this segment. */
     public SortedSet<NodeId> homes() {
         SortedSet<NodeId> homes = new TreeSet<>();
         networks.forEach(network -> homes.addAll(network.gateways().keySet()));
         return homes;
     }
 
-    /** Returns the addresses that the node answers for at home: of each version one at most. */
+    /** Returns the gateway addresses for which the node is the preferred owner, at most one per address family. */
     public SortedSet<IpAddress> gateways(NodeId node) {
         SortedSet<IpAddress> addresses = new TreeSet<>();
         networks.forEach(
@@ -127,7 +128,7 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
         return addresses;
     }
 
-    /** Returns the networks for people, for example {@code 10.20.0.0/24, fd00:20::/64}. */
+    /** Returns the prefixes for display, for example {@code 10.20.0.0/24, fd00:20::/64}. */
     public String prefixes() {
         return text(networks);
     }

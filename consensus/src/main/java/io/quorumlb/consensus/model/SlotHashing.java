@@ -3,12 +3,12 @@ package io.quorumlb.consensus.model;
 import io.quorumlb.maglev.SlotFunction;
 
 /**
- * By which of the switch's hashes TCP connections get their slots.
+ * The switch hash function that maps TCP connections to slots.
  *
- * @param function the present one
- * @param chosen an operator or the cluster itself has chosen it: from then on only an operator changes it
+ * @param function the current function
+ * @param chosen true once an operator or the cluster has chosen a function; after that only an operator can change it
  */
 public record SlotHashing(SlotFunction function, boolean chosen) {
-    /** What works everywhere, until somebody chooses. */
+    /** The initial function, which every switch supports. */
     public static final SlotHashing INITIAL = new SlotHashing(SlotFunction.MULTIPATH, false);
 }

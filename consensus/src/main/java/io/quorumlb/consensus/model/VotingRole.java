@@ -1,11 +1,11 @@
 package io.quorumlb.consensus.model;
 
-/** Whether a node's word counts where a majority is needed: for entries of the log, and for the health of members. */
+/** Whether a node counts towards the majority, both for Raft log entries and for health verdicts. */
 public enum VotingRole {
-    /** It votes. */
+    /** The node votes. */
     VOTER,
-    /** It will vote as soon as it has the whole log and has proven every table. */
+    /** The node becomes a voter once it has the whole Raft log and has verified every table. */
     JOINING,
-    /** It forwards, probes and reports, and does not vote. */
+    /** The node forwards, probes and reports, but does not vote. */
     NON_VOTER
 }

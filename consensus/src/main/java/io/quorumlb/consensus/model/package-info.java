@@ -1,4 +1,4 @@
-/** What operators configure: segments, pools, members, listeners. Pure. */
+/** The configuration objects: segments, pools, members, listeners and load balancers. Pure. */
 @NullMarked
 package io.quorumlb.consensus.model;
 

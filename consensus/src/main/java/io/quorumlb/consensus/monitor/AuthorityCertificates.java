@@ -5,33 +5,33 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * The certificates of an authority that a probe trusts.
+ * The CA certificates that a probe trusts.
  *
- * @param pem blocks of PEM, nothing between them, at most {@value #LENGTH_MAX} characters
+ * @param pem concatenated PEM blocks, at most {@value #LENGTH_MAX} characters
  */
 public record AuthorityCertificates(String pem) {
     private static final int LENGTH_MAX = 16 * 1024;
     private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
     private static final String END = "-----END CERTIFICATE-----";
     private static final int LINE = 64;
-    /** The first byte of whatever is a sequence in DER, as a certificate is. */
+    /** The DER tag of a sequence, which is the first byte of every certificate. */
     private static final byte SEQUENCE = 0x30;
 
-    /** Checks that there are certificates and no key, and leaves out what stands between them. */
+    /** Validates that the text has certificates and no private key, and drops any text between the blocks. */
     public AuthorityCertificates {
         if (pem.contains("PRIVATE KEY-----")) {
             throw new IllegalArgumentException(
-                    "tls_authority holds a private key: only the authority's certificates expected, and the key is known to others now");
+                    "tls_authority contains a private key: supply only the CA certificates, and treat the key as compromised");
         }
         StringBuilder blocks = new StringBuilder();
         blocks(pem).forEach(block -> blocks.append(block).append('\n'));
         if (blocks.isEmpty()) {
             throw new IllegalArgumentException(
-                    "tls_authority holds no certificate: PEM that begins with %s expected".formatted(BEGIN));
+                    "tls_authority contains no certificate: PEM that begins with %s expected".formatted(BEGIN));
         }
         if (blocks.length() > LENGTH_MAX) {
             throw new IllegalArgumentException(
-                    "tls_authority of %d characters: at most %d expected, the certificates that sign the members' alone"
+                    "tls_authority has %d characters, at most %d are allowed: include only the CAs that sign the members' certificates"
                             .formatted(blocks.length(), LENGTH_MAX));
         }
         pem = blocks.toString();
@@ -43,7 +43,7 @@ public record AuthorityCertificates(String pem) {
             int end = pem.indexOf(END, begin);
             if (end < 0) {
                 throw new IllegalArgumentException(
-                        "tls_authority: certificate %d has no end: %s expected".formatted(blocks.size() + 1, END));
+                        "tls_authority: certificate %d is truncated: %s expected".formatted(blocks.size() + 1, END));
             }
             blocks.add(block(pem.substring(begin + BEGIN.length(), end), blocks.size() + 1));
         }
@@ -59,8 +59,7 @@ public record AuthorityCertificates(String pem) {
                     "tls_authority: certificate %d is not Base64: %s".formatted(number, e.getMessage()), e);
         }
         if (bytes.length < 2 || bytes[0] != SEQUENCE) {
-            throw new IllegalArgumentException(
-                    "tls_authority: what stands for certificate %d is none".formatted(number));
+            throw new IllegalArgumentException("tls_authority: block %d is not a certificate".formatted(number));
         }
         return BEGIN + "\n" + Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(bytes) + "\n" + END;
     }

@@ -5,15 +5,15 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * How the members of a pool are probed.
+ * The health check settings of a pool.
  *
- * @param check what is asked
- * @param port that is asked, 1..65535; empty is the member's own
- * @param interval from the start of a probe to the start of the next, 100 ms..1 h
- * @param timeout until a probe without an answer fails, 10 ms..interval
- * @param rise consecutive successes that make a member up, 1..100
- * @param fall consecutive failures that make it down, 1..100
- * @param fastInterval from the start of a probe to the start of the next while the member is suspect, 10 ms..interval
+ * @param check the probe type and its parameters
+ * @param port the port to probe, 1..65535; empty for the member's own port
+ * @param interval the time between the starts of two probes, 100 ms..1 h
+ * @param timeout the time after which a probe without a response fails, 10 ms..interval
+ * @param rise the consecutive successes that mark a member up, 1..100
+ * @param fall the consecutive failures that mark a member down, 1..100
+ * @param fastInterval the interval while the member is suspect, 10 ms..interval
  */
 public record HealthMonitor(
         MonitorCheck check,
@@ -31,7 +31,7 @@ public record HealthMonitor(
     private static final int COUNT_MAX = 100;
     private static final int PORT_MAX = 65_535;
 
-    /** Checks the ranges. */
+    /** Validates the ranges. */
     public HealthMonitor {
         between("interval", interval, INTERVAL_MIN, INTERVAL_MAX);
         between("timeout", timeout, TIMEOUT_MIN, interval);
@@ -43,12 +43,12 @@ public record HealthMonitor(
         }
     }
 
-    /** Returns where a probe of a member goes: to its address, and to the monitor's port if that has one of its own. */
+    /** Returns the address and port to probe: the member's address, with the monitor's port if it has one. */
     public MemberKey asked(MemberKey member) {
         return port.isEmpty() ? member : new MemberKey(member.address(), port.getAsInt());
     }
 
-    /** Returns the fast interval where none is given: 200 ms, or the interval if that is shorter. */
+    /** Returns the default fast interval: 200 ms, or the interval if that is shorter. */
     public static Duration fastIntervalDefault(Duration interval) {
         return interval.compareTo(FAST_DEFAULT) < 0 ? interval : FAST_DEFAULT;
     }

@@ -3,10 +3,10 @@ package io.quorumlb.consensus.monitor;
 import io.quorumlb.net.PlainText;
 
 /**
- * What the answer to an HTTP probe must be.
+ * The response that an HTTP probe expects.
  *
- * @param statuses one of these
- * @param body text that the body must have in it, 0..255 characters of one line; empty takes any body, or none
+ * @param statuses the accepted status codes
+ * @param body text that the body must contain, one line of 0..255 characters; empty accepts any body, or none
  */
 public record HttpAnswer(StatusCodes statuses, String body) {
     /** Any 2xx or 3xx status. */
@@ -14,11 +14,11 @@ public record HttpAnswer(StatusCodes statuses, String body) {
 
     private static final int BODY_LENGTH_MAX = 255;
 
-    /** Checks the text. */
+    /** Validates the body text. */
     public HttpAnswer {
         String shown = PlainText.of(body, BODY_LENGTH_MAX);
         if (!shown.equals(body)) {
-            throw new IllegalArgumentException("monitor expects '%s' in the body: 0..%d characters of one line expected"
+            throw new IllegalArgumentException("monitor expect_body '%s': one line of 0..%d characters expected"
                     .formatted(shown, BODY_LENGTH_MAX));
         }
     }

@@ -8,41 +8,42 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Headers of a request, by name.
+ * The request headers of an HTTP probe, by name.
  *
- * @param values at most {@value #COUNT_MAX}, {@value #LENGTH_MAX} characters together; names as HTTP has them, each once in
- *     whatever case, values printable ASCII characters
+ * @param values at most {@value #COUNT_MAX} headers and {@value #LENGTH_MAX} characters in total; names are HTTP
+ *     tokens, unique regardless of case; values are printable ASCII
  */
 public record HttpHeaders(SortedMap<String, String> values) {
     /** No headers. */
     public static final HttpHeaders NONE = new HttpHeaders(new TreeMap<>());
 
     private static final int COUNT_MAX = 16;
-    /** With the path it fits into the empty send buffer of a new connection. */
+    /** Small enough for the headers and the path to fit into a new connection's send buffer. */
     private static final int LENGTH_MAX = 4096;
 
     private static final int SHOWN_MAX = 64;
     private static final String PUNCTUATION = "!#$%&'*+-.^_`|~";
 
-    /** They say where a message ends; a probe says that itself. */
+    /** Headers that control message framing, which only the probe may set. */
     private static final List<String> OWN =
             List.of("connection", "content-length", "expect", "te", "trailer", "transfer-encoding", "upgrade");
 
-    /** Checks names, values and their number. */
+    /** Validates the names, the values and the count. */
     public HttpHeaders {
         SortedMap<String, String> sorted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         values.forEach((name, value) -> {
             check(name, value);
             if (sorted.put(name, value) != null) {
-                throw new IllegalArgumentException("monitor header %s is there twice, once expected".formatted(name));
+                throw new IllegalArgumentException("monitor header %s is given twice".formatted(name));
             }
         });
         int length = values.entrySet().stream()
                 .mapToInt(header -> header.getKey().length() + header.getValue().length())
                 .sum();
         if (values.size() > COUNT_MAX || length > LENGTH_MAX) {
-            throw new IllegalArgumentException("monitor has %d headers of %d characters, at most %d of %d expected"
-                    .formatted(values.size(), length, COUNT_MAX, LENGTH_MAX));
+            throw new IllegalArgumentException(
+                    "monitor has %d headers with %d characters, at most %d headers with %d characters are allowed"
+                            .formatted(values.size(), length, COUNT_MAX, LENGTH_MAX));
         }
         values = Collections.unmodifiableSortedMap(sorted);
     }
@@ -51,20 +52,23 @@ public record HttpHeaders(SortedMap<String, String> values) {
         String shown = PlainText.of(name, SHOWN_MAX);
         if (name.isEmpty() || !name.chars().allMatch(HttpHeaders::ofName)) {
             throw new IllegalArgumentException(
-                    "monitor header '%s' is no name: letters, digits and - expected, for example Host"
+                    "monitor header '%s' is not a valid name: letters, digits and - expected, for example Host"
                             .formatted(withoutValue(shown)));
         }
         if (isOwn(name)) {
-            throw new IllegalArgumentException("monitor header %s: the probe says that itself".formatted(shown));
+            throw new IllegalArgumentException("monitor header %s is reserved: the probe sets it".formatted(shown));
         }
         if (!value.chars().allMatch(c -> c >= ' ' && c <= '~') || !value.equals(value.strip())) {
             throw new IllegalArgumentException(
-                    "monitor header %s: printable ASCII characters without blanks around them expected"
+                    "monitor header %s: printable ASCII characters without leading or trailing spaces expected"
                             .formatted(shown));
         }
     }
 
-    /** An invalid name may be a whole header line, and viewers read the errors of writes in the audit. */
+    /**
+     * Drops any value from an invalid name. The name may be a whole header line, and viewers can read write errors in
+     * the audit log.
+     */
     private static String withoutValue(String name) {
         int colon = name.indexOf(':');
         return colon < 0 || colon == name.length() - 1 ? name : name.substring(0, colon + 1) + "...";
@@ -87,7 +91,7 @@ public record HttpHeaders(SortedMap<String, String> values) {
                 || PUNCTUATION.indexOf(c) >= 0;
     }
 
-    /** Returns the value of a header, whatever the case of its name. */
+    /** Returns a header's value. The name is case-insensitive. */
     public Optional<String> of(String name) {
         return Optional.ofNullable(values.get(name));
     }

@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.monitor;
 
-/** The methods of HTTP that a probe may use. */
+/** The HTTP methods that a probe may use. */
 public enum HttpMethod {
     GET,
     HEAD,

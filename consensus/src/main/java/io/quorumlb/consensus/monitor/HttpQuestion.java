@@ -1,21 +1,21 @@
 package io.quorumlb.consensus.monitor;
 
 /**
- * What an HTTP probe asks.
+ * The request that an HTTP probe sends.
  *
- * @param method of the request, which has no body
- * @param path starts with a slash, printable ASCII without blanks, at most 1024
- * @param headers beside those that every probe sends, or in their place
+ * @param method the method; the request has no body
+ * @param path starts with a slash; at most 1024 printable ASCII characters without spaces
+ * @param headers added to the default headers, or replacing them
  */
 public record HttpQuestion(HttpMethod method, String path, HttpHeaders headers) {
     private static final int PATH_LENGTH_MAX = 1024;
 
-    /** Checks the path. */
+    /** Validates the path. */
     public HttpQuestion {
         boolean printable = path.chars().allMatch(c -> c > ' ' && c < 127);
         if (!path.startsWith("/") || path.length() > PATH_LENGTH_MAX || !printable) {
             throw new IllegalArgumentException(
-                    "monitor path '%s': printable ASCII without blanks, starting with /, at most %d, expected"
+                    "monitor path '%s': must start with / and have at most %d printable ASCII characters without spaces"
                             .formatted(path, PATH_LENGTH_MAX));
         }
     }

@@ -3,62 +3,63 @@ package io.quorumlb.consensus.monitor;
 import io.quorumlb.net.PlainText;
 import java.util.Optional;
 
-/** What a probe asks of a member. */
+/** The type and parameters of a probe. */
 public sealed interface MonitorCheck {
     /**
-     * A request over HTTP/1.1 and what its answer must be.
+     * An HTTP/1.1 request and its expected response.
      *
-     * @param question what is asked
-     * @param answer what is expected
-     * @param tls how TLS is spoken below it; empty is plain text
+     * @param tls the TLS settings; empty for plaintext
      */
     record Http(HttpQuestion question, HttpAnswer answer, Optional<ProbeTls> tls) implements MonitorCheck {
-        /** Checks that a body is only expected where one can come. */
+        /** Validates that a HEAD request expects no body. */
         public Http {
             if (question.method() == HttpMethod.HEAD && !answer.body().isEmpty()) {
                 throw new IllegalArgumentException(
-                        "monitor expects '%s' in the body: an answer to HEAD has none".formatted(answer.body()));
+                        "monitor expect_body '%s' cannot match: a response to HEAD has no body"
+                                .formatted(answer.body()));
             }
         }
     }
 
     /**
-     * A TCP connection that opens. It cannot see a frozen process: the kernel still completes handshakes until the
-     * listen backlog is full.
+     * A TCP connect. It cannot detect a frozen process, because the kernel completes handshakes until the listen
+     * backlog is full.
      */
     record Tcp() implements MonitorCheck {}
 
-    /** A TLS handshake that ends well; nothing is asked after it. */
+    /** A TLS handshake, with no request after it. */
     record Tls(ProbeTls tls) implements MonitorCheck {}
 
     /**
-     * The question of gRPC's health protocol, grpc.health.v1.Health/Check.
+     * A call to the gRPC health protocol, grpc.health.v1.Health/Check.
      *
-     * @param service that is asked about, 0..255 printable ASCII characters; empty is the whole server
-     * @param tls how TLS is spoken below it; empty is plain text
+     * @param service the service to check, 0..255 printable ASCII characters; empty for the whole server
+     * @param tls the TLS settings; empty for plaintext
      */
     record Grpc(String service, Optional<ProbeTls> tls) implements MonitorCheck {
         private static final int SERVICE_LENGTH_MAX = 255;
 
-        /** Checks the name. */
+        /** Validates the service name. */
         public Grpc {
             if (service.length() > SERVICE_LENGTH_MAX || !service.chars().allMatch(c -> c > ' ' && c < 127)) {
                 throw new IllegalArgumentException(
-                        "monitor service '%s': 0..%d printable ASCII characters without blanks expected"
+                        "monitor service '%s': 0..%d printable ASCII characters without spaces expected"
                                 .formatted(PlainText.of(service, SERVICE_LENGTH_MAX), SERVICE_LENGTH_MAX));
             }
         }
     }
 
     /**
-     * A datagram and its answer. A port that the member's kernel calls unreachable is a failure at once.
+     * A UDP datagram and its response. An ICMP port unreachable error fails the probe at once.
      *
-     * @param payload what is sent, 1..1024 bytes
-     * @param expect bytes that the answer must have in it, in a row; none: any answer will do
-     * @param silence what no answer within the timeout means
+     * @param payload the bytes to send, 1..1024
+     * @param expect bytes that the response must contain; empty accepts any response
+     * @param silence the result if no response arrives within the timeout
      */
     record Udp(ProbeBytes payload, ProbeBytes expect, Silence silence) implements MonitorCheck {
-        /** Checks that there is something to send, and that silence and an expected answer are not both wanted. */
+        /**
+         * Validates that there is a payload, and that an expected response is not combined with counting silence as up.
+         */
         public Udp {
             if (payload.length() == 0) {
                 throw new IllegalArgumentException(
@@ -66,19 +67,18 @@ public sealed interface MonitorCheck {
             }
             if (silence == Silence.WEAKLY_UP && expect.length() > 0) {
                 throw new IllegalArgumentException(
-                        "monitor expect '%s' contradicts silence that counts as up: one of the two expected"
-                                .formatted(expect));
+                        "monitor expect '%s' conflicts with silence_up: set only one of them".formatted(expect));
             }
         }
     }
 
-    /** What it means when nothing comes back. */
+    /** The result of a UDP probe that gets no response. */
     enum Silence {
-        /** The member fails. */
+        /** The probe fails. */
         FAILURE,
         /**
-         * The member is taken for up, although nothing shows that it is: only for services that answer nobody. A host
-         * that is gone looks the same.
+         * The member counts as up without evidence. Use this only for services that never respond, because a dead host
+         * looks the same.
          */
         WEAKLY_UP
     }

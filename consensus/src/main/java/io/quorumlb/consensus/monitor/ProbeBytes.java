@@ -3,9 +3,9 @@ package io.quorumlb.consensus.monitor;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** What a probe sends, or wants to see in the answer: 0..1024 bytes. */
+/** The payload or expected response of a probe: 0..1024 bytes. */
 public final class ProbeBytes {
-    /** Most bytes: they fit into one datagram on any path. */
+    /** The maximum length, which fits into one datagram on any path. */
     public static final int LENGTH_MAX = 1024;
 
     /** No bytes. */
@@ -30,12 +30,15 @@ public final class ProbeBytes {
         return bytes.clone();
     }
 
-    /** Returns how many there are. */
+    /** Returns the number of bytes. */
     public int length() {
         return bytes.length;
     }
 
-    /** Returns true if these bytes occur, in a row, among the first {@code length} of the answer; none always do. */
+    /**
+     * Returns true if the first {@code length} bytes of the response contain this sequence. An empty sequence always
+     * matches.
+     */
     public boolean occurIn(byte[] answer, int length) {
         for (int start = 0; start + bytes.length <= length; start++) {
             if (Arrays.equals(bytes, 0, bytes.length, answer, start, start + bytes.length)) {
@@ -55,7 +58,7 @@ public final class ProbeBytes {
         return Arrays.hashCode(bytes);
     }
 
-    /** Returns hexadecimal digits. */
+    /** Returns the bytes in hexadecimal. */
     @Override
     public String toString() {
         return HexFormat.of().formatHex(bytes);

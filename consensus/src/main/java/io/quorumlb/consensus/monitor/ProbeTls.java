@@ -5,29 +5,29 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How a probe speaks TLS.
+ * The TLS settings of a probe.
  *
- * @param trust what is asked of the member's certificate
- * @param name that the certificate must be for, unless any will do, and that the member is told (SNI): a DNS name of at most
- *     253 characters; empty: it may be for any name, and the member is told none
+ * @param trust the certificates to accept
+ * @param name the DNS name to send as SNI and, unless any certificate is trusted, to verify; at most 253 characters;
+ *     empty to send and verify no name
  */
 public record ProbeTls(Trust trust, String name) {
     private static final int NAME_LENGTH_MAX = 253;
     private static final int LABEL_LENGTH_MAX = 63;
 
-    /** Whose certificates pass. */
+    /** The certificates that a probe accepts. */
     public sealed interface Trust {
-        /** Of an authority that the node's system knows. */
+        /** Certificates from a CA in the node's system trust store. */
         record SystemAuthorities() implements Trust {}
 
-        /** Of this authority. */
+        /** Certificates from the given CA. */
         record Authority(AuthorityCertificates certificates) implements Trust {}
 
-        /** Any, also one that has expired: the members' word for themselves. */
+        /** Any certificate, including expired ones, without verification. */
         record Anyone() implements Trust {}
     }
 
-    /** Checks the name and writes it in small letters. */
+    /** Validates the name and converts it to lower case. */
     public ProbeTls {
         name = name.toLowerCase(Locale.ROOT);
         if (!name.isEmpty() && !isDnsName(name)) {
@@ -38,7 +38,7 @@ public record ProbeTls(Trust trust, String name) {
 
     private static boolean isDnsName(String name) {
         boolean labels = List.of(name.split("\\.", -1)).stream().allMatch(ProbeTls::isLabel);
-        // The last label of an IPv4 address is a number, that of a name never.
+        // Rejects IPv4 addresses: the last label of a DNS name is never numeric.
         boolean address = name.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9'));
         return name.length() <= NAME_LENGTH_MAX && labels && !address;
     }

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Some of HTTP's status codes.
+ * A set of HTTP status codes.
  *
- * @param ranges 1..16, ascending, none touching the next
+ * @param ranges 1..16 ranges, ascending and not adjacent
  */
 public record StatusCodes(List<Range> ranges) {
     /** All 2xx and 3xx. */
@@ -19,16 +19,16 @@ public record StatusCodes(List<Range> ranges) {
     private static final int SHOWN_MAX = 64;
 
     /**
-     * Codes in a row.
+     * An inclusive range of codes.
      *
-     * @param first 200..599: interim answers decide nothing
+     * @param first 200..599, because interim (1xx) responses decide nothing
      * @param last first..599
      */
     public record Range(int first, int last) {
         private static final int MIN = 200;
         private static final int MAX = 599;
 
-        /** Checks the ends. */
+        /** Validates the bounds. */
         public Range {
             if (first < MIN || last > MAX || first > last) {
                 throw new IllegalArgumentException(
@@ -46,7 +46,7 @@ public record StatusCodes(List<Range> ranges) {
         }
     }
 
-    /** Sorts the ranges and joins those that touch. */
+    /** Sorts the ranges and merges adjacent or overlapping ones. */
     public StatusCodes {
         List<Range> joined = new ArrayList<>();
         for (Range next :
@@ -59,16 +59,15 @@ public record StatusCodes(List<Range> ranges) {
             }
         }
         if (joined.isEmpty() || joined.size() > COUNT_MAX) {
-            throw new IllegalArgumentException(
-                    "%d ranges of statuses, 1..%d expected".formatted(joined.size(), COUNT_MAX));
+            throw new IllegalArgumentException("%d status ranges, 1..%d expected".formatted(joined.size(), COUNT_MAX));
         }
         ranges = List.copyOf(joined);
     }
 
     /**
-     * Reads for example {@code 200-299,401}.
+     * Parses a list such as {@code 200-299,401}.
      *
-     * @throws IllegalArgumentException naming what is wrong
+     * @throws IllegalArgumentException if the text is not a valid list
      */
     public static StatusCodes parse(String text) {
         List<Range> ranges = new ArrayList<>();
@@ -87,13 +86,13 @@ public record StatusCodes(List<Range> ranges) {
         boolean number =
                 !digits.isEmpty() && digits.length() <= 9 && digits.chars().allMatch(c -> c >= '0' && c <= '9');
         if (!number) {
-            throw new IllegalArgumentException("'%s' is no list of statuses: for example 200-299,401 expected"
+            throw new IllegalArgumentException("'%s' is not a list of status codes, for example 200-299,401"
                     .formatted(PlainText.of(text, SHOWN_MAX)));
         }
         return Integer.parseInt(digits);
     }
 
-    /** Returns true if the code is one of them. */
+    /** Returns true if the set contains the code. */
     public boolean has(int code) {
         return ranges.stream().anyMatch(range -> range.first() <= code && code <= range.last());
     }

@@ -1,4 +1,4 @@
-/** How the members of a pool are asked for their health, and which answers are good. */
+/** Health monitor settings: probe types and expected responses. */
 @NullMarked
 package io.quorumlb.consensus.monitor;
 

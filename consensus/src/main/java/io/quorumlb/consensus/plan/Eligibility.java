@@ -15,7 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Finds the members of a pool that are healthy enough to take traffic, and what the guards of health hold back. */
+/** Determines which members of a pool are eligible for traffic, and which health changes the guards hold back. */
 final class Eligibility {
     private final Pool pool;
     private final Optional<PoolGeneration> current;
@@ -42,15 +42,15 @@ final class Eligibility {
     }
 
     /**
-     * What was found.
+     * The result for one pool.
      *
-     * @param in wanted members that may take traffic
-     * @param holds what is held back
-     * @param panicked members that are in only because so few are healthy
-     * @param panic true while that is so
-     * @param overridden true if a guard would hold something back, had an operator not overridden it
-     * @param monitorTried true if the pool's untried monitor fails no more than may fall at once
-     * @param rulings what has decided about each wanted member, by id
+     * @param in the enabled members that may receive traffic
+     * @param holds the changes that are held back
+     * @param panicked the members that are eligible only because of panic mode
+     * @param panic true while the pool is in panic mode
+     * @param overridden true if only an override kept a guard from holding back a change
+     * @param monitorTried true if the pool's untried monitor fails no more weight than the mass failure guard allows
+     * @param rulings the eligibility reason of each enabled member, by ID
      */
     record Found(
             SortedSet<Integer> in,
@@ -103,7 +103,8 @@ final class Eligibility {
         if (!changed.isEmpty()) {
             holds.add(Hold.of(
                     Guard.SETTLING,
-                    "the new leader waits for a majority of fresh voters: %s".formatted(Names.of(changed))));
+                    "the new leader is waiting for fresh observations from a majority: %s"
+                            .formatted(Names.of(changed))));
         }
     }
 
@@ -141,7 +142,7 @@ final class Eligibility {
         };
     }
 
-    /** What panic let in is not what was committed as healthy. */
+    /** A member that panic mode admitted was not committed as healthy. */
     private boolean inByPanicOnly(Member member) {
         return inPanic() && view.lastSeenDown().contains(member.id());
     }
@@ -155,7 +156,10 @@ final class Eligibility {
         }
     }
 
-    /** A changed monitor may fail everybody without anybody being ill: then it does not help that all voters agree. */
+    /**
+     * Guards the trial of a changed monitor. A wrong monitor fails healthy members on every node, so unanimity proves
+     * nothing.
+     */
     private void tryMonitor(List<Member> falling) {
         long down = effectiveBefore(falling);
         long all = eligibleBefore();
@@ -177,16 +181,16 @@ final class Eligibility {
                 mass
                         ? Hold.of(
                                 Guard.MASS_FAILURE,
-                                ("the changed health monitor fails %s, %d of %d of the eligible weight: they stay until"
-                                                + " they pass it, it is changed again or it is overridden")
+                                ("the changed health monitor fails %s (%d of %d of the eligible weight): they stay eligible until"
+                                                + " they pass it, the monitor is changed again or the guard is overridden")
                                         .formatted(Names.of(falling), down, all))
                         : Hold.of(
                                 Guard.DISPUTED,
-                                "the changed health monitor fails %s: waits a moment for what it finds of the others"
+                                "the changed health monitor fails %s: waiting briefly for the other members' results"
                                         .formatted(Names.of(falling))));
     }
 
-    /** Who is undecided, as after a standstill, has stayed in and not passed. */
+    /** An undecided member, for example after a pause, is still eligible but has not passed. */
     private boolean mostPass(long all) {
         long passed = current.map(PoolGeneration::eligible).orElse(List.of()).stream()
                 .filter(member -> view.verdict(member.id()) instanceof Verdict.Up)
@@ -219,16 +223,16 @@ final class Eligibility {
                 mass
                         ? Hold.of(
                                 Guard.MASS_FAILURE,
-                                ("%d of %d of the eligible weight would be down, and not all fresh voters agree on %s:"
-                                                + " held until they do or it is overridden")
+                                ("%d of %d of the eligible weight would be down, and the voters disagree on %s:"
+                                                + " held until they agree or the guard is overridden")
                                         .formatted(down, all, Names.of(disputed)))
                         : Hold.of(
                                 Guard.DISPUTED,
-                                "a majority sees %s down, another voter does not: waits a moment for more"
+                                "a majority sees %s down, but another voter does not: waiting briefly for more observations"
                                         .formatted(Names.of(disputed))));
     }
 
-    /** Returns the weight that verdicts took down within the window and that has not come back. */
+    /** Returns the weight that verdicts took down within the window and that has not returned. */
     private long recentlyDown() {
         return view.recentlyDown().entrySet().stream()
                 .filter(down -> current.flatMap(generation -> generation.member(down.getKey()))
@@ -246,7 +250,9 @@ final class Eligibility {
                 .sum();
     }
 
-    /** Keeps members from coming back; one that serves is not taken out for what it did before. */
+    /**
+     * Keeps flapping members from returning. A member that is already eligible is never removed for earlier flapping.
+     */
     private void guardFlapping() {
         List<Member> flapping = wanted.stream()
                 .filter(member -> in.contains(member.id())
@@ -259,8 +265,8 @@ final class Eligibility {
         }
         String names = Names.of(flapping);
         if (flapping.size() == in.size()) {
-            // Better a flapping member than nobody.
-            holds.add(Hold.of(Guard.FLAPPING, "%s would be held down, but nobody else is up".formatted(names)));
+            // A flapping member is better than an empty pool.
+            holds.add(Hold.of(Guard.FLAPPING, "%s would be held down, but no other member is up".formatted(names)));
             return;
         }
         flapping.forEach(member -> {
@@ -269,7 +275,7 @@ final class Eligibility {
         });
         holds.add(Hold.of(
                 Guard.FLAPPING,
-                "%s is up but changed too often: held down until its penalty is below %d or it is overridden"
+                "%s is up but flapping: held down until its penalty is below %d or the guard is overridden"
                         .formatted(names, pool.guards().flapping().reuse())));
     }
 
@@ -285,7 +291,7 @@ final class Eligibility {
             panicked.forEach(member -> rulings.put(member, Ruling.PANIC));
             holds.add(new Hold(
                     Hold.PANIC,
-                    "%d of %d of the enabled weight is healthy, less than %d %%: all enabled members take traffic, %s too"
+                    "%d of %d of the enabled weight is healthy, less than %d %%: all enabled members receive traffic, including %s"
                             .formatted(healthy, all, pool.guards().panic(), Names.of(out))));
         }
     }
@@ -294,7 +300,7 @@ final class Eligibility {
         return members.stream().mapToLong(Member::weight).sum();
     }
 
-    /** Returns true if the guard holds, and remembers if it would. */
+    /** Returns true unless the guard is overridden, and records the use of an override. */
     private boolean holds(Guard guard) {
         boolean passed =
                 pool.overridden(guard, current.map(PoolGeneration::number).orElse(0L));

@@ -12,16 +12,16 @@ import java.util.SortedSet;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 
-/** Gathers what speaks for a change of health. */
+/** Collects the evidence for a health change. */
 public final class Evidences {
     private Evidences() {}
 
     /**
-     * Returns what each fresh voter has found, by member and observer, at most {@value Evidence#COUNT_MAX} pieces.
+     * Returns the voters' fresh observations, ordered by member and observer, at most {@value Evidence#COUNT_MAX}.
      *
-     * @param members that change
-     * @param observations what was found of a member, by its id
-     * @param since how long an observer has seen what it sees of a member
+     * @param members the members whose health changes
+     * @param observations returns the observations for a member ID
+     * @param since returns how long an observer has reported its current result for a member
      */
     public static List<Evidence> of(
             SortedSet<Integer> members,

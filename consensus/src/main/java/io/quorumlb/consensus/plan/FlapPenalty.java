@@ -4,33 +4,35 @@ import io.quorumlb.consensus.model.PoolGuards.Flapping;
 import java.time.Duration;
 
 /**
- * How much a member has come and gone lately.
+ * A member's flap damping penalty.
  *
- * @param points grows with each change of the verdict, halves every half-life
- * @param heldDown true from the moment it exceeds the limit until it falls below the reuse limit
+ * @param points grows with each verdict change and halves every half-life
+ * @param heldDown true from exceeding the limit until falling below the reuse threshold
  */
 public record FlapPenalty(double points, boolean heldDown) {
-    /** A member that never changed. */
+    /** The penalty of a stable member. */
     public static final FlapPenalty NONE = new FlapPenalty(0, false);
 
-    /** A member that stops flapping is back after at most so many half-lives from the limit. */
+    /**
+     * Caps the penalty at this multiple of the limit, which bounds the time until a member that stops flapping returns.
+     */
     private static final int POINTS_MAX_LIMITS = 2;
 
     private static final double FORGOTTEN = 1;
 
-    /** Returns the penalty after a time without a change. */
+    /** Returns the penalty after it has decayed for the given time. */
     public FlapPenalty after(Duration time, Flapping settings) {
         if (points == 0) {
             return this;
         }
         double halfLives = time.toNanos() / (double) settings.halfLife().toNanos();
-        // StrictMath: the same on every machine.
+        // StrictMath gives the same result on every host.
         double left = points * StrictMath.pow(0.5, halfLives);
         boolean held = heldDown && settings.limit() > 0 && left >= settings.reuse();
         return left < FORGOTTEN ? NONE : new FlapPenalty(left, held);
     }
 
-    /** Returns the penalty after one more change of the verdict. */
+    /** Returns the penalty after one more verdict change. */
     public FlapPenalty flipped(Flapping settings) {
         if (settings.limit() == 0) {
             return NONE;

@@ -3,23 +3,23 @@ package io.quorumlb.consensus.plan;
 import io.quorumlb.consensus.model.Guard;
 
 /**
- * Why a pool's table is not what health and configuration ask for.
+ * A reason why a pool's table differs from the one that health and configuration call for.
  *
- * @param code reason code: that of a {@link Guard}, {@link #INTERVAL} or {@link #PANIC}
- * @param detail for people: what is held and what ends it
+ * @param code the reason code of a {@link Guard}, {@link #INTERVAL} or {@link #PANIC}
+ * @param detail a readable description of the held change and the condition that releases it
  */
 public record Hold(String code, String detail) {
-    /** The last generation is too young; ends by itself within the pool's interval. */
+    /** The last generation is too recent. This ends within the pool's generation interval. */
     public static final String INTERVAL = "generation-interval";
 
-    /** Not a hold of a change but of members: so little is healthy that all enabled members take traffic. */
+    /** Panic mode: too little weight is healthy, so all enabled members receive traffic. */
     public static final String PANIC = "panic";
 
     static Hold of(Guard guard, String detail) {
         return new Hold(guard.code(), detail);
     }
 
-    /** Returns true if it ends by itself within seconds, so that nobody needs to hear of it. */
+    /** Returns true if the hold ends by itself within seconds and need not be reported. */
     public boolean passing() {
         return code.equals(INTERVAL) || code.equals(Guard.SETTLING.code()) || code.equals(Guard.DISPUTED.code());
     }

@@ -4,7 +4,7 @@ import io.quorumlb.consensus.model.Member;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Lists for people that stay short however many there are. */
+/** Formats lists of names for messages, truncating long ones. */
 final class Names {
     private static final int SHOWN = 8;
 

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What the leader should do about one pool. */
+/** The leader's next action for one pool. */
 public sealed interface Plan {
-    /** Returns what is held back, in the order of the guards; empty if nothing is. */
+    /** Returns the held changes in guard order, or an empty list if there are none. */
     List<Hold> holds();
 
-    /** The current generation says what is wanted. */
+    /** The current generation is up to date. */
     record Keep() implements Plan {
         @Override
         public List<Hold> holds() {
@@ -21,14 +21,14 @@ public sealed interface Plan {
         }
     }
 
-    /** Something is wanted and all of it is held back. */
+    /** Changes are due, but all of them are held back. */
     record Held(List<Hold> holds) implements Plan {
         /** Copies the list. */
         public Held {
             holds = List.copyOf(holds);
         }
 
-        /** Returns true if nothing but the health of members is held, and not just for a moment. */
+        /** Returns true if only health changes are held, and none of the holds is transient. */
         public boolean lasting() {
             return holds.stream()
                     .noneMatch(hold -> hold.passing() || hold.code().equals(Guard.DISRUPTION.code()));
@@ -36,12 +36,12 @@ public sealed interface Plan {
     }
 
     /**
-     * Another generation is due.
+     * A new generation is due.
      *
-     * @param command to propose; without evidence
-     * @param movement slots that it moves
-     * @param byHealth members whose effective weight health changes, by id
-     * @param holds what it leaves out
+     * @param command the command to propose, without evidence
+     * @param movement the slots that it moves
+     * @param byHealth the IDs of the members whose effective weight changes because of health
+     * @param holds the changes that it leaves out
      */
     record Commit(Command.CommitGeneration command, Movement movement, SortedSet<Integer> byHealth, List<Hold> holds)
             implements Plan {

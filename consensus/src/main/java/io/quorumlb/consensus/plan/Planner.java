@@ -20,11 +20,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Finds the next generation of a pool from what is committed and what the voters see. */
+/** Plans a pool's next generation from the committed state and the voters' observations. */
 public final class Planner {
     private static final int ALL = 100;
 
-    /** Earlier versions cannot read what says that connections are handed over. */
+    /** The first feature level whose entries can describe a connection handover. */
     private static final int HANDOVER_LEVEL = 1;
 
     private final ClusterState state;
@@ -44,9 +44,9 @@ public final class Planner {
     /**
      * Plans one pool.
      *
-     * @param state committed state
-     * @param pool the pool in it
-     * @param view what is known of its members
+     * @param state the committed state
+     * @param pool the pool in that state
+     * @param view the current health of its members
      */
     public static Plan plan(ClusterState state, Pool pool, PoolView view) {
         return new Planner(state, pool, view).plan();
@@ -59,8 +59,8 @@ public final class Planner {
     }
 
     /**
-     * Plans only the changes of health and the deletions among the members of the current generation. The result does not
-     * depend on weights or members that concurrent writes may change.
+     * Plans only health changes and deletions among the members of the current generation. The result does not depend
+     * on weights or members that concurrent writes may change.
      */
     public static Plan healthOnly(ClusterState state, Pool pool, PoolView view) {
         return new Planner(state, pool, view).healthOnly();
@@ -84,8 +84,8 @@ public final class Planner {
         }
         Eligibility.Found found = Eligibility.of(state, pool, current, configured, view);
         List<TableMember> next = overConfigured(found.in());
-        // Panic begins and ends with a generation, even if the table is the same: what it let in is not healthy.
-        // So does the trial of a changed monitor end.
+        // A generation marks the start and end of panic mode even if the table is unchanged, because members admitted
+        // by panic are not healthy. The end of a monitor's trial also needs a generation.
         boolean said = found.panic() != inPanic() || found.monitorTried();
         if (isCurrent(next) && !said) {
             return found.holds().isEmpty() ? new Plan.Keep() : new Plan.Held(found.holds());
@@ -99,7 +99,7 @@ public final class Planner {
             GenerationCause cause = cause(found, found.monitorTried() && isCurrent(next));
             return commit(found, next, definition(next), cause, Footing.CONFIGURED, found.holds());
         }
-        // Judged without health: a held change must not slip through because a member dies.
+        // Evaluated without health changes, so that a held change cannot slip through when a member dies.
         int needless = new TableChange(current, definition(asked)).needless(gone());
         boolean disrupts = (long) needless * ALL > (long) pool.guards().movedMax() * pool.slots();
         boolean overridden = disrupts && pool.overridden(Guard.DISRUPTION, number());
@@ -110,14 +110,14 @@ public final class Planner {
         return commit(found, next, definition(next), cause, Footing.CONFIGURED, found.holds());
     }
 
-    /** What the configuration asks for is held; health goes on over the members of the generation before. */
+    /** Holds back the configuration change, and applies health changes to the previous generation's members. */
     private Plan withoutDisruption(Eligibility.Found found, int needless, boolean said) {
         List<Hold> holds = with(
                 found.holds(),
                 Hold.of(
                         Guard.DISRUPTION,
-                        ("the configuration would move %d of %d slots of members that are not down, more than %d %%:"
-                                        + " held until it asks for less or it is overridden")
+                        ("the configuration would move %d of %d slots of members that are not down (limit %d %%):"
+                                        + " held until the change is reduced or the guard is overridden")
                                 .formatted(needless, pool.slots(), pool.guards().movedMax())));
         return overPrevious(found, found.in(), holds, said);
     }
@@ -125,7 +125,7 @@ public final class Planner {
     /**
      * Plans a generation over the members of the current one.
      *
-     * @param in members that may take traffic
+     * @param in the members that may receive traffic
      * @param said true if a generation is due even if the table stays the same
      */
     private Plan overPrevious(Eligibility.Found found, SortedSet<Integer> in, List<Hold> holds, boolean said) {
@@ -151,7 +151,7 @@ public final class Planner {
     private Hold interval() {
         return new Hold(
                 Hold.INTERVAL,
-                "the last generation is younger than %d ms"
+                "the last generation is less than %d ms old"
                         .formatted(pool.guards().generationInterval().toMillis()));
     }
 
@@ -160,7 +160,7 @@ public final class Planner {
                 .isPresent();
     }
 
-    /** A member that is deleted goes at once; one that is drained or reweighted stays as it was while it is healthy. */
+    /** A deleted member leaves at once. A drained or reweighted one keeps its effective weight while it is healthy. */
     private TableMember overPrevious(TableMember before, SortedSet<Integer> in) {
         Optional<Member> present = configured.stream()
                 .filter(member -> member.id() == before.id() && !member.retired())
@@ -209,7 +209,7 @@ public final class Planner {
         return PoolDefinition.of(pool.algorithm(), pool.id(), pool.slots(), members);
     }
 
-    /** Returns the members that are deleted but still serve. */
+    /** Returns the deleted members that still receive traffic. */
     private SortedSet<Integer> gone() {
         SortedSet<Integer> gone = inBefore();
         configured.stream().filter(member -> !member.retired()).forEach(member -> gone.remove(member.id()));
@@ -258,7 +258,7 @@ public final class Planner {
         next.forEach(member -> weights.put(member.id(), member.effectiveWeight()));
         SortedSet<Integer> byHealth = byHealth(next);
         GenerationCause told = told(cause, next, byHealth);
-        // A member that panic keeps in traffic is not lost: it keeps its connections too.
+        // A member that panic mode keeps in traffic also keeps its connections.
         long handoverFrom = handoverFrom(change, byHealth);
         byHealth.addAll(found.panicked());
         boolean overridden = found.overridden() || cause == GenerationCause.OVERRIDE;
@@ -283,7 +283,10 @@ public final class Planner {
         return new Plan.Commit(command, change.movement(), byHealth, holds);
     }
 
-    /** Returns from where on connections are handed over: a change that takes slots from members that are not lost begins it. */
+    /**
+     * Returns the generation at which the connection handover starts. A change that takes slots from live members
+     * starts one.
+     */
     private long handoverFrom(TableChange change, SortedSet<Integer> byHealth) {
         boolean comparable = current.filter(
                         before -> before.slots() == change.after().slots())
@@ -297,7 +300,10 @@ public final class Planner {
         return change.needless(byHealth) > 0 ? number() : 0;
     }
 
-    /** Returns the cause with what operators did to members that come back, and with what health did beside the configuration. */
+    /**
+     * Refines the cause: a member that an operator re-enabled counts as a configuration change, and both kinds together
+     * count as mixed.
+     */
     private GenerationCause told(GenerationCause cause, List<TableMember> next, SortedSet<Integer> byHealth) {
         SortedSet<Integer> before = inBefore();
         boolean letIn = next.stream()

@@ -45,7 +45,7 @@ public record PoolStart(PoolGeneration first, boolean servedBefore) {
         return Optional.of(new PoolStart(history.get(first), servedBefore));
     }
 
-    /** Returns the longest duration of the phase. The members' first results are spread over one probe interval. */
+    /** Returns the maximum duration of the phase. The members' first results are spread over one probe interval. */
     public static Duration length(Pool pool) {
         Duration interval = pool.monitor().interval();
         return MARGIN.plus(interval.compareTo(INTERVAL_MAX) < 0 ? interval : INTERVAL_MAX);

@@ -7,16 +7,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a node knows of a pool's members now. Holds no times, so that equal views give equal plans.
+ * A node's current view of a pool's members. It contains no timestamps, so equal views give equal plans.
  *
- * @param verdicts by member id; a missing one is undecided
- * @param disputed members that a majority sees down while a fresh voter sees them up
- * @param young those of them that a majority sees down only since a moment
- * @param lastSeenDown members on which the last verdict that was decided is down
- * @param flapping members whose penalty holds them down
- * @param recentlyDown effective weight by id of the members that verdicts took down within the guard's window
- * @param letIn members that were up already when an operator last began to want them to take traffic, after the present generation
- * @param moment what the time allows
+ * @param verdicts by member ID; an absent member is undecided
+ * @param disputed the members that a majority sees down while a voter with a fresh observation sees them up
+ * @param young the disputed members that a majority has only just seen down
+ * @param lastSeenDown the members whose last decided verdict is down
+ * @param flapping the members that flap damping holds down
+ * @param recentlyDown by ID, the effective weight of the members that verdicts took down within the guard's window
+ * @param letIn the members that were already up when an operator enabled them after the current generation
+ * @param moment the time-dependent restriction on planning
  */
 public record PoolView(
         SortedMap<Integer, Verdict> verdicts,
@@ -27,15 +27,17 @@ public record PoolView(
         SortedMap<Integer, Integer> recentlyDown,
         SortedSet<Integer> letIn,
         Moment moment) {
-    /** What the time allows. */
+    /** The time-dependent restriction on planning. */
     public enum Moment {
-        /** Everything. */
+        /** No restriction. */
         FREE,
-        /** No generation that only health asks for: the last one is too young. */
+        /** No generation for health alone, because the last one is too recent. */
         TOO_SOON,
-        /** Nobody leaves for his health: not every voter can have asked him yet what the pool's untried monitor asks. */
+        /**
+         * No member is removed for its health, because some voters may not have probed it with the untried monitor yet.
+         */
         UNTRIED,
-        /** No change of health: a new leader does not yet hear a majority. */
+        /** No health changes, because a new leader has no observations from a majority yet. */
         SETTLING
     }
 
@@ -50,7 +52,7 @@ public record PoolView(
         letIn = Collections.unmodifiableSortedSet(new TreeSet<>(letIn));
     }
 
-    /** Returns this view as if the time allowed something else. */
+    /** Returns a copy with the given phase. */
     public PoolView at(Moment other) {
         return new PoolView(verdicts, disputed, young, lastSeenDown, flapping, recentlyDown, letIn, other);
     }

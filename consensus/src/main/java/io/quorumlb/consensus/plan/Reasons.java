@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Says in words what a generation changes. */
+/** Builds the readable reason of a generation. */
 final class Reasons {
     private Reasons() {}
 
@@ -40,7 +40,7 @@ final class Reasons {
                 return name + " held up by an operator";
             }
             if (!(view.verdict(after.id()) instanceof Verdict.Up)) {
-                return name + " in by panic";
+                return name + " eligible by panic mode";
             }
             return name
                     + (view.letIn().contains(after.id()) ? letIn(state, configured) : " up" + votes(view, after.id()));
@@ -55,7 +55,7 @@ final class Reasons {
                 .orElse(name + " added");
     }
 
-    /** Says by what an operator has let in a member that was up all the time. */
+    /** Describes the operator action that admitted a member that was already up. */
     private static String letIn(ClusterState state, Member configured) {
         PoolSettings.OfMember then = state.generation(configured.poolId())
                 .map(current -> current.settings().members().get(configured.id()))

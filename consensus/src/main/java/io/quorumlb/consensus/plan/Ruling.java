@@ -7,43 +7,43 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Health;
 import java.util.Optional;
 
-/** What decides whether a member takes traffic. */
+/** The reason why a member does or does not receive traffic. */
 public enum Ruling {
-    /** It was deleted. */
+    /** The member was deleted. */
     GONE,
-    /** An operator has drained it. */
+    /** An operator drained the member. */
     DRAINED,
-    /** Its weight is 0. */
+    /** The weight is 0. */
     WEIGHT_ZERO,
-    /** Its ceiling is 0. */
+    /** The ceiling is 0. */
     CEILING_ZERO,
-    /** A majority of all voters sees it up. */
+    /** A majority of all voters sees the member up. */
     MAJORITY_UP,
-    /** A majority of all voters sees it down. */
+    /** A majority of all voters sees the member down. */
     MAJORITY_DOWN,
-    /** Neither: what was committed before stays. */
+    /** There is no majority, so the committed state stays. */
     NO_MAJORITY,
-    /** A new leader does not yet hear a majority: it stays as it was. */
+    /** A new leader has no observations from a majority yet, so the committed state stays. */
     SETTLING,
-    /** A majority sees it down and a voter sees it up: it stays as it was, for a moment. */
+    /** A majority sees the member down while a voter sees it up, so the committed state stays briefly. */
     DISPUTED,
-    /** Most of the pool would go down and not every fresh voter agrees: it stays as it was. */
+    /** Most of the pool would go down and the voters disagree, so the committed state stays. */
     MASS_FAILURE,
-    /** It is up and changed too often: it stays out. */
+    /** The member is up but flapping, so it stays out. */
     FLAPPING,
-    /** It is not up, and so little is that all enabled members take traffic. */
+    /** The member is not up, but the pool is in panic mode and all enabled members receive traffic. */
     PANIC,
-    /** An operator takes it for down for a time. */
+    /** An operator holds the member down. */
     HELD_DOWN,
-    /** An operator takes it for up for a time. */
+    /** An operator holds the member up. */
     HELD_UP;
 
     /**
-     * Returns what decides about a member now.
+     * Returns a member's current eligibility reason.
      *
-     * @param state committed state
-     * @param pool the member's pool in it
-     * @param view what is known of the pool's members
+     * @param state the committed state
+     * @param pool the member's pool in that state
+     * @param view the current health of the pool's members
      */
     public static Ruling of(ClusterState state, Pool pool, Member member, PoolView view) {
         if (member.admin() != AdminState.ENABLED) {

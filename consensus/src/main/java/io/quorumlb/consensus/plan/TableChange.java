@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * What a change does to a pool's table.
+ * The effect of a change on a pool's table.
  *
  * @param after the next table
- * @param movement slots that move
+ * @param movement the slots that move
  */
 record TableChange(SlotTable after, Movement movement) {
     TableChange(Optional<PoolGeneration> current, PoolDefinition next) {
@@ -24,7 +24,7 @@ record TableChange(SlotTable after, Movement movement) {
         this(after, Movement.between(before, after));
     }
 
-    /** Tables of different sizes cannot be compared: all slots of the new one count as moved. */
+    /** Tables of different sizes cannot be compared, so all slots of the new one count as moved. */
     private static SlotTable before(Optional<PoolGeneration> current, PoolDefinition next) {
         return current.filter(generation -> generation.slots() == next.slots())
                 .map(PoolGeneration::build)
@@ -32,9 +32,7 @@ record TableChange(SlotTable after, Movement movement) {
                         () -> TableCache.of(PoolDefinition.of(next.version(), next.poolId(), next.slots(), List.of())));
     }
 
-    /**
-     * Returns the slots that move although their old owner is not excused. What had no owner disturbs nobody.
-     */
+    /** Counts the slots that move away from members that are not excused. Slots without an owner do not count. */
     int needless(SortedSet<Integer> excused) {
         return movement.transfers().stream()
                 .filter(transfer -> transfer.from() != SlotTable.NOBODY && !excused.contains(transfer.from()))

@@ -18,16 +18,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What another recipe or number of slots does to a pool that runs. Shares are counted in slots of the larger of the two tables: each of
- * them lies in one slot of the other.
+ * The effect of another algorithm or slot count on a running pool. Shares are counted in slots of the larger table,
+ * each of which lies within one slot of the other.
  *
- * @param before the present table
- * @param after the same members' table by the other recipe and number
- * @param movement slots that go from one member to another
- * @param kept by member, those of the slots it loses whose connections stay with it
- * @param broken by member, slots whose connections it loses: several slots become one, which has one elder. Those that the switches
- *     remember from a handover that goes on are not among them
- * @param command the generation that brings the table into use, once the pool has an upgrade that asks for it
+ * @param before the current table
+ * @param after the table of the same members with the new algorithm and slot count
+ * @param movement the slots that move between members
+ * @param kept by member, the lost slots whose connections stay on the member
+ * @param broken by member, the slots whose connections break, because merged slots have only one previous owner.
+ *     Connections that the switches track from an ongoing handover are excluded
+ * @param command the generation that activates the table once the pool has a matching pending upgrade
  */
 public record UpgradePlan(
         SlotTable before,
@@ -37,9 +37,9 @@ public record UpgradePlan(
         SortedMap<Integer, Integer> broken,
         Command.CommitGeneration command) {
     /**
-     * Plans the change of a pool that has a generation.
+     * Plans the upgrade of a pool that has a generation.
      *
-     * @param generations of the pool, oldest first, as many as are kept, at least one
+     * @param generations the pool's retained generations, oldest first, at least one
      */
     public static UpgradePlan of(
             ClusterState state, List<PoolGeneration> generations, HashAlgoVersion algorithm, int slots) {
@@ -105,7 +105,7 @@ public record UpgradePlan(
         return new UpgradePlan(before, after, movement, kept, broken, command);
     }
 
-    /** Returns who has the connections of each slot that began before the last generation. */
+    /** Returns, for each slot, the member that has the connections from before the last generation. */
     private static SlotTable keepers(List<PoolGeneration> generations) {
         SlotTable owners = generations.getLast().build();
         SortedMap<Integer, Integer> keepers = new TreeMap<>();
@@ -133,12 +133,12 @@ public record UpgradePlan(
         return String.join(", ", changes);
     }
 
-    /** Returns how many slots there are to count shares by. */
+    /** Returns the slot count in which shares are measured. */
     public int finest() {
         return Math.max(before.slots(), after.slots());
     }
 
-    /** Returns how many slots' connections break; shares of {@link #finest()}. */
+    /** Returns the number of slots whose connections break, out of {@link #finest()}. */
     public int breaks() {
         return broken.values().stream().mapToInt(Integer::intValue).sum();
     }

@@ -1,13 +1,16 @@
 package io.quorumlb.consensus.plan;
 
-/** The cluster's view of one member. */
+/** The cluster's decision on one member's health. */
 public sealed interface Verdict {
-    /** A majority of all voters sees it up; nobody has looked yet if there are no votes, and it is only foretold. */
+    /**
+     * A majority of all voters sees the member up. Zero votes means that the verdict is a prediction for an unprobed
+     * member.
+     */
     record Up(int votes) implements Verdict {}
 
-    /** A majority of all voters sees it down. */
+    /** A majority of all voters sees the member down. */
     record Down(int votes) implements Verdict {}
 
-    /** Neither; what was committed before stays. */
+    /** There is no majority, so the committed state stays. */
     record Undecided() implements Verdict {}
 }

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** Decides by count of voters, never of observations: silence is not a vote, and a majority is of all voters. */
+/**
+ * Computes health verdicts. A verdict needs a majority of all voters, not of the available observations; silence is not
+ * a vote.
+ */
 public final class Verdicts {
     private static final Duration FRESH_MIN = Duration.ofMillis(1500);
     private static final int FRESH_INTERVALS = 3;
@@ -23,9 +26,9 @@ public final class Verdicts {
     /**
      * Returns the verdict on one member.
      *
-     * @param observations of this member only, in any order, at most one per observer counts
+     * @param observations of this member only, in any order; at most one per observer counts
      * @param voters all voters of the cluster
-     * @param monitor how the member is probed; decides how old an observation may be
+     * @param monitor determines the maximum age of an observation
      */
     public static Verdict decide(
             Collection<Observation> observations, SortedSet<NodeId> voters, HealthMonitor monitor) {
@@ -33,7 +36,7 @@ public final class Verdicts {
     }
 
     /**
-     * Returns the observations that count: one by each voter whose own is fresh, by observer.
+     * Returns one fresh observation per voter that has one, ordered by observer.
      *
      * @param observations of one member, in any order
      */
@@ -43,10 +46,10 @@ public final class Verdicts {
     }
 
     /**
-     * Returns the observations that count: one by each voter whose own is fresh, by observer.
+     * Returns one fresh observation per voter that has one, ordered by observer.
      *
      * @param observations of one member, in any order
-     * @param limit how old an observation may be
+     * @param limit the maximum age of an observation
      */
     public static List<Observation> fresh(
             Collection<Observation> observations, SortedSet<NodeId> voters, Duration limit) {
@@ -60,7 +63,7 @@ public final class Verdicts {
         return Collections.unmodifiableList(votes);
     }
 
-    /** Returns what a voter's observations come to. This is asked for every voter and member, so it makes nothing. */
+    /** Returns the observation that counts for a voter. It runs for every voter and member, so it does not allocate. */
     private static @Nullable Observation vote(Collection<Observation> observations, NodeId voter, Duration limit) {
         Observation vote = null;
         for (Observation seen : observations) {
@@ -72,9 +75,9 @@ public final class Verdicts {
     }
 
     /**
-     * Returns the verdict of observations that all count.
+     * Returns the verdict for observations that are already filtered.
      *
-     * @param fresh as {@link #fresh} returns them
+     * @param fresh the result of {@link #fresh}
      */
     public static Verdict of(List<Observation> fresh, SortedSet<NodeId> voters) {
         int up = 0;
@@ -94,13 +97,13 @@ public final class Verdicts {
         return verdict instanceof Verdict.Down && fresh.stream().anyMatch(vote -> vote.health() == Health.UP);
     }
 
-    /** Returns true if one of those who see the member up does not even doubt it. */
+    /** Returns true if a majority sees the member down and a voter sees it up without suspicion. */
     public static boolean firmlyDisputed(List<Observation> fresh, Verdict verdict) {
         return verdict instanceof Verdict.Down
                 && fresh.stream().anyMatch(vote -> vote.health() == Health.UP && vote.suspicion() == Suspicion.NONE);
     }
 
-    /** Of two observations by one observer the younger counts; of equally old ones the one that says down. */
+    /** Picks the newer of two observations by one observer. On a tie, down wins. */
     private static Observation better(Observation one, Observation other) {
         int order = one.age().compareTo(other.age());
         if (order == 0) {
@@ -109,14 +112,14 @@ public final class Verdicts {
         return order < 0 ? one : other;
     }
 
-    /** Returns how old an observation may be and still count: three intervals, at least 1.5 s. */
+    /** Returns the maximum age at which an observation counts: three intervals, at least 1.5 s. */
     public static Duration freshFor(HealthMonitor monitor) {
         return freshFor(monitor.interval());
     }
 
-    /** Returns how old an observation may be that comes from probes at an interval. */
+    /** Returns the maximum age of an observation for a probe interval. */
     public static Duration freshFor(Duration interval) {
-        // Not multipliedBy, which counts with big decimals: this is asked for every member.
+        // Avoids multipliedBy, which uses BigDecimal, because this runs for every member.
         Duration intervals = Duration.ofNanos(Math.multiplyExact(interval.toNanos(), (long) FRESH_INTERVALS));
         return intervals.compareTo(FRESH_MIN) < 0 ? FRESH_MIN : intervals;
     }

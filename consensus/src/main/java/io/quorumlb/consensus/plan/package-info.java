@@ -1,4 +1,4 @@
-/** Verdicts from observations, and the next generation from verdicts. Pure. */
+/** Computes verdicts from observations, and the next generation from verdicts. Pure. */
 @NullMarked
 package io.quorumlb.consensus.plan;
 

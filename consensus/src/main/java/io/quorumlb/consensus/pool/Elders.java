@@ -13,13 +13,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The members that keep the connections which were there before slots changed hands. A function of the committed generations alone, so
- * that all nodes have the same.
+ * The members that keep their existing connections after slots move. It is computed from the committed generations
+ * alone, so all nodes agree on it.
  *
- * @param table the elder of each slot that has changed hands since the handover began, nobody for the others; empty if none has
- * @param lost members of the handover that keep nothing any more: their connections have nobody to stay with
- * @param deleted members that took traffic until they were deleted, by id: they keep their connections
- * @param remembered which of the older connections the switches know
+ * @param table the previous owner of each slot that has moved since the handover began, and no owner for the other
+ *     slots; empty if no slot has moved
+ * @param lost the members in the handover that can no longer keep connections
+ * @param deleted the members that received traffic until they were deleted, by ID; they keep their connections
+ * @param remembered the older connections that the switches already track
  */
 public record Elders(
         Optional<SlotTable> table,
@@ -33,9 +34,9 @@ public record Elders(
     }
 
     /**
-     * Returns the elders under the last of some generations.
+     * Returns the previous owners as of the last generation.
      *
-     * @param generations of a pool, oldest first, as many as are kept, at least one: what changed hands before them counts as long settled
+     * @param generations a pool's retained generations, oldest first, at least one; earlier slot moves count as settled
      */
     public static Elders of(List<PoolGeneration> generations) {
         PoolGeneration last = generations.getLast();
@@ -51,8 +52,8 @@ public record Elders(
     }
 
     /**
-     * Goes through the generations of a handover, oldest first. It reckons by the slots of the largest of their tables: each of them lies
-     * in one slot of every other table.
+     * Replays the generations of a handover, oldest first. It works in the slots of the largest table, each of which
+     * lies within one slot of every other table.
      */
     private static final class Succession {
         private final PoolGeneration last;
@@ -68,7 +69,7 @@ public record Elders(
         }
 
         void next(PoolGeneration next) {
-            // One that was created again at its place and serves is a member like any other.
+            // A member that was re-created at the same address and receives traffic no longer counts as deleted.
             deleted.keySet().removeIf(member -> serves(next, member));
             before.stream()
                     .flatMap(earlier -> earlier.eligible().stream())
@@ -99,7 +100,7 @@ public record Elders(
                 } else if (changesHands) {
                     elders[slot] = before.owner(slot);
                 } else if (lost.contains(elders[slot])) {
-                    // Whoever had it for a while since keeps what began then.
+                    // The slot's interim owner keeps the connections that began while it had the slot.
                     elders[slot] = after.owner(slot);
                 }
             }
@@ -115,7 +116,7 @@ public record Elders(
             return bySlot.isEmpty() ? Optional.empty() : Optional.of(SlotTable.readBack(last.definition(), bySlot));
         }
 
-        /** Slots that have become one have one elder from then on. */
+        /** Gives merged slots a single previous owner. */
         private void join(SlotTable owners) {
             for (int slot = 0; slot < owners.slots() && owners.slots() < elders.length; slot++) {
                 int elder = elder(slot, owners);
@@ -125,7 +126,10 @@ public record Elders(
             }
         }
 
-        /** Returns who had most of what a slot was, the first by id if several had as many. The others' connections break. */
+        /**
+         * Returns the member that owned the largest part of a merged slot, or the lowest ID on a tie. The other
+         * members' connections break.
+         */
         private int elder(int slot, SlotTable owners) {
             boolean changedHands = false;
             SortedMap<Integer, Integer> parts = new TreeMap<>();
@@ -150,7 +154,7 @@ public record Elders(
         return !serves(generation, member) && (configured == null || configured.admin() == AdminState.RETIRED);
     }
 
-    /** Returns true if a member keeps its connections: it takes traffic, or an operator wants it to take no more. */
+    /** Returns true if a member keeps its connections: it receives traffic, or an operator took it out of traffic. */
     private static boolean keeps(PoolGeneration generation, int member) {
         PoolSettings.OfMember configured = generation.settings().members().get(member);
         boolean asked = configured != null

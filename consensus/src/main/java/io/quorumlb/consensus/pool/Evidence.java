@@ -4,22 +4,21 @@ import io.quorumlb.consensus.model.NodeId;
 import java.time.Duration;
 
 /**
- * What one voter had found of a member when a generation that changes the member was planned.
+ * One voter's observation of a member at the time when a generation changed that member.
  *
- * @param memberId member
- * @param observer voter
- * @param health what it saw
- * @param since how long it had seen that, as far as the leader had heard; never negative
- * @param detail why, for people, at most {@value #DETAIL_MAX} characters; longer ones are cut
+ * @param observer the voter
+ * @param health the observed health
+ * @param since the time for which the voter had observed this health, as known to the leader; never negative
+ * @param detail a readable explanation, truncated to {@value #DETAIL_MAX} characters
  */
 public record Evidence(int memberId, NodeId observer, Health health, Duration since, String detail) {
-    /** Most characters of a detail. */
+    /** Maximum detail length in characters. */
     public static final int DETAIL_MAX = 200;
 
-    /** Most pieces that one generation carries. */
+    /** Maximum number of evidence records per generation. */
     public static final int COUNT_MAX = 64;
 
-    /** Cuts the detail, and the time to whole milliseconds. */
+    /** Truncates the detail, and rounds the duration down to milliseconds. */
     public Evidence {
         if (since.isNegative()) {
             throw new IllegalArgumentException("evidence since %s is negative".formatted(since));

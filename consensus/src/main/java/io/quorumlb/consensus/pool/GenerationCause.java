@@ -1,17 +1,17 @@
 package io.quorumlb.consensus.pool;
 
-/** Why a generation was made, for programs. */
+/** The machine-readable cause of a generation. */
 public enum GenerationCause {
-    /** Not said: an entry of an older version. */
+    /** Unspecified: an older version wrote the entry. */
     UNKNOWN,
     /** The configuration changed. */
     CONFIGURATION,
-    /** The health of members changed. */
+    /** Member health changed. */
     HEALTH,
-    /** Both changed. */
+    /** Both the configuration and member health changed. */
     MIXED,
-    /** So little is healthy that all enabled members take traffic. */
+    /** Too little weight is healthy, so all enabled members receive traffic. */
     PANIC,
-    /** It passed a guard because an operator said so. */
+    /** An operator overrode a guard. */
     OVERRIDE
 }

@@ -1,9 +1,9 @@
 package io.quorumlb.consensus.pool;
 
-/** What one node has found of a member, after rise and fall. */
+/** A member's health as one node observes it, after rise and fall. */
 public enum Health {
-    /** Answers as the monitor wants. */
+    /** The member passes its probes. */
     UP,
-    /** Does not. */
+    /** The member fails its probes. */
     DOWN
 }

@@ -14,20 +14,20 @@ import java.util.Optional;
 /**
  * A numbered, committed definition of one pool's table.
  *
- * @param poolId pool
- * @param number 1 for the first, then without gaps
- * @param revision revision of the configuration it was planned from
- * @param algorithm recipe
- * @param slots number of slots M
- * @param members all configured members, by id
- * @param expected digest of the table that every node must build from this
- * @param reason why it was made, for people
- * @param cause the same for programs
- * @param evidence what the voters had found of the members that health changed, by member and observer
- * @param settings how the pool's members were configured then
- * @param handoverFrom connections from before the generation after this one stay with their members; 0 if they go with their slots
- * @param remembered which of them the switches know by now
- * @param committedMillis when the leader asked for it, milliseconds since 1970; 0 if it did not say
+ * @param number starts at 1 and has no gaps
+ * @param revision the configuration revision that the generation was planned from
+ * @param algorithm the algorithm that builds the table
+ * @param slots the slot count M
+ * @param members all configured members, in ID order
+ * @param expected the digest of the table that every node must build
+ * @param reason a readable explanation of the change
+ * @param cause the machine-readable cause
+ * @param evidence the voters' observations of the members whose health changed, ordered by member and observer
+ * @param settings the members' configuration at that time
+ * @param handoverFrom connections established up to this generation number stay on their members; 0 if connections
+ *     follow their slots
+ * @param remembered the connections of the handover that the switches already track
+ * @param committedMillis the time of the leader's proposal, in milliseconds since 1970; 0 if unspecified
  */
 @RecordBuilder
 public record PoolGeneration(
@@ -54,7 +54,7 @@ public record PoolGeneration(
                 .toList();
     }
 
-    /** Returns true if this generation only says how far the handover of connections is that the one before was in. */
+    /** Returns true if this generation only advances the previous generation's connection handover. */
     public boolean goesOnWithHandover(PoolGeneration before) {
         return before.handoverFrom > 0
                 && before.cause == cause
@@ -62,12 +62,12 @@ public record PoolGeneration(
                 && (remembered != Remembered.NOTHING || handoverFrom == 0);
     }
 
-    /** Returns what its table is a function of. */
+    /** Returns the inputs that determine the table. */
     public PoolDefinition definition() {
         return new PoolDefinition(algorithm, poolId, slots, members);
     }
 
-    /** Returns what the table of the same members is a function of, by another recipe and number of slots. */
+    /** Returns the table inputs for the same members with another algorithm and slot count. */
     public PoolDefinition definition(HashAlgoVersion otherAlgorithm, int otherSlots) {
         return new PoolDefinition(otherAlgorithm, poolId, otherSlots, members);
     }
@@ -77,12 +77,12 @@ public record PoolGeneration(
         return TableCache.of(definition());
     }
 
-    /** Returns the member with the id. */
+    /** Returns the member with the ID. */
     public Optional<TableMember> member(int id) {
         return members.stream().filter(member -> member.id() == id).findFirst();
     }
 
-    /** Returns how many members the pool had then, without those that were deleted and only stay in the base of the table. */
+    /** Returns the number of members in this generation, excluding retired ones. */
     public int present() {
         return Math.toIntExact(members.stream()
                 .map(member -> settings.members().get(member.id()))
@@ -90,7 +90,7 @@ public record PoolGeneration(
                 .count());
     }
 
-    /** Returns the members that take traffic, by id. */
+    /** Returns the members that receive traffic, in ID order. */
     public List<TableMember> eligible() {
         return members.stream().filter(member -> member.effectiveWeight() > 0).toList();
     }

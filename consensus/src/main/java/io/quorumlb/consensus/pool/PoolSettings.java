@@ -6,20 +6,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How the members of a pool were configured when a generation of it was committed.
+ * The configuration of a pool's members at the time when a generation was committed.
  *
- * @param members by id, retired ones too; none if a version committed it that did not keep this, or without members
+ * @param members by ID, including retired ones; empty if the pool had none or an older version committed the generation
  */
 public record PoolSettings(SortedMap<Integer, OfMember> members) {
-    /** Nothing is known. */
+    /** No settings are known. */
     public static final PoolSettings NONE = new PoolSettings(new TreeMap<>());
 
     /**
-     * One member.
+     * The settings of one member.
      *
-     * @param weight its weight
-     * @param admin what an operator wanted of it
-     * @param ceiling its most effective weight
+     * @param admin the administrative state
+     * @param ceiling the upper bound of the effective weight
      */
     public record OfMember(int weight, AdminState admin, int ceiling) {}
 

@@ -1,9 +1,12 @@
 package io.quorumlb.consensus.pool;
 
-/** Which connections from before a change every switch has heard by now: one of these that it does not know goes with its slot. */
+/**
+ * The connections from before a change that every switch tracks by now. Within this class of connections, an untracked
+ * one follows its slot.
+ */
 public enum Remembered {
     NOTHING,
-    /** Whoever uses UDP talks all the time, or begins anew. */
+    /** UDP flows, which either send continuously or start again. */
     DATAGRAMS,
     EVERYTHING
 }

@@ -1,9 +1,9 @@
 package io.quorumlb.consensus.pool;
 
-/** Whether an observer that sees a member up has begun to doubt it. */
+/** Whether an observer suspects a member that it still sees up. */
 public enum Suspicion {
-    /** The last probe succeeded, or the member is down by the observer's count already. */
+    /** The last probe succeeded, or the observer already sees the member down. */
     NONE,
-    /** The member still counts as up, and the last probe failed: every observer looks again at once. */
+    /** The member still counts as up, but the last probe failed. Every observer probes it again at once. */
     SUSPECT
 }

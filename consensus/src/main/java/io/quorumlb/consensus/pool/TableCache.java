@@ -6,14 +6,14 @@ import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
 
 /**
- * Tables by what they are made of. Whoever plans, commits, installs, lists or draws a pool asks for the same few again; a table is a
- * function of its definition, so it does not matter who has built it.
+ * A process-wide cache of slot tables, keyed by definition. Planning, committing, installing and displaying a pool all
+ * need the same few tables, and a table is a pure function of its definition.
  */
 public final class TableCache {
-    /** A slot takes 4 bytes. */
+    /** The cache capacity in slots, at 4 bytes each. */
     private static final long SLOTS_MAX = 1 << 21;
 
-    /** A member of a definition takes as much as so many slots. */
+    /** The memory cost of one member of a definition, in slots. */
     private static final int SLOTS_PER_MEMBER = 32;
 
     private static final Cache<PoolDefinition, SlotTable> TABLES = Caffeine.newBuilder()
@@ -27,20 +27,20 @@ public final class TableCache {
     private TableCache() {}
 
     /**
-     * Returns the table of a definition.
+     * Returns the table for a definition, building it if necessary.
      *
-     * @throws io.quorumlb.maglev.TableRefusedException if the definition gives none
+     * @throws io.quorumlb.maglev.TableRefusedException if the definition is invalid
      */
     public static SlotTable of(PoolDefinition definition) {
         return TABLES.get(definition, SlotTable::build);
     }
 
-    /** Returns how many tables were there when they were asked for, since the start. */
+    /** Returns the number of cache hits since the process started. */
     public static long found() {
         return TABLES.stats().hitCount();
     }
 
-    /** Returns how many tables had to be built, since the start. */
+    /** Returns the number of tables built since the process started. */
     public static long built() {
         return TABLES.stats().missCount();
     }

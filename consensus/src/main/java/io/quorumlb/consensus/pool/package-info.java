@@ -1,4 +1,4 @@
-/** What nodes observe and what the cluster commits about a pool. Pure. */
+/** Health observations and the committed generations of a pool. Pure. */
 @NullMarked
 package io.quorumlb.consensus.pool;
 

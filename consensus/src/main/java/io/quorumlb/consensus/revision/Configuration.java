@@ -3,10 +3,10 @@ package io.quorumlb.consensus.revision;
 import io.quorumlb.consensus.model.Model;
 
 /**
- * What operators have asked for, at one revision.
+ * The operator-defined state at one revision.
  *
- * @param revision its number
- * @param model configured objects
- * @param timers what is to become of members by time
+ * @param revision the revision number
+ * @param model the configuration objects
+ * @param timers the pending member timers
  */
 public record Configuration(long revision, Model model, Timers timers) {}

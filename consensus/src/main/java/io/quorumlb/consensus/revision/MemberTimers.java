@@ -7,66 +7,63 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What is to become of one member by time. All times are the log's, milliseconds since 1970.
+ * The pending timers of one member. All times are on the replicated clock, in milliseconds since 1970.
  *
- * @param hold an operator's word on its health; empty if the quorum's view rules
- * @param drain what ends its drain; empty if it is drained until somebody says otherwise, or not at all
- * @param ramp how it comes to its whole weight; empty if it has it, or takes a fixed part
+ * @param hold a health override; empty if the quorum's verdict applies
+ * @param drain the drain deadline; empty if the member is not drained, or is drained indefinitely
+ * @param ramp the ramp in progress; empty if the ceiling is fixed
  */
 @RecordBuilder
 public record MemberTimers(Optional<Hold> hold, Optional<DrainEnd> drain, Optional<Ramp> ramp)
         implements MemberTimersBuilder.With {
-    /** Nothing is to become of the member. */
+    /** No timers. */
     public static final MemberTimers NONE = new MemberTimers(Optional.empty(), Optional.empty(), Optional.empty());
 
     /**
-     * An operator's word on a member's health.
+     * An operator's temporary override of a member's health.
      *
-     * @param health what the member is taken for
-     * @param untilMillis when it ends
-     * @param reason why, for people
+     * @param health the forced health
+     * @param untilMillis the end of the hold
+     * @param reason free text
      */
     public record Hold(Health health, long untilMillis, String reason) {
-        /** Shortest hold. */
+        /** The minimum duration of a hold. */
         public static final long DURATION_MIN_MILLIS = 1_000;
 
-        /** Longest hold: seven days. */
+        /** The maximum duration of a hold: seven days. */
         public static final long DURATION_MAX_MILLIS = 7L * 24 * 3_600 * 1_000;
 
-        /** Most characters of a reason. */
+        /** Maximum reason length in characters. */
         public static final int REASON_MAX = 200;
     }
 
-    /**
-     * The end of a drain: the member is deleted.
-     *
-     * @param untilMillis when
-     */
+    /** The deadline of a drain, at which the member is deleted. */
     public record DrainEnd(long untilMillis) {}
 
     /**
-     * A member on its way to its whole weight, in equal steps of its ceiling.
+     * A ramp that raises a member's ceiling to its full weight in equal steps.
      *
-     * @param startMillis when it began
-     * @param lengthMillis how long after that it has its whole weight
-     * @param steps how often its ceiling is raised, 1..{@value #STEPS_MAX}
-     * @param done how often it has been raised
-     * @param from the ceiling that it began above, 0..{@value TableMember#WEIGHT_MAX}; 0 if it starts anew
+     * @param startMillis the start of the ramp
+     * @param lengthMillis the time from the start until the full weight is reached
+     * @param steps the number of steps, 1..{@value #STEPS_MAX}
+     * @param done the number of completed steps
+     * @param from the ceiling before the ramp, 0..{@value TableMember#WEIGHT_MAX}; 0 for a newly enabled member
      */
     public record Ramp(long startMillis, long lengthMillis, int steps, int done, int from) {
-        /** Most steps. */
+        /** The maximum number of steps. */
         public static final int STEPS_MAX = 100;
 
-        /** Checks the ranges. */
+        /** Validates the ranges. */
         public Ramp {
             if (steps < 1 || steps > STEPS_MAX) {
                 throw new IllegalArgumentException("ramp steps %d are outside 1..%d".formatted(steps, STEPS_MAX));
             }
             if (done < 0 || done >= steps) {
-                throw new IllegalArgumentException("ramp has done %d of %d steps".formatted(done, steps));
+                throw new IllegalArgumentException("ramp has completed %d of %d steps".formatted(done, steps));
             }
             if (lengthMillis < 1 || lengthMillis > Hold.DURATION_MAX_MILLIS || startMillis < 0) {
-                throw new IllegalArgumentException("ramp from %d for %d ms".formatted(startMillis, lengthMillis));
+                throw new IllegalArgumentException(
+                        "invalid ramp: start %d, length %d ms".formatted(startMillis, lengthMillis));
             }
             if (from < 0 || from > TableMember.WEIGHT_MAX) {
                 throw new IllegalArgumentException(
@@ -74,17 +71,19 @@ public record MemberTimers(Optional<Hold> hold, Optional<DrainEnd> drain, Option
             }
         }
 
-        /** Returns the ceiling after the steps that are done, 1..weight: it begins with the part of one step. */
+        /**
+         * Returns the ceiling after the completed steps, 1..weight. The ramp starts one increment above {@code from}.
+         */
         public int ceiling(int weight) {
             return Math.max(1, from + (int) ((long) (weight - from) * (done + 1) / (steps + 1)));
         }
 
-        /** Returns when the next step is due. */
+        /** Returns the time of the next step. */
         public long nextMillis() {
             return later(startMillis, (lengthMillis * (done + 1) + steps - 1) / steps);
         }
 
-        /** Returns the ramp after all steps that are due; empty if it has ended. */
+        /** Returns the ramp after all due steps, or empty if it has finished. */
         public Optional<Ramp> at(long millis) {
             Ramp ramp = this;
             while (ramp.nextMillis() <= millis) {
@@ -97,17 +96,17 @@ public record MemberTimers(Optional<Hold> hold, Optional<DrainEnd> drain, Option
         }
     }
 
-    /** Returns a later time; the end of all time if there is no such number. */
+    /** Adds a duration to a time, saturating at {@code Long.MAX_VALUE}. */
     public static long later(long millis, long duration) {
         return millis > Long.MAX_VALUE - duration ? Long.MAX_VALUE : millis + duration;
     }
 
-    /** Returns true if nothing is to become of the member. */
+    /** Returns true if no timer is set. */
     public boolean isEmpty() {
         return hold.isEmpty() && drain.isEmpty() && ramp.isEmpty();
     }
 
-    /** Returns when the first of them is due; empty if there is none. */
+    /** Returns the time of the earliest timer, or empty if there is none. */
     public OptionalLong nextMillis() {
         long next = Math.min(
                 hold.map(Hold::untilMillis).orElse(Long.MAX_VALUE),

@@ -14,14 +14,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a revision has changed, as it was before: with it the configuration before follows from the one after.
+ * The previous values of everything that a revision changed. Applying it to that revision's configuration gives the one
+ * before.
  *
- * @param segments of the segments
- * @param pools of the pools
- * @param members of the members, retired ones among them
- * @param listeners of the listeners
- * @param loadBalancers of the load balancers
- * @param timers of what is to become of members by time, by their ids
+ * @param members includes retired members
+ * @param timers by member ID
  */
 public record Replaced(
         Part<Segment> segments,
@@ -30,19 +27,22 @@ public record Replaced(
         Part<Listener> listeners,
         Part<LoadBalancer> loadBalancers,
         Part<MemberTimers> timers) {
-    /** What an object counts as beside its texts. All nodes must count alike: another number needs a feature level. */
+    /**
+     * The accounted size of an object, excluding its strings. All nodes must account alike, so changing this needs a
+     * feature level.
+     */
     private static final int OBJECT_BYTES = 128;
 
-    /** What a pool counts as: its health monitor may have that much. */
+    /** The accounted size of a pool, which allows for its health monitor. */
     private static final int POOL_BYTES = 2_048;
 
     private static final int GATEWAY_BYTES = 32;
 
     /**
-     * What was replaced of one kind.
+     * The reverse delta for one kind of object.
      *
-     * @param old what is another one now, or gone, by id
-     * @param made ids of what was not there
+     * @param old the previous values of changed and deleted objects, by ID
+     * @param made the IDs of created objects
      */
     public record Part<T>(SortedMap<Integer, T> old, SortedSet<Integer> made) {
         /** Copies the collections. */
@@ -81,7 +81,7 @@ public record Replaced(
         }
     }
 
-    /** Returns what the second configuration has other than the first, as the first has it. */
+    /** Returns the delta that leads from the second configuration back to the first. */
     static Replaced between(Configuration before, Configuration after) {
         return new Replaced(
                 Part.between(before.model().segments(), after.model().segments()),
@@ -94,7 +94,7 @@ public record Replaced(
                         IdMap.of(after.timers().members())));
     }
 
-    /** Returns the configuration before, from the one after. */
+    /** Applies this delta and returns the previous configuration. */
     Configuration before(Configuration after) {
         return new Configuration(
                 after.revision() - 1,
@@ -110,7 +110,7 @@ public record Replaced(
                         : new Timers(timers.before(IdMap.of(after.timers().members()))));
     }
 
-    /** Returns about how many bytes this takes. */
+    /** Returns the approximate size in bytes. */
     long bytes() {
         long made = (long) Integer.BYTES
                 * (segments.made().size()

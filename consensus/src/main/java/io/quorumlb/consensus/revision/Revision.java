@@ -3,22 +3,22 @@ package io.quorumlb.consensus.revision;
 /**
  * One change of the configuration.
  *
- * @param number of the configuration after it
- * @param millis when, by the time of the log; milliseconds since 1970
- * @param cause what made it
- * @param write sequence number of the record that says who asked for it; 0 if there is none
- * @param replaced what it changed, as that was before
+ * @param number the revision number after the change
+ * @param millis the time on the replicated clock, in milliseconds since 1970
+ * @param cause the trigger of the change
+ * @param write the sequence number of its audit record; 0 if there is none
+ * @param replaced the previous values of everything that changed
  */
 public record Revision(long number, long millis, Cause cause, long write, Replaced replaced) {
-    /** What changes a configuration. */
+    /** The trigger of a configuration change. */
     public enum Cause {
-        /** Somebody asked for it. */
+        /** A client's write. */
         WRITE,
-        /** Something was due: the end of a hold or of a drain, a step of a ramp. */
+        /** A timer fired: the end of a hold or drain, or a ramp step. */
         TIME,
-        /** A generation showed that a pool's new health monitor does not fail all its members. */
+        /** A generation confirmed that a pool's new health monitor does not fail all members. */
         TRIAL,
-        /** A pool's algorithm or number of slots that somebody had asked for came into use. */
+        /** A pool's pending algorithm or slot count took effect. */
         UPGRADE
     }
 

@@ -8,16 +8,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The last revisions without a gap, up to the present one, so that the configuration of each can be found again.
+ * The most recent revisions, without gaps, from which each earlier configuration can be reconstructed.
  *
  * @param revisions oldest first, at most {@value #COUNT_MAX}
- * @param bytes about how many they take, at most {@value #BYTES_MAX}
+ * @param bytes their approximate size, at most {@value #BYTES_MAX}
  */
 public record RevisionHistory(List<Revision> revisions, long bytes) {
-    /** Most revisions that are kept; one more lets the oldest go. */
+    /** The maximum number of revisions; a further one evicts the oldest. */
     public static final int COUNT_MAX = 4_096;
 
-    /** A deletion of the 20,000 members that one change may have fits in; a larger one is not kept, nor what was before it. */
+    /**
+     * Large enough for a full batch of 20,000 member deletions. A larger revision is dropped, together with all earlier
+     * ones.
+     */
     public static final long BYTES_MAX = 8 << 20;
 
     /** Copies the list. */
@@ -25,19 +28,19 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
         revisions = List.copyOf(revisions);
     }
 
-    /** Returns the history of a configuration that nobody has changed. */
+    /** Returns an empty history. */
     public static RevisionHistory none() {
         return new RevisionHistory(List.of(), 0);
     }
 
-    /** Returns the history of some revisions, oldest first. */
+    /** Returns a history of the given revisions, oldest first. */
     public static RevisionHistory of(List<Revision> revisions) {
         return new RevisionHistory(
                 revisions,
                 revisions.stream().mapToLong(one -> one.replaced().bytes()).sum());
     }
 
-    /** Returns the history with one more revision, and without the oldest ones where there is no room for them. */
+    /** Appends a revision and evicts the oldest ones that no longer fit. */
     public RevisionHistory with(Revision next) {
         List<Revision> all = new ArrayList<>(revisions);
         all.add(next);
@@ -50,17 +53,18 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
         return new RevisionHistory(all.subList(gone, all.size()), left);
     }
 
-    /** Returns a revision; empty if it is not kept or does not exist. */
+    /** Returns a revision, or empty if it is not retained or does not exist. */
     public Optional<Revision> revision(long number) {
         long at = revisions.isEmpty() ? -1 : number - revisions.getFirst().number();
         return at < 0 || at >= revisions.size() ? Optional.empty() : Optional.of(revisions.get((int) at));
     }
 
     /**
-     * Returns the configurations since a revision by their numbers, that of the revision among them and the present one last.
+     * Reconstructs the configurations from a revision up to the current one, both inclusive, by revision number.
      *
-     * @param now the present one
-     * @param since the earliest one that is wanted; if it is too old for this history, as many as can be found
+     * @param now the current configuration
+     * @param since the earliest revision to return; if it is no longer retained, the result starts at the oldest
+     *     available
      */
     public SortedMap<Long, Configuration> configurations(Configuration now, long since) {
         SortedMap<Long, Configuration> found = new TreeMap<>();

@@ -13,24 +13,26 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What is to become of members by time: nothing of it happens before the log says that the time has come.
+ * The pending timers of all members. A timer fires only when a log entry advances the replicated clock.
  *
- * @param members by member id; a member not named has none. One of a pool that follows another has its own hold only
+ * @param members by member ID; an absent member has no timers. A linked pool's member has only its hold here
  */
 public record Timers(SortedMap<Integer, MemberTimers> members) {
-    /** Copies the map, without members that have none. */
+    /** Copies the map and drops members without timers. */
     public Timers {
         SortedMap<Integer, MemberTimers> copy = new TreeMap<>(members);
         copy.values().removeIf(MemberTimers::isEmpty);
         members = Collections.unmodifiableSortedMap(copy);
     }
 
-    /** Returns that nothing is to become of anybody. */
+    /** Returns an empty set of timers. */
     public static Timers none() {
         return new Timers(new TreeMap<>());
     }
 
-    /** Returns what is to become of a member of the model: one of a pool that follows another drains and ramps as there. */
+    /**
+     * Returns a member's effective timers. A linked pool's member shares the drain deadline and ramp of its original.
+     */
     public MemberTimers of(Model model, Member member) {
         MemberTimers own = of(member.id());
         return FollowedPool.original(model, member)
@@ -38,19 +40,19 @@ public record Timers(SortedMap<Integer, MemberTimers> members) {
                 .orElse(own);
     }
 
-    /** Returns what is written of a member. */
+    /** Returns the timers stored for a member. */
     public MemberTimers of(int memberId) {
         return members.getOrDefault(memberId, MemberTimers.NONE);
     }
 
-    /** Returns when, by the log's time, something is due; empty if nothing is to come. */
+    /** Returns the time of the earliest timer on the replicated clock, or empty if there is none. */
     public OptionalLong nextMillis() {
         return members.values().stream()
                 .flatMapToLong(timers -> timers.nextMillis().stream())
                 .min();
     }
 
-    /** Returns the same with other timers of one member. */
+    /** Returns a copy with one member's timers replaced. */
     public Timers with(int memberId, MemberTimers timers) {
         SortedMap<Integer, MemberTimers> next = new TreeMap<>(members);
         next.put(memberId, timers);
@@ -58,9 +60,9 @@ public record Timers(SortedMap<Integer, MemberTimers> members) {
     }
 
     /**
-     * Returns what is left after the configuration changed: a member that is gone has no timers, one that is no longer drained
-     * has no end of its drain, and whoever gave it another weight, ceiling or administrative state has ended its ramp. A pool
-     * that no longer follows another one has what its members had there.
+     * Returns the timers that survive a configuration change. A deleted member loses all timers, and a member that is
+     * no longer drained loses its deadline. Changing the weight, ceiling or administrative state ends a ramp. The
+     * members of an unlinked pool keep the timers that they shared.
      */
     public Timers after(Model before, Model after) {
         if (members.isEmpty()) {
@@ -95,7 +97,7 @@ public record Timers(SortedMap<Integer, MemberTimers> members) {
         return model.pools().find(member.poolId()).flatMap(Pool::follow).isPresent();
     }
 
-    /** Returns the members, as they were, of pools that no longer follow another one. */
+    /** Returns the previous versions of the members of pools that were just unlinked. */
     private static List<Member> freed(Model before, Model after) {
         return after.pools().changedSince(before.pools()).stream()
                 .flatMap(id -> before.presentMembersOf(id).stream())

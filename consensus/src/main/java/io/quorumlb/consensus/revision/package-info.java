@@ -1,6 +1,4 @@
-/**
- * The configuration as its revisions number it: what it was, what changed it, and what is to become of members by time. Pure.
- */
+/** The revision history of the configuration, and member timers. Pure. */
 @NullMarked
 package io.quorumlb.consensus.revision;
 

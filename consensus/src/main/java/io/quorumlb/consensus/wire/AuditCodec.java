@@ -11,11 +11,11 @@ import io.quorumlb.proto.v1.Origin;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts who asked for writes, and the records of those that were done. */
+/** Converts audit information and audit records. */
 public final class AuditCodec {
     private AuditCodec() {}
 
-    /** Returns the record of a write that was done; its status is left empty. */
+    /** Returns the record of a successful write, with an empty status. */
     public static AuditRecord toWire(WriteRecord record) {
         Authorship author = record.author();
         return AuditRecord.newBuilder()

@@ -15,7 +15,10 @@ import io.quorumlb.proto.v1.MonitorType;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Converts what a probe asks. What is as it was before a field came is not said, so that older versions can read it. */
+/**
+ * Converts probe settings. A field is omitted while it has the value that applied before it existed, so that older
+ * versions can read the message.
+ */
 final class CheckCodec {
     private CheckCodec() {}
 

@@ -5,9 +5,9 @@ import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.MonitorType;
 import java.util.Optional;
 
-/** Which fields of a health monitor only some kinds of probes have. */
+/** Validates the health monitor fields that apply only to some probe types. */
 final class CheckFields {
-    /** Kinds of probes that share fields. */
+    /** A group of probe types that share fields. */
     private enum Owner {
         HTTP("an HTTP"),
         UDP("a UDP"),
@@ -35,15 +35,15 @@ final class CheckFields {
     private CheckFields() {}
 
     /**
-     * Checks that nothing is set that only probes of another kind have.
+     * Rejects fields that do not apply to the monitor's type.
      *
-     * @throws IllegalArgumentException naming the field and who has it
+     * @throws IllegalArgumentException naming the field and the probe types that support it
      */
     static void requireOwn(HealthMonitor message) {
         for (FieldDescriptor field : message.getAllFields().keySet()) {
             Optional<Owner> other = owner(field).filter(owner -> !owner.has(message.getType()));
             if (other.isPresent()) {
-                throw new IllegalArgumentException("monitor.%s is set: only %s probe has one%s"
+                throw new IllegalArgumentException("monitor.%s applies only to %s probe%s"
                         .formatted(field.getName(), other.get().words, hint(message.getType(), field)));
             }
         }
@@ -51,7 +51,7 @@ final class CheckFields {
 
     private static String hint(MonitorType type, FieldDescriptor field) {
         boolean answerOfHttp = field.getNumber() == HealthMonitor.EXPECT_FIELD_NUMBER && Owner.HTTP.has(type);
-        return answerOfHttp ? ", an HTTP probe has expect_status and expect_body" : "";
+        return answerOfHttp ? "; an HTTP probe uses expect_status and expect_body" : "";
     }
 
     private static Optional<Owner> owner(FieldDescriptor field) {

@@ -4,11 +4,11 @@ import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.SetWhenEmpty;
 
-/** Converts what becomes of a listener's packets while its pool is empty; as {@link ModelCodec} in all else. */
+/** Converts a listener's policy for an empty pool. Errors are reported as in {@link ModelCodec}. */
 public final class EmptyPolicyCodec {
     private EmptyPolicyCodec() {}
 
-    /** Dropping is not written: what an older version does not know, it does already. */
+    /** The drop policy is left unspecified, because versions that do not know the field drop anyway. */
     static void toWire(EmptyPolicy policy, Listener.Builder message) {
         message.setWhenEmpty(word(policy)).setFallbackPool(fallback(policy));
     }
@@ -36,17 +36,17 @@ public final class EmptyPolicyCodec {
     }
 
     /**
-     * Returns the policy of a message; unspecified drops.
+     * Returns the policy of a message. Unspecified means drop.
      *
-     * @param fallbackPool name of a pool with EMPTY_POLICY_FALLBACK_POOL, empty with all others
+     * @param fallbackPool a pool name with EMPTY_POLICY_FALLBACK_POOL, otherwise empty
      */
     public static EmptyPolicy fromWire(io.quorumlb.proto.v1.EmptyPolicy policy, String fallbackPool) {
         boolean falls = policy == io.quorumlb.proto.v1.EmptyPolicy.EMPTY_POLICY_FALLBACK_POOL;
         if (falls == fallbackPool.isEmpty()) {
             throw new IllegalArgumentException(
                     falls
-                            ? "listener.fallback_pool is empty: the name of a pool expected with EMPTY_POLICY_FALLBACK_POOL"
-                            : "listener.fallback_pool '%s': empty expected with %s".formatted(fallbackPool, policy));
+                            ? "listener.fallback_pool is empty: EMPTY_POLICY_FALLBACK_POOL needs a pool name"
+                            : "listener.fallback_pool '%s' must be empty with %s".formatted(fallbackPool, policy));
         }
         return switch (policy) {
             case EMPTY_POLICY_UNSPECIFIED, EMPTY_POLICY_DROP -> new EmptyPolicy.Drop();
@@ -55,7 +55,7 @@ public final class EmptyPolicyCodec {
             case EMPTY_POLICY_FALLBACK_POOL -> new EmptyPolicy.FallbackPool(fallbackPool);
             case EMPTY_POLICY_WITHDRAW -> new EmptyPolicy.Withdraw();
             case UNRECOGNIZED ->
-                throw WireField.unknownEnum("listener.when_empty", policy, "what is done with an empty pool");
+                throw WireField.unknownEnum("listener.when_empty", policy, "a policy for an empty pool");
         };
     }
 }

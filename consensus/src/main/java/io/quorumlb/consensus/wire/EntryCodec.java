@@ -37,9 +37,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Converts log entries. Long, because each command has a few lines here and nothing else: two files would be harder to read. */
+/** Converts between commands and Raft log entries. */
 public final class EntryCodec {
-    /** Size of the largest entry that the log takes, in bytes. */
+    /** The maximum size of a log entry in bytes. */
     public static final int ENTRY_BYTES_MAX = 3 << 20;
 
     private EntryCodec() {}
@@ -134,7 +134,7 @@ public final class EntryCodec {
     /**
      * Returns the command of a log entry.
      *
-     * @throws UnreadableEntryException naming the field that is wrong, unset or unknown
+     * @throws UnreadableEntryException naming the field that is invalid, unset or unknown
      */
     public static Command fromWire(LogEntry entry) {
         requireKnown(entry);
@@ -300,8 +300,8 @@ public final class EntryCodec {
                 .map(entry -> switch (command(entry)) {
                     case Command.Edit edit when !entry.hasOrigin() -> edit;
                     default ->
-                        throw new UnreadableEntryException("batch.entries: %s is no change of configured objects"
-                                .formatted(entry.getCommandCase()));
+                        throw new UnreadableEntryException(
+                                "batch.entries: %s is not a configuration edit".formatted(entry.getCommandCase()));
                 })
                 .toList());
     }
@@ -351,7 +351,7 @@ public final class EntryCodec {
                 message.getReason());
     }
 
-    /** Returns who answers for gateways as messages, in the order of the map. */
+    /** Returns the gateway owners as messages, in map order. */
     static List<GatewayOwner> toWire(SortedMap<GatewayId, NodeId> owners) {
         return owners.entrySet().stream()
                 .map(entry -> GatewayOwner.newBuilder()
@@ -362,7 +362,7 @@ public final class EntryCodec {
                 .toList();
     }
 
-    /** Returns who answers for gateways; throws IllegalArgumentException that names the field if one is named twice. */
+    /** Returns the gateway owners. Throws IllegalArgumentException, naming the field, if a gateway appears twice. */
     static SortedMap<GatewayId, NodeId> gateways(String field, List<GatewayOwner> messages) {
         SortedMap<GatewayId, NodeId> owners = new TreeMap<>();
         for (GatewayOwner message : messages) {
@@ -398,8 +398,7 @@ public final class EntryCodec {
     }
 
     private static Command.CommitGeneration fromWire(CommitGeneration message) {
-        // Numbers out of range are the state machine's to refuse: a refused entry does no harm, an unreadable one stops
-        // every node.
+        // The state machine checks the ranges: a rejected entry is harmless, but an unreadable one stops every node.
         return new Command.CommitGeneration(
                 message.getPoolId(),
                 message.getNumber(),
@@ -416,7 +415,7 @@ public final class EntryCodec {
                 message.getAtMillis());
     }
 
-    /** A field that a newer version added may carry meaning: without it this node would compute another state. */
+    /** Rejects unknown fields. Ignoring a field from a newer version would make this node compute a different state. */
     private static void requireKnown(Message message) {
         var unknown = message.getUnknownFields().asMap().keySet();
         if (!unknown.isEmpty()) {
@@ -432,7 +431,7 @@ public final class EntryCodec {
                             .map(Message.class::cast)
                             .forEach(EntryCodec::requireKnown);
                 default -> {
-                    // Numbers, texts and enums hold no fields.
+                    // Numbers, strings and enums have no nested fields.
                 }
             }
         }

@@ -10,15 +10,17 @@ import io.quorumlb.proto.v1.LevelProto;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** Reads off messages which feature level they need, as level.proto has it said beside their fields and values. */
+/**
+ * Computes the feature level that a message requires, from the options of level.proto on its fields and enum values.
+ */
 public final class FeatureLevels {
     private FeatureLevels() {}
 
     /**
-     * Returns the level that a command's entry needs, if that is above the committed one: then it must not reach the log. The
-     * one with which a leader raises the level may.
+     * Returns the level that a command's entry requires if it exceeds the committed level. Such an entry must not reach
+     * the Raft log. The entry that raises the level is exempt.
      *
-     * @param committed by the cluster, as far as this node has applied it; it never falls
+     * @param committed the cluster's level, as far as this node has applied the log; it never falls
      */
     public static OptionalInt missing(Command command, int committed) {
         if (committed >= FeatureLevel.known() || command instanceof Command.SetFeatureLevel) {
@@ -28,7 +30,7 @@ public final class FeatureLevels {
         return needed > committed ? OptionalInt.of(needed) : OptionalInt.empty();
     }
 
-    /** Returns the level from which on a version can read the message: the highest of all that is set in it. */
+    /** Returns the lowest level that can read the message: the maximum over everything that is set in it. */
     public static int needed(Message message) {
         return message.getAllFields().entrySet().stream()
                 .mapToInt(field -> Math.max(
@@ -56,13 +58,13 @@ public final class FeatureLevels {
     }
 
     /**
-     * Returns the cluster's level as a log entry or a snapshot has it.
+     * Returns the cluster level from a log entry or snapshot.
      *
-     * @throws UnreadableEntryException if this version does not know it
+     * @throws UnreadableEntryException if this version does not support it
      */
     static int known(int level) {
         if (Integer.compareUnsigned(level, FeatureLevel.known()) > 0) {
-            throw new UnreadableEntryException("the cluster is at feature level %s, this version knows %d"
+            throw new UnreadableEntryException("the cluster is at feature level %s, but this version supports only %d"
                     .formatted(Integer.toUnsignedString(level), FeatureLevel.known()));
         }
         return level;

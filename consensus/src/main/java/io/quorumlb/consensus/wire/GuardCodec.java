@@ -12,13 +12,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Converts what guards a pool's table and what speaks for a generation; as {@link ModelCodec} in all else. A setting that
- * is absent stays as it was, which in stored state is the default.
+ * Converts guard settings, overrides and evidence. Errors are reported as in {@link ModelCodec}. An absent setting
+ * keeps its previous value, which in stored state is the default.
  */
 public final class GuardCodec {
     private GuardCodec() {}
 
-    /** Returns the guards as a message; times are cut to whole milliseconds. */
+    /** Returns the guards as a message, with durations truncated to milliseconds. */
     public static io.quorumlb.proto.v1.PoolGuards toWire(PoolGuards guards) {
         return io.quorumlb.proto.v1.PoolGuards.newBuilder()
                 .setMassFailurePercent(guards.massFailure())
@@ -37,7 +37,7 @@ public final class GuardCodec {
     /**
      * Returns the guards of a message.
      *
-     * @param before what stands where the message says nothing
+     * @param before supplies the settings that the message omits
      */
     public static PoolGuards fromWire(io.quorumlb.proto.v1.PoolGuards message, PoolGuards before) {
         Flapping flapping = before.flapping();

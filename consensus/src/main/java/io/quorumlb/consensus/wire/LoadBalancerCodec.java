@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Converts load balancers. From the wire, errors are IllegalArgumentException that names the field and its value. */
+/** Converts load balancers. Decoding throws IllegalArgumentException, naming the field and its value. */
 public final class LoadBalancerCodec {
     private LoadBalancerCodec() {}
 
@@ -33,7 +33,7 @@ public final class LoadBalancerCodec {
         return message.build();
     }
 
-    /** Returns the load balancer of a message; no state means enabled. */
+    /** Returns the load balancer of a message. An unspecified state means enabled. */
     public static LoadBalancer fromWire(io.quorumlb.proto.v1.LoadBalancer message) {
         SortedSet<IpAddress> vips = new TreeSet<>();
         vip("load_balancer.vip", message.getVip(), IpFamily.IPV4).ifPresent(vips::add);

@@ -5,14 +5,14 @@ import io.quorumlb.consensus.model.ObjectMeta;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Converts what every configured object has. From the wire, errors are IllegalArgumentException that names the field. */
+/** Converts object metadata. Decoding throws IllegalArgumentException, naming the field. */
 final class MetaCodec {
     private MetaCodec() {}
 
     /**
-     * Returns labels and revision of an object.
+     * Returns an object's labels and revision.
      *
-     * @param object path of the object's fields, for example {@code pool}
+     * @param object the prefix of the object's field paths, for example {@code pool}
      */
     static ObjectMeta fromWire(String object, Map<String, String> labels, long revision) {
         return new ObjectMeta(labels(object + ".labels", labels), WireField.number(object + ".revision", revision));

@@ -26,9 +26,9 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Converts configured objects.
+ * Converts configuration objects.
  *
- * <p>Every {@code fromWire} throws IllegalArgumentException that names the field and its value.
+ * <p>Every {@code fromWire} throws IllegalArgumentException, naming the field and its value.
  */
 public final class ModelCodec {
     private ModelCodec() {}
@@ -53,9 +53,9 @@ public final class ModelCodec {
     }
 
     /**
-     * Returns the segment as a message that says who answers for its gateways.
+     * Returns the segment as a message that includes the current owner of each gateway.
      *
-     * @param ownerOf owner by home
+     * @param ownerOf maps a preferred owner to the current owner
      */
     public static io.quorumlb.proto.v1.Segment toWire(Segment segment, UnaryOperator<NodeId> ownerOf) {
         var message = toWire(segment).toBuilder();
@@ -73,7 +73,7 @@ public final class ModelCodec {
             IpAddress address = WireField.parse("segment.gateways.address", gateway.getAddress(), IpAddress::parse);
             if (gateways.computeIfAbsent(address.family(), _ -> new TreeMap<>()).putIfAbsent(node, address) != null) {
                 throw new IllegalArgumentException(
-                        "segment.gateways: node %s has two addresses of one version of IP, one expected"
+                        "segment.gateways: node %s has two addresses of the same address family, one expected"
                                 .formatted(node));
             }
         }
@@ -95,7 +95,7 @@ public final class ModelCodec {
             if (ofFamily.isEmpty()) {
                 return Optional.empty();
             }
-            throw new IllegalArgumentException("%s is not set, but gateway %s is of that version of IP"
+            throw new IllegalArgumentException("%s is not set, but gateway %s has that address family"
                     .formatted(field, ofFamily.get(ofFamily.firstKey())));
         }
         IpPrefix prefix = WireField.parse(field, text, IpPrefix::parse);
@@ -162,14 +162,14 @@ public final class ModelCodec {
                 WireField.number("pool.upgrade.until_millis", message.getUntilMillis()));
     }
 
-    /** Returns the pool that another one follows; empty if it follows none. */
+    /** Returns the followed pool, or empty if the pool is not linked. */
     static Optional<FollowedPool> follow(String name, int port) {
         if (!name.isEmpty()) {
             return Optional.of(new FollowedPool(name, WireField.number("pool.port", port)));
         }
         if (port != 0) {
             throw new IllegalArgumentException(
-                    "pool.port %s without follow: only a pool that follows another one has a port for all of its members"
+                    "pool.port %s is set without follow: only a linked pool has one port for all members"
                             .formatted(Integer.toUnsignedString(port)));
         }
         return Optional.empty();
@@ -203,8 +203,8 @@ public final class ModelCodec {
     }
 
     /**
-     * Returns the member of a message; ids of pool and segment are 0, no administrative state means enabled, no weight 0: so
-     * wrote what knew no absent one.
+     * Returns the member of a message, with pool ID and segment ID 0. An unspecified administrative state means
+     * enabled. An absent weight means 0, because versions without field presence wrote 0 that way.
      */
     public static Member fromWire(io.quorumlb.proto.v1.Member message) {
         boolean unspecified = message.getAdmin() == io.quorumlb.proto.v1.AdminState.ADMIN_STATE_UNSPECIFIED;
@@ -223,7 +223,7 @@ public final class ModelCodec {
                 MetaCodec.fromWire("member", message.getLabelsMap(), message.getRevision()));
     }
 
-    /** Returns the MAC address of a field; empty if the field is. */
+    /** Parses a MAC address field. An empty field means no address. */
     public static Optional<MacAddress> staticMac(String field, String text) {
         return text.isEmpty() ? Optional.empty() : Optional.of(WireField.parse(field, text, MacAddress::ofStation));
     }
@@ -251,7 +251,7 @@ public final class ModelCodec {
         return message.build();
     }
 
-    /** Returns the listener of a message; the id of its pool is 0. */
+    /** Returns the listener of a message, with pool ID 0. */
     public static Listener fromWire(io.quorumlb.proto.v1.Listener message) {
         return new Listener(
                 WireField.number("listener.id", message.getId()),
@@ -269,7 +269,7 @@ public final class ModelCodec {
     /**
      * Returns the labels of a field.
      *
-     * @param field its name, for the error
+     * @param field the field name, for the error message
      */
     public static Labels labels(String field, Map<String, String> labels) {
         return MetaCodec.labels(field, labels);

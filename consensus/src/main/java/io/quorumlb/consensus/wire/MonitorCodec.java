@@ -4,11 +4,11 @@ import io.quorumlb.consensus.monitor.HealthMonitor;
 import java.time.Duration;
 import java.util.OptionalInt;
 
-/** Converts health monitors; the errors are those of {@link ModelCodec}. */
+/** Converts health monitors. Errors are reported as in {@link ModelCodec}. */
 public final class MonitorCodec {
     private MonitorCodec() {}
 
-    /** Returns the health monitor as a message; times are cut to whole milliseconds. */
+    /** Returns the health monitor as a message, with durations truncated to milliseconds. */
     public static io.quorumlb.proto.v1.HealthMonitor toWire(HealthMonitor monitor) {
         return CheckCodec.toWire(monitor.check())
                 .setPort(monitor.port().orElse(0))
@@ -21,9 +21,9 @@ public final class MonitorCodec {
     }
 
     /**
-     * Returns the health monitor of a message; without a fast interval it has the default one.
+     * Returns the health monitor of a message. An absent fast interval gets the default.
      *
-     * @throws IllegalArgumentException naming what is wrong
+     * @throws IllegalArgumentException naming the invalid field
      */
     public static HealthMonitor fromWire(io.quorumlb.proto.v1.HealthMonitor message) {
         Duration interval = Duration.ofMillis(Integer.toUnsignedLong(message.getIntervalMillis()));

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Converts what is committed of the nodes. */
+/** Converts the committed node state and the membership commands. */
 public final class NodesCodec {
     private NodesCodec() {}
 
@@ -90,7 +90,7 @@ public final class NodesCodec {
                 WireField.parse(field + ".enrollment", message.getEnrollment(), Enrollment::new));
     }
 
-    /** Returns an operator's word on a node as a message. */
+    /** Returns a node's maintenance as a message. */
     public static NodeMaintenance toWire(NodeId node, Maintenance maintenance) {
         return NodeMaintenance.newBuilder()
                 .setNode(node.value())

@@ -21,18 +21,18 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Converts what writes say of themselves, and the memory of those that were done. */
+/** Converts write metadata and the request cache. */
 public final class OriginCodec {
     private static final int CONTENT_BYTES = 16;
 
     private OriginCodec() {}
 
-    /** Returns the digest of what a write asks for: equal commands have equal ones. */
+    /** Returns a command's content digest. Equal commands have equal digests. */
     public static String content(Command command) {
         return content(EntryCodec.toWire(command));
     }
 
-    /** Returns the digest of a message that says what a write asks for; the order in its maps does not matter. */
+    /** Returns a request message's content digest, which does not depend on the order of map entries. */
     public static String content(MessageLite asked) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(ordered(asked));
@@ -49,7 +49,7 @@ public final class OriginCodec {
         try {
             message.writeTo(out);
         } catch (IOException e) {
-            throw new UncheckedIOException("an array of the message's own size has room for it", e);
+            throw new UncheckedIOException("cannot happen: the array has the message's serialized size", e);
         }
         return bytes;
     }

@@ -7,7 +7,7 @@ import io.quorumlb.proto.v1.EntryOutcome;
 import io.quorumlb.proto.v1.Refused;
 import java.nio.ByteBuffer;
 
-/** Converts what the state machine made of an entry. From the wire, errors are IllegalArgumentException. */
+/** Converts the outcomes of log entries. Decoding throws IllegalArgumentException. */
 public final class OutcomeCodec {
     private OutcomeCodec() {}
 
@@ -50,7 +50,7 @@ public final class OutcomeCodec {
                 WireField.number("done.id", message.getId()), WireField.number("done.revision", message.getRevision()));
     }
 
-    /** Returns the refusal as a message. */
+    /** Returns the rejection as a message. */
     public static Refused toWire(Outcome.Refused refused) {
         return Refused.newBuilder()
                 .setCause(WireEnums.REFUSAL_CAUSE.toWire(refused.cause()))
@@ -59,7 +59,7 @@ public final class OutcomeCodec {
                 .build();
     }
 
-    /** Returns the refusal of a message. */
+    /** Returns the rejection of a message. */
     public static Outcome.Refused fromWire(Refused message) {
         return new Outcome.Refused(
                 WireEnums.REFUSAL_CAUSE.fromWire("refused.cause", message.getCause()),

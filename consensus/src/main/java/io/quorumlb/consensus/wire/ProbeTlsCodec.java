@@ -6,7 +6,7 @@ import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ProbeTls;
 import java.util.Optional;
 
-/** Converts how a probe speaks TLS. */
+/** Converts the TLS settings of a probe. */
 final class ProbeTlsCodec {
     private ProbeTlsCodec() {}
 
@@ -25,18 +25,18 @@ final class ProbeTlsCodec {
         }
     }
 
-    /** Returns how a probe that cannot do without it speaks TLS. */
+    /** Returns the TLS settings of a probe type that requires TLS. */
     static io.quorumlb.consensus.monitor.ProbeTls needed(HealthMonitor message) {
         if (message.getTls() == ProbeTls.PROBE_TLS_OFF) {
             throw new IllegalArgumentException(
-                    "monitor.tls is PROBE_TLS_OFF: only a gRPC probe can be in plain text, or one of MONITOR_TYPE_HTTP");
+                    "monitor.tls is PROBE_TLS_OFF, but this probe type requires TLS: only gRPC and MONITOR_TYPE_HTTP probes can use plaintext");
         }
         return fromWire(message)
                 .orElseGet(() -> new io.quorumlb.consensus.monitor.ProbeTls(
                         new Trust.SystemAuthorities(), message.getTlsName()));
     }
 
-    /** Returns how a probe speaks TLS; empty is plain text, or nothing said. */
+    /** Returns the TLS settings, or empty if TLS is off or unspecified. */
     static Optional<io.quorumlb.consensus.monitor.ProbeTls> fromWire(HealthMonitor message) {
         boolean authority = !message.getTlsAuthority().isEmpty();
         Optional<Trust> trust = switch (message.getTls()) {
@@ -53,12 +53,12 @@ final class ProbeTlsCodec {
         };
         if (authority && !(trust.isPresent() && trust.get() instanceof Trust.Authority)) {
             throw new IllegalArgumentException(
-                    "monitor.tls_authority beside %s: one of the two expected".formatted(message.getTls()));
+                    "monitor.tls_authority conflicts with %s: set only one of them".formatted(message.getTls()));
         }
         boolean plain = trust.isEmpty() && message.getType() == io.quorumlb.proto.v1.MonitorType.MONITOR_TYPE_GRPC;
         if (plain && !message.getTlsName().isEmpty()) {
             throw new IllegalArgumentException(
-                    "monitor.tls_name '%s' without TLS: set monitor.tls".formatted(message.getTlsName()));
+                    "monitor.tls_name '%s' requires TLS: set monitor.tls".formatted(message.getTlsName()));
         }
         return trust.map(whose -> new io.quorumlb.consensus.monitor.ProbeTls(whose, message.getTlsName()));
     }

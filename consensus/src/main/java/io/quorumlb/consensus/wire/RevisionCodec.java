@@ -15,9 +15,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
-/** Converts the last changes of the configuration. */
+/** Converts the revision history. */
 final class RevisionCodec {
-    /** Objects of the past refer to others by id: their names may be somebody else's by now. */
+    /** Past objects refer to others by ID only, because a name may since have passed to another object. */
     private static final Model NO_NAMES = Model.empty();
 
     private RevisionCodec() {}

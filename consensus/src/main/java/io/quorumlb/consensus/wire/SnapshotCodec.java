@@ -30,7 +30,7 @@ import java.util.TreeMap;
 public final class SnapshotCodec {
     private SnapshotCodec() {}
 
-    /** Returns the state as a message; equal states give equal messages. */
+    /** Returns the state as a message. Equal states give equal messages. */
     public static ClusterSnapshot toWire(ClusterState state) {
         Model model = state.model();
         ClusterSnapshot.Builder message = ClusterSnapshot.newBuilder()
@@ -66,7 +66,7 @@ public final class SnapshotCodec {
      * @throws IllegalArgumentException naming the field and its value
      */
     public static ClusterState fromWire(ClusterSnapshot message) {
-        // First of all: what such a snapshot has besides may mean something that this version does not know.
+        // Checked first, because the rest of a newer snapshot may mean something that this version does not know.
         int featureLevel = FeatureLevels.known(message.getFeatureLevel());
         SortedMap<Integer, Segment> segments = new TreeMap<>();
         message.getSegmentsList().stream()
@@ -156,7 +156,7 @@ public final class SnapshotCodec {
         return listener.placed(listener.id(), WireField.number("snapshot.listeners.pool_id", message.getPoolId()));
     }
 
-    /** What a generation has like the one before is not said twice. */
+    /** Adds a pool's generations. Settings that equal those of the previous generation are not repeated. */
     private static void addTo(ClusterSnapshot.Builder message, List<PoolGeneration> generations) {
         PoolSettings before = PoolSettings.NONE;
         for (PoolGeneration generation : generations) {

@@ -6,16 +6,19 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** What all that is committed amounts to: equal on all nodes that have applied the same entry of the log. */
+/** The digest of the replicated state. It is equal on all nodes that have applied the same log index. */
 public final class StateDigest {
     private StateDigest() {}
 
-    /** Returns SHA-256 over the state as a snapshot has it: every object with its id, every generation, every write of late. */
+    /**
+     * Returns the SHA-256 of the state's snapshot encoding, which covers all objects, IDs, generations and recent
+     * writes.
+     */
     public static Digest of(ClusterState state) {
         return of(SnapshotCodec.toWire(state).toByteArray());
     }
 
-    /** Returns the same of a state that is written as a snapshot already. */
+    /** Returns the digest of an already serialized snapshot. */
     public static Digest of(byte[] snapshot) {
         try {
             byte[] sum = MessageDigest.getInstance("SHA-256").digest(snapshot);

@@ -20,11 +20,11 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Converts what is to become of members by time. */
+/** Converts member timers and the commands that set them. */
 public final class TimersCodec {
     private TimersCodec() {}
 
-    /** Returns what is to become of one member; all times are those of the log. */
+    /** Returns one member's timers as a message. All times are on the replicated clock. */
     public static MemberTimers toWire(io.quorumlb.consensus.revision.MemberTimers timers) {
         var message = MemberTimers.newBuilder();
         timers.hold()

@@ -6,7 +6,7 @@ import io.quorumlb.net.Traffic;
 import io.quorumlb.proto.v1.Listener;
 import java.util.OptionalInt;
 
-/** Converts the traffic of listeners, which on the wire is several fields of the listener. */
+/** Converts a listener's protocol and ports, which are several fields of the listener message. */
 final class TrafficCodec {
     private TrafficCodec() {}
 
@@ -57,8 +57,8 @@ final class TrafficCodec {
                 : OptionalInt.of(port("listener.member_port", message.getMemberPort()));
         if (memberPort.isPresent() && last > first) {
             throw new IllegalArgumentException(
-                    ("listener.member_port %d with ports %d-%d: only a single port can be changed, a reply would not know"
-                                    + " its port otherwise")
+                    ("listener.member_port %d cannot be used with ports %d-%d: only a single port can be translated, because a reply"
+                                    + " could not be mapped back to its original port")
                             .formatted(memberPort.getAsInt(), first, last));
         }
         return new Traffic.Ports(protocol, new PortRange(first, last), memberPort);

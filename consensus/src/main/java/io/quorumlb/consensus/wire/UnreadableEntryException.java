@@ -1,10 +1,10 @@
 package io.quorumlb.consensus.wire;
 
 /**
- * A log entry that this version cannot read whole: no command, an unknown command or field, or a value out of range. Also a
- * snapshot of a cluster at a feature level that this version does not know.
+ * Thrown for a log entry that this version cannot fully decode: a missing or unknown command, an unknown field, or a
+ * value out of range. Also thrown for a snapshot at an unsupported feature level.
  *
- * <p>Skipping it would let this node's state differ from the others', so a node that meets one in the log must stop.
+ * <p>Skipping the entry would make this node's state diverge, so a node that finds one in the Raft log must stop.
  */
 public final class UnreadableEntryException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The values of an enum and the words of the wire for them: each has the value's name behind that of its own type. One without the other
- * ends the first use.
+ * Maps a Java enum to a protobuf enum by name: each wire constant is the Java name with the wire type's prefix. A
+ * constant without a counterpart fails on first use.
  *
- * @param <E> the enum
- * @param <W> its form on the wire
+ * @param <E> the Java enum
+ * @param <W> the protobuf enum
  */
 public final class WireEnum<E extends Enum<E>, W extends Enum<W>> {
     private static final String UNSPECIFIED = "UNSPECIFIED";
@@ -35,38 +35,43 @@ public final class WireEnum<E extends Enum<E>, W extends Enum<W>> {
             }
         }
         if (words.size() < type.getEnumConstants().length) {
-            throw new IllegalStateException("%s has no word for each of %s".formatted(wire, type));
+            throw new IllegalStateException("%s lacks a value for a constant of %s".formatted(wire, type));
         }
     }
 
     /**
-     * Returns an enum that is always said.
+     * Returns a mapping in which the field is required.
      *
-     * @param expected what a field may hold, for the error
+     * @param expected the valid values, for the error message
      */
     public static <E extends Enum<E>, W extends Enum<W>> WireEnum<E, W> of(
             Class<E> type, Class<W> wire, String expected) {
         return new WireEnum<>(type, wire, Optional.empty(), Optional.empty(), expected);
     }
 
-    /** Returns an enum that is always said, and of which an older version may say nothing: that means the value. */
+    /**
+     * Returns a mapping that always writes the value, and reads an unspecified field from an older version as the
+     * default.
+     */
     static <E extends Enum<E>, W extends Enum<W>> WireEnum<E, W> withDefault(
             Class<E> type, Class<W> wire, E unspecified, String expected) {
         return new WireEnum<>(type, wire, Optional.of(unspecified), Optional.empty(), expected);
     }
 
-    /** Returns an enum one value of which is not said, so that an older version can read what has it. */
+    /**
+     * Returns a mapping that writes one value as unspecified, so that older versions can read messages with that value.
+     */
     public static <E extends Enum<E>, W extends Enum<W>> WireEnum<E, W> withUnsaid(
             Class<E> type, Class<W> wire, E unsaid, String expected) {
         return new WireEnum<>(type, wire, Optional.of(unsaid), Optional.of(unsaid), expected);
     }
 
-    /** Returns the word for a value. */
+    /** Returns the wire constant for a value. */
     public W toWire(E value) {
         return Optional.ofNullable(words.get(value)).orElseThrow();
     }
 
-    /** Returns the value of a word; empty if it is unset or of a later version. */
+    /** Returns the value of a wire constant, or empty if it is unspecified or from a later version. */
     public Optional<E> value(W word) {
         return Optional.ofNullable(values.get(word));
     }

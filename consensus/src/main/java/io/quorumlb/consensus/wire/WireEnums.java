@@ -26,13 +26,13 @@ import io.quorumlb.proto.v1.RefusalCause;
 import io.quorumlb.proto.v1.RememberedConnections;
 import io.quorumlb.proto.v1.RevisionCause;
 
-/** The enums of configured objects, log entries and snapshots. */
+/** The enum mappings for configuration objects, log entries and snapshots. */
 public final class WireEnums {
     public static final WireEnum<HashAlgoVersion, HashAlgorithm> HASH_ALGORITHM =
             WireEnum.of(HashAlgoVersion.class, HashAlgorithm.class, "HASH_ALGORITHM_V1 or HASH_ALGORITHM_V2");
 
     public static final WireEnum<ObjectKind, io.quorumlb.proto.v1.ObjectKind> OBJECT_KIND =
-            WireEnum.of(ObjectKind.class, io.quorumlb.proto.v1.ObjectKind.class, "the kind of an object");
+            WireEnum.of(ObjectKind.class, io.quorumlb.proto.v1.ObjectKind.class, "an object kind");
 
     public static final WireEnum<AdminState, io.quorumlb.proto.v1.AdminState> ADMIN_STATE = WireEnum.of(
             AdminState.class, io.quorumlb.proto.v1.AdminState.class, "ADMIN_STATE_ENABLED or ADMIN_STATE_DRAINED");
@@ -45,13 +45,13 @@ public final class WireEnums {
     public static final WireEnum<Health, io.quorumlb.proto.v1.Health> HEALTH =
             WireEnum.of(Health.class, io.quorumlb.proto.v1.Health.class, "HEALTH_UP or HEALTH_DOWN");
 
-    /** What an operator takes a member for. */
+    /** The health that a hold forces on a member. */
     public static final WireEnum<Health, HeldAs> HELD_AS = WireEnum.of(Health.class, HeldAs.class, "up or down");
 
     public static final WireEnum<Role, io.quorumlb.proto.v1.Role> ROLE =
             WireEnum.of(Role.class, io.quorumlb.proto.v1.Role.class, "ROLE_VIEWER, ROLE_OPERATOR or ROLE_ADMIN");
 
-    /** An older version says nothing, and means what every switch has. */
+    /** Older versions leave this unspecified, which means the function that every switch supports. */
     public static final WireEnum<SlotFunction, io.quorumlb.proto.v1.SlotFunction> SLOT_FUNCTION = WireEnum.withDefault(
             SlotFunction.class, io.quorumlb.proto.v1.SlotFunction.class, SlotFunction.MULTIPATH, "a slot function");
 
@@ -60,7 +60,7 @@ public final class WireEnums {
                     GenerationCause.class,
                     io.quorumlb.proto.v1.GenerationCause.class,
                     GenerationCause.UNKNOWN,
-                    "a cause of a generation");
+                    "a generation cause");
 
     public static final WireEnum<Revision.Cause, RevisionCause> REVISION_CAUSE =
             WireEnum.of(Revision.Cause.class, RevisionCause.class, "write, time, trial or upgrade");
@@ -72,10 +72,10 @@ public final class WireEnums {
             WireEnum.of(Command.Service.class, io.quorumlb.proto.v1.Service.class, "SERVICE_IN or SERVICE_OUT");
 
     static final WireEnum<VotingRole, io.quorumlb.proto.v1.VotingRole> VOTING_ROLE =
-            WireEnum.of(VotingRole.class, io.quorumlb.proto.v1.VotingRole.class, "whether a node votes");
+            WireEnum.of(VotingRole.class, io.quorumlb.proto.v1.VotingRole.class, "a voting role");
 
     static final WireEnum<Cause, RefusalCause> REFUSAL_CAUSE =
-            WireEnum.of(Cause.class, RefusalCause.class, "a cause of refusal");
+            WireEnum.of(Cause.class, RefusalCause.class, "a rejection cause");
 
     static final WireEnum<HttpMethod, io.quorumlb.proto.v1.HttpMethod> HTTP_METHOD = WireEnum.withDefault(
             HttpMethod.class,
@@ -84,16 +84,13 @@ public final class WireEnums {
             "HTTP_METHOD_GET, HTTP_METHOD_HEAD, HTTP_METHOD_OPTIONS or HTTP_METHOD_POST");
 
     static final WireEnum<HashFields, io.quorumlb.proto.v1.HashFields> HASH_FIELDS = WireEnum.withDefault(
-            HashFields.class,
-            io.quorumlb.proto.v1.HashFields.class,
-            HashFields.FIVE_TUPLE,
-            "what a hash reads of a packet");
+            HashFields.class, io.quorumlb.proto.v1.HashFields.class, HashFields.FIVE_TUPLE, "a set of hash fields");
 
-    static final WireEnum<Affinity, io.quorumlb.proto.v1.Affinity> AFFINITY = WireEnum.withUnsaid(
-            Affinity.class, io.quorumlb.proto.v1.Affinity.class, Affinity.SLOT, "what keeps a flow with its member");
+    static final WireEnum<Affinity, io.quorumlb.proto.v1.Affinity> AFFINITY =
+            WireEnum.withUnsaid(Affinity.class, io.quorumlb.proto.v1.Affinity.class, Affinity.SLOT, "an affinity");
 
     static final WireEnum<Remembered, RememberedConnections> REMEMBERED = WireEnum.withUnsaid(
-            Remembered.class, RememberedConnections.class, Remembered.NOTHING, "which connections are remembered");
+            Remembered.class, RememberedConnections.class, Remembered.NOTHING, "a class of tracked connections");
 
     static final WireEnum<Footing, GenerationFooting> FOOTING = WireEnum.withUnsaid(
             Footing.class, GenerationFooting.class, Footing.CONFIGURED, "GENERATION_FOOTING_PREVIOUS or none");

@@ -3,11 +3,11 @@ package io.quorumlb.consensus.wire;
 import io.quorumlb.maglev.Digest;
 import java.util.function.Function;
 
-/** Reads single fields of wire messages; every error names the field and its value. */
+/** Decodes single fields of wire messages. Every error names the field and its value. */
 final class WireField {
     private WireField() {}
 
-    /** Returns what the parser makes of the text; its complaint is put behind the field's name. */
+    /** Parses a text field, and prefixes any error message with the field name. */
     static <T> T parse(String field, String text, Function<String, T> parser) {
         try {
             return parser.apply(text);
@@ -16,7 +16,7 @@ final class WireField {
         }
     }
 
-    /** Returns the digest of 64 hexadecimal digits. */
+    /** Parses a digest of 64 hexadecimal digits. */
     static Digest digest(String field, String text) {
         return parse(field, text, Digest::new);
     }
@@ -39,12 +39,12 @@ final class WireField {
         return value;
     }
 
-    /** Returns the error of an enum field that is unset or holds a value this version does not know. */
+    /** Returns the error for an enum field that is unset or has an unknown value. */
     static IllegalArgumentException unknownEnum(String field, Enum<?> value, String known) {
         return new IllegalArgumentException("%s is %s: %s expected".formatted(field, value, known));
     }
 
-    /** Returns the error of a message field that is unset. */
+    /** Returns the error for an unset message field. */
     static IllegalArgumentException missing(String field) {
         return new IllegalArgumentException("%s is not set".formatted(field));
     }

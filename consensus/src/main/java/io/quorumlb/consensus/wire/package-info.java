@@ -1,4 +1,4 @@
-/** Conversions between the model and its wire formats, both ways, one class per concern. */
+/** Conversions between the model and its protobuf messages, one class per concern. */
 @NullMarked
 package io.quorumlb.consensus.wire;
 

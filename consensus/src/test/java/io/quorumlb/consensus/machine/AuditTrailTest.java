@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** Who has written what is kept with what was written. */
+/** Audit records are committed together with their writes. */
 class AuditTrailTest {
     private static final Authorship ANNA = new Authorship(
             new Caller("anna", Role.OPERATOR, "10.40.0.9:51000"), "SetSlotFunction", "", new NodeId("n2"));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whoever takes in all changes, in order, knows what the cluster has. */
+/** Replaying all changes in order reproduces the cluster state. */
 @Tag("slow")
 class ClusterChangesTest {
     private static final int COMMANDS = 400;

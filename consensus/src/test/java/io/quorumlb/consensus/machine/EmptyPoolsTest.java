@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Pool web (id 1) with members 1, 2 and 3, of which two must come back. */
+/** Uses pool web (ID 1) with members 1, 2 and 3, two of which must return for the pool to recover. */
 class EmptyPoolsTest {
     private static final int WEB = 1;
 

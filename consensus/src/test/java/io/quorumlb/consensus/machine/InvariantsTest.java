@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever commands come, in whatever order, these hold after each. */
+/** Checks the invariants after every command of random sequences. */
 @Tag("slow")
 class InvariantsTest {
     private static final int COMMANDS = 500;

@@ -31,7 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Objects and commands of which a test says only what it is about. */
+/** Factories for objects and commands, with defaults for everything that a test does not care about. */
 public final class Plain {
     private Plain() {}
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** What probes ask that the first release did not know. */
+/** Seeded probe settings that the first release did not support. */
 final class RandomChecks {
     private RandomChecks() {}
 

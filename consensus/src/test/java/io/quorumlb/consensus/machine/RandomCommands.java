@@ -28,7 +28,7 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** Seeded commands, about half of which fit the state. */
+/** Seeded commands, about half of which are valid in the current state. */
 public final class RandomCommands {
     private static final int KINDS = 21;
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** Seeded generations of pools, most of which follow the present one. */
+/** Seeded pool generations, most of which are valid successors of the current one. */
 final class RandomGenerations {
     private final SplittableRandom random;
     private final SplittableRandom upgrading;

@@ -41,7 +41,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Seeded objects of a configuration, over few names and addresses, so that about half of them collide with what exists. */
+/** Seeded configuration objects. They use few names and addresses, so about half of them collide with existing ones. */
 final class RandomObjects {
     /** How many names there are of each kind of object. */
     static final int NAMES = 4;

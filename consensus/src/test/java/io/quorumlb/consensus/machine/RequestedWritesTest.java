@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A write that says who it is. */
+/** Writes with request IDs and revision preconditions. */
 class RequestedWritesTest {
     private static final long START = Duration.ofDays(20_000).toMillis();
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is to become of members happens when the log's time has come, and not before. */
+/** Member timers fire when the replicated clock reaches them, and not earlier. */
 class TimersTest {
     private static final long START = Duration.ofDays(20_000).toMillis();
     private static final int BE1 = 1;

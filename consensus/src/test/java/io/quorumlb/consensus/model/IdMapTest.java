@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A map by id, beside a {@link TreeMap} that is changed in the same way. */
+/** Compares an ID map with a {@link TreeMap} that receives the same updates. */
 @Tag("slow")
 class IdMapTest {
     private static final int STEPS = 1000;

@@ -31,8 +31,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A site with a change a minute: services come and go, members are replaced, drained and held, and the leader changes to one with
- * another clock. What the leader would plan is committed.
+ * A cluster with one change per minute: services are created and deleted, members are replaced, drained and held, and
+ * leadership moves between nodes with different clocks. Every planned generation is committed.
  */
 final class BusySite {
     private static final int SERVICES = 12;

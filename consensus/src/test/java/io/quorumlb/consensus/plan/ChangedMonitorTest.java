@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A changed monitor is tried on those who take traffic before it may take most of them out. */
+/** A changed monitor is tried on the eligible members before it may remove most of them. */
 class ChangedMonitorTest {
     private static final HealthMonitor OTHER =
             Plain.monitor(Plain.http("/moved"), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);

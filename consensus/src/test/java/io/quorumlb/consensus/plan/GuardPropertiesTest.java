@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random views and configurations, planned one after another. */
+/** Plans sequences of random views and configurations. */
 @Tag("slow")
 class GuardPropertiesTest {
     private static final int MEMBERS = 6;

@@ -21,7 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A deletion is asked what a drain is asked. */
+/** The disruption limit applies to deletions as it does to drains. */
 class GuardedDeletionTest {
     /** Pool web with its members up, and a listener. */
     private static PoolFixture served(int members) {

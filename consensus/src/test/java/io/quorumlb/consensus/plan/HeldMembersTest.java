@@ -12,7 +12,7 @@ import io.quorumlb.consensus.pool.Health;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** An operator's word on a member's health is not a verdict. */
+/** An operator's hold overrides a member's health but does not count as a verdict. */
 class HeldMembersTest {
     private final PoolFixture pool = PoolFixture.up(4);
 

@@ -28,7 +28,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Pool web of version 2 with members be1, be2, ... of ids 1, 2, ... and what is known of them. */
+/** A version 2 pool named web, with members be1, be2, ... (IDs 1, 2, ...) and a view of their health. */
 final class PoolFixture {
     static final Verdict UP = new Verdict.Up(3);
     static final Verdict DOWN = new Verdict.Down(2);

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A pool gets another algorithm or number of slots while it runs. */
+/** Changes a running pool's algorithm or slot count. */
 class PoolUpgradeTest {
     private static final int MINUTES = 60_000;
 

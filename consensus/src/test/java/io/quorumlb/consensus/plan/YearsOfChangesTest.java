@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A busy site ends its years as it began them: with ids left, and with a state of the same size. */
+/** After years of changes, a busy cluster still has free IDs and a state of the same size. */
 @Tag("slow")
 class YearsOfChangesTest {
     private static final long MINUTES_A_DAY = Duration.ofDays(1).toMinutes();

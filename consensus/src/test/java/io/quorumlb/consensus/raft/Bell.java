@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Wakes those who wait for something to become true. */
+/** Wakes the threads that wait for a condition. */
 final class Bell {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs on small disks that fail, which only root can make. */
+/** Runs Raft logs on small failing disks. Creating those needs root. */
 @Tag("slow")
 class FailingDiskTest {
     private static final Logger LOG = LoggerFactory.getLogger(FailingDiskTest.class);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Clusters that are made of the state of another one. */
+/** Bootstraps clusters from the state of another cluster. */
 @Tag("slow")
 class FoundingTest {
     @TempDir

@@ -6,8 +6,8 @@ import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ports on loopback for servers that are started later, and again. The kernel gives none of them to a connection meanwhile, as it would
- * one of those that it chooses itself; other tests of this process get others.
+ * Allocates loopback ports for servers that start later or restart. The ports are outside the kernel's ephemeral range,
+ * so no outgoing connection takes them, and each is handed out once per process.
  */
 public final class FreePorts {
     private static final int FIRST = 12_000;

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What a log tells of its work. */
+/** The counters that the Raft log reports. */
 @Tag("slow")
-@Isolated("Ratis measures by the names of nodes, and all clusters of tests have the same")
+@Isolated("Ratis registers metrics by node name, and all test clusters use the same names")
 class LogFiguresTest {
     @Test
     void commitsElectionsAndSyncsAreCounted(@TempDir Path directory) throws Exception {

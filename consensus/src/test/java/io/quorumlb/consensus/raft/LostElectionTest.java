@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts of a cluster on a busy machine: somebody leads, writes its first entry and is gone before anybody has it. */
+/** Cluster starts on a busy host: a leader writes its first entry and disappears before any follower has it. */
 @Tag("slow")
 class LostElectionTest {
     private static final long LOST_TERM = 2;

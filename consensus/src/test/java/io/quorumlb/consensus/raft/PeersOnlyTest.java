@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Ratis offers to clients and administrators at its port is for nobody. */
+/** The client and admin services of Ratis are not available on the Raft port. */
 @Tag("slow")
 class PeersOnlyTest {
     @TempDir

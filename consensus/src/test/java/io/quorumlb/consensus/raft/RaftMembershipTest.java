@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes come and go while the log goes on; each has an address of the loopback network, as all have one port. */
+/**
+ * Adds and removes nodes while the Raft log is in use. The nodes share a port, so each has its own loopback address.
+ */
 @Tag("slow")
 class RaftMembershipTest {
     private static final NodeId N1 = new NodeId("n1");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What was committed is there again after all nodes or one of them were away. */
+/** Committed state survives the restart of one node or of all nodes. */
 @Tag("slow")
 class RatisRecoveryTest {
     @TempDir

@@ -30,9 +30,9 @@ import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
- * What a released version has stored; its README says how it was recorded.
+ * The data that a released version stored. Its README describes the recording.
  *
- * @param directory of the format, such as released/format-1
+ * @param directory the directory of one format, such as released/format-1
  */
 record ReleasedState(Path directory) {
     /** Of the site that was recorded. */

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What released versions have stored opens, and means what they said it means. */
+/** Data from released versions opens and yields the state that those versions reported. */
 @Tag("slow")
 class ReleasedStateTest {
     @TempDir

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A file system of its own for a test, some MiB large. Only root can make one: without root the test is skipped, and says so. */
+/** A private file system of a few MiB for one test. It needs root; without root the test is skipped with a message. */
 final class SmallDisk implements AutoCloseable {
     private final Path mounted;
 

@@ -20,7 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 
-/** Three real servers in this JVM, on ports of the loopback interface. */
+/** Three real servers in this JVM, on loopback ports. */
 final class TestCluster implements AutoCloseable {
     static final RaftTuning SMALL = new RaftTuning(20, 4096);
     private static final int NODES = 3;

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One node of a test cluster: its log, opened and closed at will, and what it was told. */
+/** One node of a test cluster: a Raft log that can be closed and reopened, and the events that it delivered. */
 final class TestNode {
     static final Duration DEADLINE = Duration.ofSeconds(20);
 

@@ -5,7 +5,7 @@ import io.quorumlb.consensus.log.LogEvent;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Opens real logs with other housekeeping than the product's, for tests of other modules. */
+/** Opens real Raft logs with non-default snapshot and purge settings, for the tests of other modules. */
 public final class TunedLogs {
     private TunedLogs() {}
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The power goes while the log is written. */
+/** Simulates a power loss during a log write. */
 @Tag("slow")
 class UnfinishedEntryTest {
     private static final int COMMITS = 5;

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Bytes that the version before labels, revisions of objects and absent weights has written. */
+/** Decodes bytes from the version that had no labels, object revisions or optional weights. */
 class EarlierVersionTest {
     private static final List<String> ENTRIES = List.of(
             "0a25120270321a0c31302e32302e302e302f323422110a026e31120b31302e32302e302e323531",

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The property tests of the log, of snapshots and of sites say something of a field only if the random commands set it. */
+/**
+ * The random commands must set every field, or the property tests of the log, snapshots and manifests would not cover
+ * it.
+ */
 @Tag("slow")
 class EveryFieldDrawnTest {
     private static final List<Descriptor> OBJECTS = List.of(

@@ -25,8 +25,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holds the log and snapshots against what released versions know: {@code proto/released/format-1.binpb} is proto/api.binpb as the
- * last release of feature level 0 had it, {@code format-2.binpb} that of level 1, and so on.
+ * Checks log entries and snapshots against the schemas of released versions. {@code proto/released/format-1.binpb} is
+ * proto/api.binpb of the last release at feature level 0, {@code format-2.binpb} that of level 1, and so on.
  */
 class ReleasedLogTest {
     private static final List<Descriptor> ROOTS = List.of(LogEntry.getDescriptor(), ClusterSnapshot.getDescriptor());

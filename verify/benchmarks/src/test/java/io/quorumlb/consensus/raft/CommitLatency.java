@@ -18,9 +18,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures three servers in one process: the time until a commit is answered and until all have
- * applied it, the time of a barrier, and from the closing of the leader to the
- * next commit.
+ * Benchmarks three servers in one process: the time until a commit is acknowledged and until all have applied it, the
+ * time of a read barrier, and the time from closing the leader to the next commit.
  */
 public final class CommitLatency {
     private static final int WARM_UP = 300;
