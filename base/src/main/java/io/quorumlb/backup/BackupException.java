@@ -2,7 +2,7 @@ package io.quorumlb.backup;
 
 import java.io.IOException;
 
-/** A file that is no good backup; the message is a sentence for people: what is wrong with it, and what to do. */
+/** A backup file is invalid or cannot be decrypted. The message gives the problem and the remedy. */
 public final class BackupException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -16,16 +16,16 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * A backup: all that a cluster had committed at one entry of its log.
+ * A backup: the committed state of a cluster at one Raft log entry.
  *
- * <p>The file begins with lines of text, the first of which names the format and the last a checksum of everything else; after an
- * empty line follows the state, compressed, and encrypted if there was a passphrase.
+ * <p>The file starts with a text header. Its first line names the format and its last line is a checksum of everything
+ * else. After an empty line comes the state, compressed, and encrypted if a passphrase was given.
  */
 public final class BackupFile {
-    /** The format that this version writes. It reads all up to it. */
+    /** The format that this version writes. It also reads all earlier formats. */
     public static final int FORMAT = 1;
 
-    /** The longest file that is read. */
+    /** The maximum file size. */
     public static final int BYTES_MAX = 1 << 30;
 
     private static final String FIRST = "quorumlb backup, format ";
@@ -45,25 +45,28 @@ public final class BackupFile {
     }
 
     /**
-     * Makes a backup.
+     * Creates a backup.
      *
-     * @param state message {@code ClusterSnapshot}, as nodes write it
+     * @param state a serialised {@code ClusterSnapshot}
      */
     public static BackupFile of(BackupHeader header, byte[] state) {
         return new BackupFile(header, state.clone(), false);
     }
 
-    /** Returns what it says of itself. */
+    /** Returns the header. */
     public BackupHeader header() {
         return header;
     }
 
-    /** Returns the state: a message {@code ClusterSnapshot}. */
+    /** Returns the state, a serialised {@code ClusterSnapshot}. */
     public byte[] state() {
         return state.clone();
     }
 
-    /** Returns SHA-256 over the state, 64 hexadecimal digits: what nodes that have applied the same entry say of theirs. */
+    /**
+     * Returns the SHA-256 of the state as 64 hexadecimal digits. Nodes that have applied the same entry report the same
+     * digest.
+     */
     public String digest() {
         return digest(state);
     }
@@ -73,12 +76,12 @@ public final class BackupFile {
         return sum(state);
     }
 
-    /** Returns true if it was read from a file that needs a passphrase. */
+    /** Returns true if the backup was read from an encrypted file. */
     public boolean encrypted() {
         return encrypted;
     }
 
-    /** Returns the file, encrypted if there is a passphrase. */
+    /** Serialises the backup, encrypted if a passphrase is given. */
     public byte[] write(Optional<Passphrase> passphrase) {
         byte[] content = compress(state);
         List<HeaderLine> lines = new ArrayList<>(header.lines());
@@ -102,17 +105,17 @@ public final class BackupFile {
     }
 
     /**
-     * Reads a file.
+     * Parses a backup file.
      *
-     * @param passphrase asked for only if it is needed
-     * @throws BackupException if it is none, was written by a newer version, is damaged or needs another passphrase; the message goes on
-     *     after the name of the file
+     * @param passphrase used only if the file is encrypted
+     * @throws BackupException if the file is not a backup, has a newer format, is damaged or needs another passphrase;
+     *     the message is meant to follow the file name
      */
     public static BackupFile read(byte[] file, Optional<Passphrase> passphrase) throws BackupException {
         int end = lineEnd(file, 0);
         String first = text(file, 0, end);
         if (!first.startsWith(FIRST)) {
-            throw new BackupException("is no backup of quorumlb: 'lbctl backup FILE' writes one");
+            throw new BackupException("is not a quorumlb backup; create one with 'lbctl backup FILE'");
         }
         requireKnown(first.substring(FIRST.length()));
         List<HeaderLine> lines = new ArrayList<>();
@@ -134,7 +137,7 @@ public final class BackupFile {
         byte[] text = Arrays.copyOf(file, checked);
         if (!HeaderLine.value(lines, CHECKSUM).equals(sum(text, content)) || file[at] != '\n') {
             throw String.valueOf(content.length).equals(HeaderLine.value(lines, BYTES))
-                    ? damaged("its checksum is not the one that it was written with")
+                    ? damaged("the checksum does not match")
                     : cut();
         }
         return open(lines, content, passphrase);
@@ -142,12 +145,13 @@ public final class BackupFile {
 
     private static void requireKnown(String format) throws BackupException {
         if (!format.matches("[1-9]\\d{0,8}")) {
-            throw damaged("its format '%s' is no number".formatted(format));
+            throw damaged("the format '%s' is not a number".formatted(format));
         }
         if (Integer.parseInt(format) > FORMAT) {
-            throw new BackupException("was written by a newer version, in format %s; this one reads formats up to %d:"
-                            .formatted(format, FORMAT)
-                    + " use the version that wrote it, or a later one");
+            throw new BackupException(
+                    "was written by a newer version, in format %s; this version reads formats up to %d:"
+                                    .formatted(format, FORMAT)
+                            + " use the version that wrote it, or a later one");
         }
     }
 
@@ -158,25 +162,25 @@ public final class BackupFile {
                 .map(HeaderLine::value)
                 .findFirst();
         if (how.isPresent() && passphrase.isEmpty()) {
-            throw new BackupException("is encrypted: name the file with its passphrase, --passphrase-file FILE");
+            throw new BackupException("is encrypted: pass the passphrase with --passphrase-file FILE");
         }
         byte[] plain = how.isPresent() ? passphrase.orElseThrow().decrypt(how.get(), content) : content;
         var backup = new BackupFile(BackupHeader.of(lines), decompress(plain), how.isPresent());
         if (!backup.digest().equals(HeaderLine.value(lines, DIGEST))) {
-            throw damaged("its state is not the one that its header names");
+            throw damaged("the state does not match the digest in the header");
         }
         return backup;
     }
 
     static BackupException damaged(String why) {
-        return new BackupException("is damaged: %s; take another copy of it, or an older backup".formatted(why));
+        return new BackupException("is damaged: %s; use another copy or an older backup".formatted(why));
     }
 
     private static BackupException cut() {
-        return damaged("a part of it is missing or was added");
+        return damaged("the file is truncated or has extra bytes");
     }
 
-    /** Returns where the line ends that begins there: at its line feed, or else at the end of the file. */
+    /** Returns the offset of the next line feed, or the file length if there is none. */
     private static int lineEnd(byte[] file, int from) {
         int end = from;
         while (end < file.length && file[end] != '\n') {
@@ -194,7 +198,7 @@ public final class BackupFile {
         try (var out = new GZIPOutputStream(compressed)) {
             out.write(state);
         } catch (IOException e) {
-            throw new UncheckedIOException("memory takes what is written", e);
+            throw new UncheckedIOException("writing to memory cannot fail", e);
         }
         return compressed.toByteArray();
     }
@@ -203,7 +207,7 @@ public final class BackupFile {
         try (var in = new GZIPInputStream(new ByteArrayInputStream(content))) {
             return in.readNBytes(BYTES_MAX);
         } catch (IOException _) {
-            throw damaged("its content cannot be decompressed");
+            throw damaged("the content cannot be decompressed");
         }
     }
 

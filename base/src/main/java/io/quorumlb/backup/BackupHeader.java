@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a backup says of itself before its content: lines that any program shows.
+ * The plain-text header of a backup.
  *
- * @param cluster id of the cluster, one line
- * @param node that was asked, one line
- * @param time when it was asked
- * @param entry last entry of the log that the state contains
- * @param revision of the configuration
- * @param featureLevel what a version must know to read the state
- * @param leftOut secrets that are not in it, one line each: what has to be set again after a restore
+ * @param cluster cluster ID, one line
+ * @param node the node that served the backup, one line
+ * @param time the time of the request
+ * @param entry the last Raft log entry that the state contains
+ * @param revision configuration revision
+ * @param featureLevel the feature level that a version must support to read the state
+ * @param leftOut the omitted secrets, one line each; they must be set again after a restore
  */
 public record BackupHeader(
         String cluster, String node, Instant time, long entry, long revision, int featureLevel, List<String> leftOut) {
@@ -57,7 +57,7 @@ public record BackupHeader(
                             .map(HeaderLine::value)
                             .toList());
         } catch (NumberFormatException | DateTimeException _) {
-            throw BackupFile.damaged("its header has a number or a time that is none");
+            throw BackupFile.damaged("the header has an invalid number or time");
         }
     }
 }

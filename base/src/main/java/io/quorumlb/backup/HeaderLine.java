@@ -2,7 +2,7 @@ package io.quorumlb.backup;
 
 import java.util.List;
 
-/** A line before the content of a backup. */
+/** A {@code name: value} line in a backup header. */
 record HeaderLine(String name, String value) {
     private static final String BETWEEN = ": ";
 
@@ -12,20 +12,20 @@ record HeaderLine(String name, String value) {
                 .filter(line -> line.name().equals(name))
                 .findFirst()
                 .map(HeaderLine::value)
-                .orElseThrow(() -> BackupFile.damaged("its header does not say '%s'".formatted(name)));
+                .orElseThrow(() -> BackupFile.damaged("the header has no '%s' line".formatted(name)));
     }
 
     static HeaderLine parse(String line) throws BackupException {
         int end = line.indexOf(BETWEEN);
         if (end < 1) {
-            throw BackupFile.damaged("its header has a line without a name");
+            throw BackupFile.damaged("the header has a line without a name");
         }
         return new HeaderLine(line.substring(0, end), line.substring(end + BETWEEN.length()));
     }
 
     @Override
     public String toString() {
-        // One line, whatever somebody has called a pool.
+        // Keep the value on one line, even if a pool name contains a line break.
         return name + BETWEEN + value.replaceAll("\\R", " ");
     }
 }

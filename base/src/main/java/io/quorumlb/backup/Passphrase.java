@@ -12,7 +12,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Encrypts the content of a backup: AES-256-GCM with a key by PBKDF2. */
+/** Encrypts the content of a backup with AES-256-GCM and a key derived by PBKDF2. */
 public final class Passphrase {
     private static final String METHOD = "aes-256-gcm pbkdf2-sha256";
     private static final int ROUNDS = 600_000;
@@ -24,12 +24,12 @@ public final class Passphrase {
 
     private final String secret;
 
-    /** Takes the words as they are. */
+    /** Uses the passphrase verbatim. */
     public Passphrase(String secret) {
         this.secret = secret;
     }
 
-    /** What was encrypted, and what its header says of how. */
+    /** The ciphertext, and the encryption parameters for the header. */
     static final class Sealed {
         private final String how;
         private final byte[] content;
@@ -67,20 +67,21 @@ public final class Passphrase {
     byte[] decrypt(String how, byte[] content) throws BackupException {
         List<String> words = List.of(how.split(" "));
         if (words.size() != 5 || !how.startsWith(METHOD + " ")) {
-            throw new BackupException("is encrypted in a way that this version does not know: '%s'".formatted(how));
+            throw new BackupException(
+                    "uses an encryption method that this version does not support: '%s'".formatted(how));
         }
         try {
             int rounds = Integer.parseInt(words.get(2));
             if (rounds < 1 || rounds > ROUNDS_MAX) {
-                throw BackupFile.damaged("its header asks for %d rounds of PBKDF2".formatted(rounds));
+                throw BackupFile.damaged("the header specifies %d PBKDF2 rounds".formatted(rounds));
             }
             HexFormat hex = HexFormat.of();
             return cipher(Cipher.DECRYPT_MODE, rounds, hex.parseHex(words.get(3)), hex.parseHex(words.get(4)))
                     .doFinal(content);
         } catch (AEADBadTagException _) {
-            throw new BackupException("was encrypted with another passphrase");
+            throw new BackupException("was encrypted with a different passphrase");
         } catch (GeneralSecurityException | IllegalArgumentException _) {
-            throw BackupFile.damaged("its header does not say properly how it is encrypted");
+            throw BackupFile.damaged("the header has invalid encryption parameters");
         }
     }
 

@@ -1,4 +1,4 @@
-/** The file that a cluster's committed state is kept in, wherever the cluster is. */
+/** The backup file format for a cluster's committed state. */
 @NullMarked
 package io.quorumlb.backup;
 

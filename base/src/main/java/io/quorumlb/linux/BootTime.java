@@ -1,15 +1,18 @@
 package io.quorumlb.linux;
 
-/** The kernel's clock that never steps and goes on while the machine sleeps, which that of the JVM does not. */
+/**
+ * The kernel's {@code CLOCK_BOOTTIME}: monotonic, and unlike the JVM's clock it keeps running while the host is
+ * suspended.
+ */
 public final class BootTime {
     private BootTime() {}
 
-    /** Returns nanoseconds since some moment before the machine's start; only differences count. */
+    /** Returns nanoseconds since an arbitrary origin; only differences are meaningful. */
     public static long nanos() {
         try {
             return Libc.clockGettime(Libc.CLOCK_BOOTTIME);
         } catch (LinuxException e) {
-            throw new IllegalStateException("the kernel has no such clock", e);
+            throw new IllegalStateException("the kernel does not support CLOCK_BOOTTIME", e);
         }
     }
 }

@@ -15,10 +15,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What one datagram of the kernel says of chains (linux/netfilter/nf_tables.h).
+ * The nf_tables chains in one netlink datagram (linux/netfilter/nf_tables.h).
  *
- * @param guarded interfaces that a chain of policy drop has at its ingress hook
- * @param whole false if the kernel says that its chains changed while they were dumped
+ * @param guarded interfaces that have an ingress chain with policy drop
+ * @param whole false if the kernel reports that the chains changed during the dump
  * @param last true if the dump ends here
  */
 record ChainMessages(SortedSet<String> guarded, boolean whole, boolean last) {
@@ -30,7 +30,7 @@ record ChainMessages(SortedSet<String> guarded, boolean whole, boolean last) {
     private static final int NFTA_DEVICE_NAME = 1;
     private static final int NF_NETDEV_INGRESS = 0;
     private static final int NF_DROP = 0;
-    /** The two highest bits say how a value is made. */
+    /** The two highest bits of an attribute type are flags. */
     private static final int NLA_TYPE_MASK = 0x3fff;
 
     private static final ValueLayout.OfInt NETWORK_INT = JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
@@ -42,9 +42,9 @@ record ChainMessages(SortedSet<String> guarded, boolean whole, boolean last) {
     private record Attribute(int type, MemorySegment value) {}
 
     /**
-     * Reads a datagram.
+     * Parses a datagram.
      *
-     * @throws LinuxException with the kernel's error, or with EPROTO if lengths do not fit
+     * @throws LinuxException with the kernel's error, or with EPROTO if the lengths are inconsistent
      */
     static ChainMessages parse(MemorySegment datagram) throws LinuxException {
         SortedSet<String> guarded = new TreeSet<>();
@@ -60,7 +60,7 @@ record ChainMessages(SortedSet<String> guarded, boolean whole, boolean last) {
                 }
                 case Netlink.NFT_NEWCHAIN -> guarded.addAll(guardedBy(message));
                 default -> {
-                    // Nothing else was asked for.
+                    // No other message type was requested.
                 }
             }
         }
@@ -83,7 +83,7 @@ record ChainMessages(SortedSet<String> guarded, boolean whole, boolean last) {
         return names;
     }
 
-    /** A hook of one interface has its name, one of several a list of names; the kernel tells the first in both ways. */
+    /** A hook has either one device name or a list of names. For a single device the kernel sends both. */
     private static List<String> ingress(List<Attribute> hook) {
         List<String> names = new ArrayList<>();
         boolean atIngress = hook.stream()
@@ -103,7 +103,7 @@ record ChainMessages(SortedSet<String> guarded, boolean whole, boolean last) {
         return names;
     }
 
-    /** Returns the attributes up to the first whose length does not fit. */
+    /** Returns the attributes, stopping at the first one with an invalid length. */
     private static List<Attribute> attributes(MemorySegment bytes) {
         List<Attribute> found = new ArrayList<>();
         long offset = 0;

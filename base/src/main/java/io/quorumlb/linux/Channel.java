@@ -1,7 +1,7 @@
 package io.quorumlb.linux;
 
-/** A socket that {@link Channels} can wait for. */
+/** A socket that {@link Channels} can poll. */
 public sealed interface Channel permits NeighbourChanges, PacketSocket {
-    /** Returns the kernel's number of the socket. */
+    /** Returns the file descriptor. */
     int descriptor();
 }

@@ -8,17 +8,17 @@ import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.List;
 
-/** Waiting for several sockets at once (poll(2)). */
+/** Waits for several sockets at once (poll(2)). */
 public final class Channels {
     private static final short POLLIN = 1;
 
     private Channels() {}
 
     /**
-     * Returns when one of the channels has something to read or to complain of, or when the time is over.
+     * Waits until a socket is readable or has an error, or until the timeout expires.
      *
-     * @param channels none just waits
-     * @param longest most time to wait, in whole milliseconds
+     * @param channels sockets to poll; if empty, the call just sleeps
+     * @param longest timeout, in whole milliseconds
      */
     public static void await(List<? extends Channel> channels, Duration longest) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {

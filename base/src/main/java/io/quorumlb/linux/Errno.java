@@ -1,6 +1,9 @@
 package io.quorumlb.linux;
 
-/** Names of the error numbers that the calls made here can give (asm-generic/errno.h, equal on x86 and ARM). */
+/**
+ * Names of the error numbers that the system calls in this package can return (asm-generic/errno.h, the same on x86 and
+ * ARM).
+ */
 final class Errno {
     static final int EPERM = 1;
     static final int EINTR = 4;
@@ -17,17 +20,17 @@ final class Errno {
             case EPERM -> "EPERM, not permitted";
             case EINTR -> "EINTR, interrupted";
             case 6 -> "ENXIO, the interface is gone";
-            case EAGAIN -> "EAGAIN, no answer in time";
+            case EAGAIN -> "EAGAIN, timed out";
             case 12 -> "ENOMEM, out of memory";
             case EACCES -> "EACCES, permission denied";
             case 16 -> "EBUSY, busy";
             case ENODEV -> "ENODEV, no such interface";
             case 22 -> "EINVAL, invalid argument";
-            case 23 -> "ENFILE, too many files on this machine";
-            case 24 -> "EMFILE, too many files in this process";
-            case EPROTO -> "EPROTO, the answer has a wrong form";
+            case 23 -> "ENFILE, too many open files in the system";
+            case 24 -> "EMFILE, too many open files in this process";
+            case EPROTO -> "EPROTO, malformed response";
             case 93 -> "EPROTONOSUPPORT, protocol not supported";
-            case 95 -> "EOPNOTSUPP, the interface cannot tell";
+            case 95 -> "EOPNOTSUPP, operation not supported";
             case 97 -> "EAFNOSUPPORT, address family not supported";
             case 100 -> "ENETDOWN, the interface is down";
             case ENOBUFS -> "ENOBUFS, no buffer space";

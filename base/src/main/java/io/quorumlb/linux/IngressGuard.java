@@ -3,8 +3,8 @@ package io.quorumlb.linux;
 import java.util.Collection;
 
 /**
- * Our own table of nf_tables, which drops all that interfaces receive before the kernel's own network stack sees it. Packet
- * sockets see it before. {@code nft list table netdev quorumlb_guard} shows it.
+ * Our nftables table, which drops everything that the guarded interfaces receive before it reaches the kernel's network
+ * stack. Packet sockets still see the frames. {@code nft list table netdev quorumlb_guard} shows the table.
  */
 public final class IngressGuard {
     private static final String TABLE = "quorumlb_guard";
@@ -33,9 +33,9 @@ public final class IngressGuard {
     private IngressGuard() {}
 
     /**
-     * Has the table guard exactly these interfaces; at no moment is one unguarded that was and is to be.
+     * Atomically replaces the table so that it guards exactly these interfaces.
      *
-     * @throws LinuxException if one of them does not exist, or the kernel refuses
+     * @throws LinuxException if an interface does not exist, or the kernel rejects the request
      */
     public static void load(Collection<String> interfaces) throws LinuxException {
         NetlinkBatch order = begin();
@@ -56,9 +56,9 @@ public final class IngressGuard {
     }
 
     /**
-     * Returns whether there is the table.
+     * Returns whether the table exists.
      *
-     * @throws LinuxException if the kernel refuses to say
+     * @throws LinuxException if the kernel rejects the query
      */
     public static boolean loaded() throws LinuxException {
         try {
@@ -74,12 +74,15 @@ public final class IngressGuard {
         }
     }
 
-    /** Removes the table; nothing happens if there is none. */
+    /** Removes the table if it exists. */
     public static void remove() throws LinuxException {
         end(begin(), "removing the ingress guard");
     }
 
-    /** Begins a batch, which the kernel carries out whole or not at all, with the removal of the table, whether it is there or not. */
+    /**
+     * Starts an atomic batch that first deletes the table. Creating it beforehand makes the deletion succeed even if it
+     * is missing.
+     */
     private static NetlinkBatch begin() {
         var order = new NetlinkBatch();
         order.message(NFNL_MSG_BATCH_BEGIN, 0).bytes(0, 0, 0, NFNL_SUBSYS_NFTABLES);

@@ -6,7 +6,9 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Interfaces whose packets the kernel's own network stack does not see: nf_tables drops them at the ingress hook. */
+/**
+ * Lists the interfaces whose packets nftables drops at the ingress hook, before the kernel's network stack sees them.
+ */
 public final class IngressGuards {
     private static final int NFPROTO_NETDEV = 5;
     private static final int ATTEMPTS_MAX = 3;
@@ -15,11 +17,11 @@ public final class IngressGuards {
     private IngressGuards() {}
 
     /**
-     * Returns the names of all interfaces of this network namespace that have a chain of policy drop at their ingress hook.
-     * What the chain's rules accept is not looked at.
+     * Returns all interfaces in this network namespace that have an ingress chain with policy drop. The chain's rules
+     * are not inspected.
      *
-     * @throws LinuxException if the kernel refuses, as it does without the right to administer the network, or the chains
-     *     change so fast that three dumps were incomplete
+     * @throws LinuxException if the kernel rejects the request, for example without {@code CAP_NET_ADMIN}, or
+     *     concurrent changes interrupt three dumps in a row
      */
     public static SortedSet<String> read() throws LinuxException {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
@@ -31,7 +33,10 @@ public final class IngressGuards {
         throw new LinuxException("dump of chains", EBUSY);
     }
 
-    /** Adds what there is; returns false if the chains changed meanwhile and some may be missing. */
+    /**
+     * Adds the guarded interfaces to the set. Returns false if the chains changed during the dump, so that some may be
+     * missing.
+     */
     private static boolean dump(SortedSet<String> found) throws LinuxException {
         int socket = Netlink.openNetfilter();
         try (Arena arena = Arena.ofConfined()) {

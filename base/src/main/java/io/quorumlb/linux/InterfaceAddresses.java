@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Addresses of this machine's interfaces with their prefix lengths, read and changed (rtnetlink(7)). */
+/** Reads and changes the addresses of this host's interfaces (rtnetlink(7)). */
 public final class InterfaceAddresses {
     private static final int RTM_GETADDR = 22;
     private static final int IFADDRMSG_BYTES = 8;
@@ -27,7 +27,7 @@ public final class InterfaceAddresses {
     private InterfaceAddresses() {}
 
     /**
-     * Returns all addresses of an interface but those of multicast groups, link-local ones among them.
+     * Returns all addresses of an interface, including link-local but not multicast addresses.
      *
      * @throws LinuxException if there is no such interface
      */
@@ -53,7 +53,7 @@ public final class InterfaceAddresses {
                         case Netlink.NLMSG_ERROR -> Netlink.acknowledged("dump of addresses", message);
                         case Netlink.RTM_NEWADDR -> address(message, index).ifPresent(found::add);
                         default -> {
-                            // Nothing else was asked for.
+                            // No other message type was requested.
                         }
                     }
                 }
@@ -77,9 +77,10 @@ public final class InterfaceAddresses {
     }
 
     /**
-     * Gives an interface an address, which it may have already. It is used at once: nobody is asked whether he has it, too.
+     * Adds an address to an interface, if it is missing. Duplicate address detection is skipped, so the address is
+     * usable at once.
      *
-     * @throws LinuxException if there is no such interface, or the kernel refuses
+     * @throws LinuxException if there is no such interface, or the kernel rejects the request
      */
     public static void add(String name, InterfacePrefix address) throws LinuxException {
         change(
@@ -90,9 +91,10 @@ public final class InterfaceAddresses {
     }
 
     /**
-     * Takes an address from an interface; nothing happens if it is gone: with the first address of a network its others may go.
+     * Removes an address from an interface. A missing address is not an error, because removing a subnet's primary
+     * address can remove its secondary addresses too.
      *
-     * @throws LinuxException if there is no such interface, or the kernel refuses
+     * @throws LinuxException if there is no such interface, or the kernel rejects the request
      */
     public static void remove(String name, InterfacePrefix address) throws LinuxException {
         try {
@@ -113,6 +115,6 @@ public final class InterfaceAddresses {
                 .attribute(IFA_LOCAL, bytes)
                 .attribute(IFA_ADDRESS, bytes)
                 .attribute(IFA_FLAGS, Netlink.family(address.address()) == Netlink.AF_INET6 ? IFA_F_NODAD : 0)
-                .order("change of address %s of %s".formatted(address, name));
+                .order("changing address %s on %s".formatted(address, name));
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Open vSwitch's datapath in the kernel, which all bridges of type {@code system} share (linux/openvswitch.h). */
+/** The Open vSwitch kernel datapath, which all bridges of type {@code system} share (linux/openvswitch.h). */
 public final class KernelDatapath {
     private static final String FAMILY = "ovs_datapath";
     private static final String NAME = "ovs-system";
@@ -26,7 +26,7 @@ public final class KernelDatapath {
     private static final int OVS_DP_ATTR_USER_FEATURES = 5;
     private static final int OVS_DP_ATTR_PER_CPU_PIDS = 8;
     private static final int OVS_DP_F_DISPATCH_UPCALL_PER_CPU = 1 << 3;
-    /** Family, version and two unused bytes; the datapath's messages have the number of an interface after it. */
+    /** Size of the generic netlink header. In datapath messages an interface index follows it. */
     private static final int GENL_HEADER_BYTES = 4;
 
     private static final int ENOENT = 2;
@@ -35,9 +35,9 @@ public final class KernelDatapath {
     private KernelDatapath() {}
 
     /**
-     * Returns true if the kernel was never told whom to hand the packets that none of its flows takes: whatever the bridges'
-     * flows say, nothing is forwarded. So it is for a moment while the switch starts, and as long as the switch is told to wait
-     * ({@code flow-restore-wait}). False also if there is no datapath, or the kernel is too old to tell.
+     * Returns true if the datapath has no upcall handlers, so that nothing is forwarded whatever the bridges' flows
+     * are. This is the case briefly while the switch starts, and for as long as {@code flow-restore-wait} is set.
+     * Returns false if there is no datapath, or the kernel is too old to report its handlers.
      */
     public static boolean unheard() throws LinuxException {
         if (!tells(System.getProperty("os.version", ""))) {
@@ -71,7 +71,7 @@ public final class KernelDatapath {
         }
     }
 
-    /** Says whether a kernel of the release tells whom it hands packets to: since Linux 6.1. */
+    /** Returns whether a kernel release reports its upcall handlers, which Linux does since 6.1. */
     static boolean tells(String release) {
         Matcher number = RELEASE.matcher(release);
         return number.matches()
@@ -79,7 +79,7 @@ public final class KernelDatapath {
                         || (Integer.parseInt(number.group(1)) == 6 && Integer.parseInt(number.group(2)) >= 1));
     }
 
-    /** Reads the kernel's description of the datapath. With a receiver for each port there is always one. */
+    /** Checks the kernel's description of the datapath. Per-port dispatch always has handlers. */
     static boolean unheard(MemorySegment datapath) throws LinuxException {
         int from = Netlink.HEADER_BYTES + GENL_HEADER_BYTES + Integer.BYTES;
         int features = value(NetlinkAnswer.attribute(datapath, from, OVS_DP_ATTR_USER_FEATURES), Integer.BYTES)
@@ -92,12 +92,12 @@ public final class KernelDatapath {
     private static ByteBuffer value(Optional<byte[]> attribute, int bytes) throws LinuxException {
         return ByteBuffer.wrap(attribute
                         .filter(value -> value.length == bytes)
-                        .orElseThrow(() -> new LinuxException("question for the datapath", Errno.EPROTO)))
+                        .orElseThrow(() -> new LinuxException("datapath query", Errno.EPROTO)))
                 .order(ByteOrder.nativeOrder());
     }
 
     private static MemorySegment ask(int socket, NetlinkBatch question) throws LinuxException {
-        String call = "question for the datapath";
+        String call = "datapath query";
         try (Arena arena = Arena.ofConfined()) {
             Libc.send(socket, question.whole(arena));
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);

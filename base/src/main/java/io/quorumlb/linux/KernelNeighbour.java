@@ -5,9 +5,9 @@ import io.quorumlb.net.IpAddress;
 /**
  * An entry of the kernel's neighbour table that has a link-layer address.
  *
- * @param interfaceIndex kernel's number of the interface
+ * @param interfaceIndex interface index
  * @param address IP address
  * @param mac Ethernet address, 0..2^48-1, first byte highest
- * @param state what the kernel thinks of it
+ * @param state neighbour state
  */
 public record KernelNeighbour(int interfaceIndex, IpAddress address, long mac, NeighbourState state) {}

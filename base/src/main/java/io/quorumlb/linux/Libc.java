@@ -16,7 +16,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** The functions of the C library used here. Each throws a {@link LinuxException} where C returns -1. */
+/** Bindings to the C library. Each method throws a {@link LinuxException} where the C function returns -1. */
 final class Libc {
     static final int POLLFD_BYTES = 8;
     static final int CLOCK_BOOTTIME = 7;
@@ -50,10 +50,10 @@ final class Libc {
 
     private static final MethodHandle GETPWNAM = function("getpwnam", FunctionDescriptor.of(ADDRESS, ADDRESS));
 
-    /** Where a {@code struct passwd} has the number, behind two pointers. */
+    /** Offset of {@code pw_uid} in {@code struct passwd}, after two pointers. */
     private static final long PW_UID = 16;
 
-    /** Its third argument stands where C has any number of any type. */
+    /** The third argument is variadic. */
     private static final MethodHandle IOCTL = function(
             "ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS), Linker.Option.firstVariadicArg(2));
 
@@ -68,19 +68,19 @@ final class Libc {
         return LINKER.downcallHandle(address, descriptor, options);
     }
 
-    /** A call of a function. */
+    /** A native call. */
     @FunctionalInterface
     private interface Call {
         /**
-         * Makes it.
+         * Invokes the function.
          *
-         * @param state takes errno
-         * @return less than 0 if it failed
+         * @param state receives errno
+         * @return a negative value on failure
          */
         long make(MemorySegment state) throws Throwable;
     }
 
-    /** Makes a call, and returns what it returns. */
+    /** Invokes a function and returns its result. */
     private static long call(String name, Call call) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);
@@ -118,11 +118,11 @@ final class Libc {
     }
 
     /**
-     * Waits until one of the sockets has something to say.
+     * Waits until a socket is ready.
      *
      * @param sockets array of {@code struct pollfd}
-     * @param timeoutMillis most time to wait
-     * @return how many have; 0 also if a signal came
+     * @param timeoutMillis timeout
+     * @return the number of ready sockets; 0 on timeout or if a signal interrupted the call
      */
     static int poll(MemorySegment sockets, int timeoutMillis) throws LinuxException {
         long count = sockets.byteSize() / POLLFD_BYTES;
@@ -136,7 +136,7 @@ final class Libc {
         return result < 0 && (int) ERRNO.get(state, 0L) == Errno.EINTR;
     }
 
-    /** Returns the number of bytes received; empty if nothing is there now. */
+    /** Returns the number of bytes received, or empty if no data is available. */
     static OptionalInt recvNow(int socket, MemorySegment buffer) throws LinuxException {
         try {
             return OptionalInt.of(recv(socket, buffer, MSG_DONTWAIT));
@@ -148,7 +148,7 @@ final class Libc {
         }
     }
 
-    /** Returns the number of bytes received; a call interrupted by a signal is made again. */
+    /** Returns the number of bytes received. Retries on EINTR. */
     static int recv(int socket, MemorySegment buffer) throws LinuxException {
         return recv(socket, buffer, 0);
     }
@@ -167,7 +167,7 @@ final class Libc {
         var _ = call("close", state -> (int) CLOSE.invokeExact(state, socket));
     }
 
-    /** Has the kernel read and fill what the argument points to. */
+    /** Calls ioctl(2). The kernel reads and fills the memory that the argument points to. */
     static void ioctl(int socket, long request, MemorySegment argument) throws LinuxException {
         var _ = call("ioctl", state -> (int) IOCTL.invokeExact(state, socket, request, argument));
     }
@@ -177,7 +177,7 @@ final class Libc {
         var _ = call("setpriority", state -> (int) SETPRIORITY.invokeExact(state, PRIO_PROCESS, 0, nice));
     }
 
-    /** Returns what the clock says, in nanoseconds. */
+    /** Returns the time of a clock, in nanoseconds. */
     static long clockGettime(int clock) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment timespec = arena.allocate(JAVA_LONG, 2);
@@ -196,7 +196,7 @@ final class Libc {
         }
     }
 
-    /** Returns the number of a user; the answer of C lies where its next one will, so one is asked at a time. */
+    /** Returns a user's ID. Synchronised because getpwnam(3) returns a static buffer. */
     static synchronized OptionalLong getpwnam(String name) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);
@@ -210,7 +210,7 @@ final class Libc {
         }
     }
 
-    /** A method handle may throw anything by its type; ours throws nothing unless the code here is wrong. */
+    /** Wraps a Throwable from a method handle, which can only come from a bug in this class. */
     private static IllegalStateException broken(String call, Throwable cause) {
         return new IllegalStateException("calling " + call, cause);
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Whether an interface is up, and whether the kernel makes up link-local addresses for it. */
+/** Reads and sets an interface's administrative state and its generation of IPv6 link-local addresses. */
 public final class LinkSettings {
     private static final int RTM_NEWLINK = 16;
     private static final int IFF_UP = 1;
@@ -15,7 +15,7 @@ public final class LinkSettings {
 
     private LinkSettings() {}
 
-    /** Returns true if the interface is switched on, with a cable or without. */
+    /** Returns true if the interface is administratively up, with or without carrier. */
     public static boolean up(String name) throws IOException {
         String flags =
                 Files.readString(Path.of("/sys/class/net", name, "flags")).strip();
@@ -23,24 +23,27 @@ public final class LinkSettings {
     }
 
     /**
-     * Switches an interface on or off.
+     * Sets an interface up or down.
      *
-     * @throws LinuxException if there is no such interface, or the kernel refuses
+     * @throws LinuxException if there is no such interface, or the kernel rejects the request
      */
     public static void setUp(String name, boolean up) throws LinuxException {
-        link(name, up ? IFF_UP : 0, IFF_UP).order("switching " + name + (up ? " on" : " off"));
+        link(name, up ? IFF_UP : 0, IFF_UP).order("setting " + name + (up ? " up" : " down"));
     }
 
-    /** Returns true if the kernel gives the interface link-local addresses by itself; false if it speaks no IPv6 there. */
+    /**
+     * Returns true if the kernel generates link-local addresses for the interface; false also if IPv6 is not available
+     * on it.
+     */
     public static boolean makesLinkLocal(String name) throws IOException {
         Path mode = Path.of("/proc/sys/net/ipv6/conf", name, "addr_gen_mode");
         return Files.exists(mode) && !Files.readString(mode).strip().equals(Byte.toString(NONE));
     }
 
     /**
-     * Says whether the kernel is to do that from the next time on that the interface is switched on.
+     * Sets whether the kernel generates link-local addresses, from the next time that the interface comes up.
      *
-     * @throws LinuxException if there is no such interface, or the kernel refuses
+     * @throws LinuxException if there is no such interface, or the kernel rejects the request
      */
     public static void setMakesLinkLocal(String name, boolean makes) throws LinuxException {
         NetlinkBatch order = link(name, 0, 0);
@@ -49,7 +52,7 @@ public final class LinkSettings {
                         () -> order.nested(
                                 Netlink.AF_INET6,
                                 () -> order.attribute(IFLA_INET6_ADDR_GEN_MODE, new byte[] {makes ? EUI64 : NONE})))
-                .order("change of link-local addresses of " + name);
+                .order("setting addr_gen_mode of " + name);
     }
 
     private static NetlinkBatch link(String name, int flags, int changed) throws LinuxException {

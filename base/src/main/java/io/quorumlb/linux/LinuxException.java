@@ -12,10 +12,10 @@ public final class LinuxException extends Exception {
     private final int errno;
 
     /**
-     * Describes a failed call.
+     * Creates the exception for a failed call.
      *
      * @param call name of the call, for example {@code socket}
-     * @param errno error number of the kernel, positive
+     * @param errno error number, positive
      */
     LinuxException(String call, int errno) {
         super(call + " failed: " + Errno.describe(errno));
@@ -28,17 +28,17 @@ public final class LinuxException extends Exception {
         return call;
     }
 
-    /** Returns the error number of the kernel. */
+    /** Returns the error number. */
     public int errno() {
         return errno;
     }
 
-    /** Returns true if there is no interface of the name, or it is gone. */
+    /** Returns true if the interface does not exist (ENODEV). */
     public boolean noInterface() {
         return errno == Errno.ENODEV;
     }
 
-    /** Returns true if this process has not the right to do that. */
+    /** Returns true if the process lacks the permission (EPERM or EACCES). */
     public boolean notPermitted() {
         return errno == Errno.EPERM || errno == Errno.EACCES;
     }

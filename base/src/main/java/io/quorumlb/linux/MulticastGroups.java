@@ -5,8 +5,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Multicast groups that the kernel is in on an interface by itself, whether or not a program runs: it reports them to the
- * network and answers queries (RFC 3810). They are addresses of the interface with the flag {@code autojoin} (ip-address(8)).
+ * Multicast group memberships that outlive this process. The kernel reports them and responds to MLD queries (RFC
+ * 3810). They are interface addresses with the {@code autojoin} flag (ip-address(8)).
  */
 public final class MulticastGroups {
     private static final int EEXIST = 17;
@@ -15,18 +15,18 @@ public final class MulticastGroups {
     private MulticastGroups() {}
 
     /**
-     * Joins a group; nothing happens if the interface is in it so already.
+     * Joins a group. Idempotent.
      *
      * @param interfaceName name of the interface
-     * @throws LinuxException if there is no such interface, or the kernel refuses, as it does without the right to administer
-     *     the network
+     * @throws LinuxException if there is no such interface, or the kernel rejects the request, for example without
+     *     {@code CAP_NET_ADMIN}
      */
     public static void join(String interfaceName, Ipv6Address group) throws LinuxException {
         change(interfaceName, group, Netlink.RTM_NEWADDR, EEXIST);
     }
 
     /**
-     * Leaves a group that was joined so; nothing happens if it was not.
+     * Leaves a group that {@link #join} joined. Idempotent.
      *
      * @param interfaceName name of the interface
      * @throws LinuxException as for {@link #join}
@@ -41,7 +41,7 @@ public final class MulticastGroups {
         try (Arena arena = Arena.ofConfined()) {
             Libc.send(socket, Netlink.groupRequest(arena, order, index, group));
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
-            Netlink.acknowledged("change of a multicast group", buffer.asSlice(0, Libc.recv(socket, buffer)));
+            Netlink.acknowledged("changing a multicast group membership", buffer.asSlice(0, Libc.recv(socket, buffer)));
         } catch (LinuxException refused) {
             if (refused.errno() != done) {
                 throw refused;

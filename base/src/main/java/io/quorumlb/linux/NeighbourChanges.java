@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What the kernel says of changes of its neighbours while this is open. For one thread. */
+/** A netlink subscription to changes in the kernel's neighbour table. Confined to one thread. */
 public final class NeighbourChanges implements Channel, AutoCloseable {
     private static final int RTMGRP_NEIGH = 4;
 
@@ -18,7 +18,7 @@ public final class NeighbourChanges implements Channel, AutoCloseable {
         this.socket = socket;
     }
 
-    /** Begins to listen. Only the calling thread may use what is returned. */
+    /** Subscribes. Only the calling thread may use the result. */
     public static NeighbourChanges open() throws LinuxException {
         int socket = Netlink.open();
         try {
@@ -31,10 +31,10 @@ public final class NeighbourChanges implements Channel, AutoCloseable {
     }
 
     /**
-     * What was read.
+     * The changes from one read.
      *
-     * @param neighbours entries that were added or changed and have a MAC address
-     * @param lost true if the kernel had more to say than it kept: only a dump tells all
+     * @param neighbours added or changed entries that have a MAC address
+     * @param lost true if the socket buffer overflowed, so that only a dump gives the full state
      */
     public record Changes(List<KernelNeighbour> neighbours, boolean lost) {
         /** Copies the list. */
@@ -43,7 +43,7 @@ public final class NeighbourChanges implements Channel, AutoCloseable {
         }
     }
 
-    /** Returns one message's changes; empty if nothing is there now. */
+    /** Returns the changes in the next message, or empty if none is available. */
     public Optional<Changes> read() throws LinuxException {
         try {
             OptionalInt length = Libc.recvNow(socket, buffer);

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one datagram of the kernel says of neighbours (rtnetlink(7)).
+ * The neighbour entries in one netlink datagram (rtnetlink(7)).
  *
- * @param neighbours entries that have an address and a MAC address, in order
- * @param whole false if the kernel says that its table changed while it was dumped
- * @param last true if a dump ends here, or an order was carried out
+ * @param neighbours entries that have an IP address and a MAC address, in order
+ * @param whole false if the kernel reports that the table changed during the dump
+ * @param last true if a dump ends here, or a request was acknowledged
  */
 record NeighbourMessages(List<KernelNeighbour> neighbours, boolean whole, boolean last) {
     NeighbourMessages {
@@ -25,9 +25,9 @@ record NeighbourMessages(List<KernelNeighbour> neighbours, boolean whole, boolea
     }
 
     /**
-     * Reads a datagram.
+     * Parses a datagram.
      *
-     * @throws LinuxException with the kernel's error, or with EPROTO if lengths do not fit
+     * @throws LinuxException with the kernel's error, or with EPROTO if the lengths are inconsistent
      */
     static NeighbourMessages parse(MemorySegment datagram) throws LinuxException {
         List<KernelNeighbour> found = new ArrayList<>();
@@ -43,7 +43,7 @@ record NeighbourMessages(List<KernelNeighbour> neighbours, boolean whole, boolea
                 }
                 case Netlink.RTM_NEWNEIGH -> neighbour(message).ifPresent(found::add);
                 default -> {
-                    // Other messages name no MAC address that may be used.
+                    // Other messages carry no usable MAC address.
                 }
             }
         }
@@ -77,7 +77,7 @@ record NeighbourMessages(List<KernelNeighbour> neighbours, boolean whole, boolea
         return high == 0 && low >>> Integer.SIZE == 0xffff ? Optional.empty() : Optional.of(new Ipv6Address(high, low));
     }
 
-    /** Returns the value of an attribute of exactly that many bytes. */
+    /** Returns the value of an attribute that has exactly the given size. */
     private static Optional<MemorySegment> attribute(MemorySegment message, int wanted, int bytes) {
         long offset = Netlink.HEADER_BYTES + Netlink.NDMSG_BYTES;
         while (offset + Netlink.ATTRIBUTE_HEADER_BYTES <= message.byteSize()) {
@@ -94,7 +94,7 @@ record NeighbourMessages(List<KernelNeighbour> neighbours, boolean whole, boolea
         return Optional.empty();
     }
 
-    /** Returns bytes as a number, first byte highest. */
+    /** Reads a big-endian number. */
     private static long number(MemorySegment value, int from, int bytes) {
         long number = 0;
         for (int i = from; i < from + bytes; i++) {

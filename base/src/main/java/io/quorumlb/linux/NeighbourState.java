@@ -1,6 +1,6 @@
 package io.quorumlb.linux;
 
-/** What the kernel thinks of a neighbour (linux/neighbour.h). */
+/** The state of an entry in the kernel's neighbour table (linux/neighbour.h). */
 public enum NeighbourState {
     NONE(0x00),
     INCOMPLETE(0x01),
@@ -18,7 +18,7 @@ public enum NeighbourState {
         this.bits = bits;
     }
 
-    /** Returns the state of the kernel's bits; bits of no known state give {@link #NONE}. */
+    /** Returns the state for a {@code NUD_*} value; unknown values give {@link #NONE}. */
     static NeighbourState of(int bits) {
         for (NeighbourState state : values()) {
             if (state.bits == bits) {
@@ -28,12 +28,12 @@ public enum NeighbourState {
         return NONE;
     }
 
-    /** Returns the kernel's bits. */
+    /** Returns the {@code NUD_*} value. */
     int bits() {
         return bits;
     }
 
-    /** Returns whether the kernel sends packets to the address it knows, sure of it or not. */
+    /** Returns whether the kernel sends packets to the entry's MAC address, confirmed or not. */
     public boolean isUsable() {
         return switch (this) {
             case REACHABLE, STALE, DELAY, PROBE, NOARP, PERMANENT -> true;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The kernel's neighbours: read by a netlink dump, changed one by one (rtnetlink(7)). */
+/** Dumps the kernel's neighbour table and replaces single entries (rtnetlink(7)). */
 public final class NeighbourTable {
     private static final int ATTEMPTS_MAX = 3;
     private static final int EBUSY = 16;
@@ -14,10 +14,10 @@ public final class NeighbourTable {
     private NeighbourTable() {}
 
     /**
-     * Returns all neighbours of this network namespace that have an Ethernet address, usable or not.
+     * Returns all neighbours in this network namespace that have an Ethernet address, usable or not.
      *
-     * @throws LinuxException if the kernel refuses the dump, does not answer within a second, or the table changes so
-     *     fast that three dumps were incomplete
+     * @throws LinuxException if the kernel rejects the dump or does not respond within a second, or concurrent changes
+     *     interrupt three dumps in a row
      */
     public static List<KernelNeighbour> read() throws LinuxException {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
@@ -30,9 +30,9 @@ public final class NeighbourTable {
     }
 
     /**
-     * Makes the kernel have exactly this entry, in place of what it has for the address.
+     * Creates or replaces the entry for an address.
      *
-     * @throws LinuxException if the kernel refuses, as it does without the right to administer the network
+     * @throws LinuxException if the kernel rejects the request, for example without {@code CAP_NET_ADMIN}
      */
     public static void replace(KernelNeighbour entry) throws LinuxException {
         int socket = Netlink.open();
@@ -49,7 +49,7 @@ public final class NeighbourTable {
         }
     }
 
-    /** Returns the dump, empty if the table changed while it was made and entries may be missing. */
+    /** Returns the dump, or empty if the table changed during it and entries may be missing. */
     private static Optional<List<KernelNeighbour>> dump() throws LinuxException {
         int socket = Netlink.open();
         try (Arena arena = Arena.ofConfined()) {

@@ -11,7 +11,7 @@ import io.quorumlb.net.Ipv6Address;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** Numbers of netlink(7) and rtnetlink(7), sockets, and the messages that are sent. */
+/** Constants, sockets and request messages of netlink(7) and rtnetlink(7). */
 final class Netlink {
     static final int AF_UNSPEC = 0;
     static final int AF_INET = 2;
@@ -30,7 +30,7 @@ final class Netlink {
     static final int NDA_LLADDR = 2;
     static final int RECEIVE_BYTES = 1 << 16;
     static final int NFGENMSG_BYTES = 4;
-    /** A message's number after that of its part of the packet filter, which is 10 for nf_tables. */
+    /** The high byte is the netfilter subsystem, 10 for nf_tables; the low byte is the message type. */
     static final int NFT_NEWCHAIN = 10 << 8 | 3;
 
     private static final int AF_NETLINK = 16;
@@ -61,17 +61,17 @@ final class Netlink {
 
     private Netlink() {}
 
-    /** Opens a socket for interfaces and neighbours whose receive calls end after a second. */
+    /** Opens a routing socket with a receive timeout of one second. */
     static int open() throws LinuxException {
         return open(NETLINK_ROUTE);
     }
 
-    /** Opens a socket for the packet filter whose receive calls end after a second. */
+    /** Opens a netfilter socket with a receive timeout of one second. */
     static int openNetfilter() throws LinuxException {
         return open(NETLINK_NETFILTER);
     }
 
-    /** Opens a socket for families of messages that have names (linux/genetlink.h) whose receive calls end after a second. */
+    /** Opens a generic netlink socket (linux/genetlink.h) with a receive timeout of one second. */
     static int openGeneric() throws LinuxException {
         return open(NETLINK_GENERIC);
     }
@@ -89,7 +89,7 @@ final class Netlink {
         }
     }
 
-    /** Makes the socket hear what the groups are told. */
+    /** Subscribes the socket to netlink multicast groups. */
     static void subscribe(int socket, int groups) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment address = arena.allocate(SOCKADDR_NL_BYTES, 4);
@@ -99,7 +99,7 @@ final class Netlink {
         }
     }
 
-    /** Returns the question for all neighbours of all families. */
+    /** Builds a dump request for the neighbours of all address families. */
     static MemorySegment dumpRequest(Arena arena) {
         MemorySegment request = arena.allocate(HEADER_BYTES + NDMSG_BYTES, 4);
         header(request, RTM_GETNEIGH, NLM_F_REQUEST | NLM_F_DUMP);
@@ -107,7 +107,7 @@ final class Netlink {
         return request;
     }
 
-    /** Returns the question for all chains of one family (linux/netfilter/nf_tables.h). */
+    /** Builds a dump request for the chains of one family (linux/netfilter/nf_tables.h). */
     static MemorySegment chainsRequest(Arena arena, int family) {
         MemorySegment request = arena.allocate(HEADER_BYTES + NFGENMSG_BYTES, 4);
         header(request, NFT_GETCHAIN, NLM_F_REQUEST | NLM_F_DUMP);
@@ -115,7 +115,7 @@ final class Netlink {
         return request;
     }
 
-    /** Returns the order to have exactly this entry, answered by an acknowledgement. */
+    /** Builds a request that creates or replaces a neighbour entry and is acknowledged. */
     static MemorySegment replaceRequest(Arena arena, KernelNeighbour entry) {
         byte[] address = entry.address().bytes();
         long macAt = HEADER_BYTES + NDMSG_BYTES + aligned(ATTRIBUTE_HEADER_BYTES + address.length);
@@ -140,7 +140,7 @@ final class Netlink {
         return request;
     }
 
-    /** Returns the order to have a multicast address on an interface, and to be in its group, or to have it no more. */
+    /** Builds a request that adds or deletes an {@code autojoin} multicast address on an interface. */
     static MemorySegment groupRequest(Arena arena, int order, int interfaceIndex, Ipv6Address group) {
         int addressAt = HEADER_BYTES + IFADDRMSG_BYTES;
         int flagsAt = addressAt + ATTRIBUTE_HEADER_BYTES + IPV6_BYTES;
@@ -157,7 +157,7 @@ final class Netlink {
         return request;
     }
 
-    /** Throws the error that an order was answered with; an error of 0 is the acknowledgement. */
+    /** Throws the error in a response. Error 0 is the acknowledgement. */
     static void acknowledged(String call, MemorySegment answer) throws LinuxException {
         boolean complete =
                 answer.byteSize() >= HEADER_BYTES + Integer.BYTES && answer.get(JAVA_SHORT_UNALIGNED, 4) == NLMSG_ERROR;

@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes apart what the kernel sends (netlink(7)). */
+/** Parses netlink datagrams (netlink(7)). */
 final class NetlinkAnswer {
     private NetlinkAnswer() {}
 
     /**
-     * Returns the messages of a datagram.
+     * Splits a datagram into messages.
      *
-     * @throws LinuxException with EPROTO if lengths do not fit
+     * @throws LinuxException with EPROTO if the lengths are inconsistent
      */
     static List<MemorySegment> messages(MemorySegment datagram, String call) throws LinuxException {
         List<MemorySegment> found = new ArrayList<>();
@@ -32,7 +32,10 @@ final class NetlinkAnswer {
         return found;
     }
 
-    /** Returns the value of the first attribute of the type from an offset on; empty if lengths do not fit before it. */
+    /**
+     * Returns the value of the first attribute of a type at or after an offset; empty if there is none, or an invalid
+     * length precedes it.
+     */
     static Optional<byte[]> attribute(MemorySegment message, long from, int wanted) {
         long offset = from;
         while (offset + Netlink.ATTRIBUTE_HEADER_BYTES <= message.byteSize()) {

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/** Orders to the kernel, built part by part and sent as one datagram (netlink(7)). */
+/** A builder for netlink requests that are sent as one datagram (netlink(7)). */
 final class NetlinkBatch {
     static final int NLM_F_REQUEST = 0x1;
     static final int NLM_F_ACK = 0x4;
@@ -24,7 +24,7 @@ final class NetlinkBatch {
     private int sequence;
     private int acknowledgements;
 
-    /** Begins the next message; {@link #NLM_F_REQUEST} is added to the flags. */
+    /** Starts the next message; {@link #NLM_F_REQUEST} is added to the flags. */
     NetlinkBatch message(int type, int flags) {
         finish();
         messageAt = out.position();
@@ -56,7 +56,7 @@ final class NetlinkBatch {
         return attribute(type, order(ByteOrder.nativeOrder(), value));
     }
 
-    /** Adds a number as the packet filter has them. */
+    /** Adds a number in network byte order, as netfilter requires. */
     NetlinkBatch networkAttribute(int type, int value) {
         return attribute(type, order(ByteOrder.BIG_ENDIAN, value));
     }
@@ -69,7 +69,7 @@ final class NetlinkBatch {
         return attribute(type, (text + '\0').getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Adds an attribute of attributes. */
+    /** Adds a nested attribute. */
     NetlinkBatch nested(int type, Runnable content) {
         int at = out.position();
         out.putShort((short) 0).putShort((short) (type | NLA_F_NESTED));
@@ -91,7 +91,7 @@ final class NetlinkBatch {
         }
     }
 
-    /** Returns the whole. */
+    /** Returns the finished datagram. */
     MemorySegment whole(Arena arena) {
         finish();
         MemorySegment datagram = arena.allocate(out.position(), 4);
@@ -99,12 +99,12 @@ final class NetlinkBatch {
         return datagram;
     }
 
-    /** Has interfaces, addresses or routes changed; returns when the kernel has done it. */
+    /** Sends the batch on a routing socket and waits for its acknowledgements. */
     void order(String what) throws LinuxException {
         order(what, Netlink.open());
     }
 
-    /** Has the packet filter changed; returns when the kernel has done it. */
+    /** Sends the batch on a netfilter socket and waits for its acknowledgements. */
     void orderOfFilter(String what) throws LinuxException {
         order(what, Netlink.openNetfilter());
     }
@@ -117,7 +117,7 @@ final class NetlinkBatch {
             while (left > 0) {
                 MemorySegment answer = buffer.asSlice(0, Libc.recv(socket, buffer));
                 for (MemorySegment message : NetlinkAnswer.messages(answer, what)) {
-                    // What was asked for comes before its acknowledgement.
+                    // Response data precedes the acknowledgement.
                     if (message.get(JAVA_SHORT_UNALIGNED, 4) == Netlink.NLMSG_ERROR) {
                         Netlink.acknowledged(what, message);
                         left--;

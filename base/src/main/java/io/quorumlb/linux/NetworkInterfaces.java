@@ -5,10 +5,10 @@ public final class NetworkInterfaces {
     private NetworkInterfaces() {}
 
     /**
-     * Returns the kernel's number of an interface.
+     * Returns the index of an interface.
      *
      * @param name interface name, for example {@code hcif-p2}
-     * @throws LinuxException if there is none of that name
+     * @throws LinuxException if there is no such interface
      */
     public static int index(String name) throws LinuxException {
         return Libc.ifNametoindex(name);

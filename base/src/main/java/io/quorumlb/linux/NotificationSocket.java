@@ -7,7 +7,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 
-/** The socket by which a service tells systemd how it is, as sd_notify(3) describes it. The JDK has no datagrams between processes. */
+/**
+ * The systemd notification socket of sd_notify(3). It needs native calls because the JDK has no Unix datagram sockets.
+ */
 public final class NotificationSocket implements AutoCloseable {
     static final int AF_UNIX = 1;
     static final int SOCK_DGRAM = 2;
@@ -23,9 +25,9 @@ public final class NotificationSocket implements AutoCloseable {
     }
 
     /**
-     * Opens a way to the socket.
+     * Connects to the socket.
      *
-     * @param name as in NOTIFY_SOCKET: a path, or a name without a file behind an at sign
+     * @param name the value of NOTIFY_SOCKET: a path, or an abstract name that starts with an at sign
      */
     public static NotificationSocket open(String name) throws LinuxException {
         int socket = Libc.socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -42,8 +44,8 @@ public final class NotificationSocket implements AutoCloseable {
     static MemorySegment address(String name, Arena arena) {
         byte[] path = name.getBytes(StandardCharsets.UTF_8);
         if (path.length == 0 || path.length >= PATH_BYTES_MAX) {
-            throw new IllegalArgumentException("the socket's name '%s' has %d bytes, must have 1 to %d"
-                    .formatted(name, path.length, PATH_BYTES_MAX - 1));
+            throw new IllegalArgumentException(
+                    "socket name '%s' has %d bytes, expected 1 to %d".formatted(name, path.length, PATH_BYTES_MAX - 1));
         }
         boolean file = path[0] != '@';
         MemorySegment address = arena.allocate(FAMILY_BYTES + path.length + (file ? 1L : 0L), Short.BYTES);
@@ -55,9 +57,7 @@ public final class NotificationSocket implements AutoCloseable {
         return address;
     }
 
-    /**
-     * Sends assignments, one a line, for example {@code READY=1}. Never waits: if systemd is that far behind, it fails.
-     */
+    /** Sends assignments, one per line, for example {@code READY=1}. Never blocks: fails if systemd's queue is full. */
     public void send(String assignments) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             Libc.send(socket, arena.allocateFrom(JAVA_BYTE, assignments.getBytes(StandardCharsets.UTF_8)));

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Whole Ethernet frames of one kind, to and from one interface (packet(7)). Reading is for the thread that opened it;
- * sending for any.
+ * A packet socket for Ethernet frames of one kind on one interface (packet(7)). Only the thread that opened it may
+ * read; any thread may send.
  */
 public final class PacketSocket implements Channel, AutoCloseable {
     private static final int AF_PACKET = 17;
@@ -29,11 +29,11 @@ public final class PacketSocket implements Channel, AutoCloseable {
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment buffer = arena.allocate(FRAME_BYTES_MAX, 8);
 
-    /** Which frames are received. */
+    /** The kind of frame to receive. */
     public enum Kind {
         /** ARP. */
         ARP(0x0806),
-        /** Neighbour advertisements of IPv6, directly behind the IPv6 header. */
+        /** IPv6 neighbour advertisements without extension headers. */
         NEIGHBOUR_ADVERTISEMENT(0x86dd);
 
         private final int etherType;
@@ -48,14 +48,14 @@ public final class PacketSocket implements Channel, AutoCloseable {
     }
 
     /**
-     * Begins to listen on an interface.
+     * Opens a socket on an interface.
      *
-     * @param interfaceIndex kernel's number of the interface
-     * @param kind which frames
-     * @throws LinuxException without the right to open raw sockets, or if the interface is gone
+     * @param interfaceIndex interface index
+     * @param kind the frames to receive
+     * @throws LinuxException without {@code CAP_NET_RAW}, or if the interface does not exist
      */
     public static PacketSocket open(int interfaceIndex, Kind kind) throws LinuxException {
-        // Protocol 0: nothing is received before the filter is there.
+        // Protocol 0: nothing is received before the filter is attached.
         int socket = Libc.socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
         try (Arena arena = Arena.ofConfined()) {
             if (kind == Kind.NEIGHBOUR_ADVERTISEMENT) {
@@ -73,7 +73,7 @@ public final class PacketSocket implements Channel, AutoCloseable {
         }
     }
 
-    /** A filter of four tests (linux/filter.h): next header 58 at byte 20, type 136 at byte 54. */
+    /** Builds a classic BPF filter (linux/filter.h): next header 58 at byte 20, type 136 at byte 54. */
     private static MemorySegment advertisementsOnly(Arena arena) {
         int[][] program = {
             {0x30, 0, 0, 20},
@@ -97,7 +97,7 @@ public final class PacketSocket implements Channel, AutoCloseable {
         return fprog;
     }
 
-    /** Sends a frame as it is. */
+    /** Sends a frame unchanged. */
     public void send(byte[] frame) throws LinuxException {
         try (Arena own = Arena.ofConfined()) {
             MemorySegment bytes = own.allocate(frame.length, 8);
@@ -106,7 +106,7 @@ public final class PacketSocket implements Channel, AutoCloseable {
         }
     }
 
-    /** Returns the next frame, cut at 2048 bytes; empty if none is there now. */
+    /** Returns the next frame, truncated to 2048 bytes, or empty if none is available. */
     public Optional<byte[]> read() throws LinuxException {
         OptionalInt length = Libc.recvNow(socket, buffer);
         return length.isEmpty()

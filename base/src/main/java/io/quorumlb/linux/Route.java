@@ -7,17 +7,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A route of the kernel's main table.
+ * A route in the kernel's main table.
  *
- * @param interfaceName where it leads out
- * @param destination network; of length 0 for the default route
- * @param gateway next hop; empty if the network is the interface's own
- * @param metric the lowest of several for one network is used
+ * @param interfaceName output interface
+ * @param destination destination prefix; length 0 for the default route
+ * @param gateway next hop; empty for a directly connected network
+ * @param metric among routes to one prefix, the lowest metric wins
  */
 public record Route(String interfaceName, InterfacePrefix destination, Optional<IpAddress> gateway, int metric) {
     private static final Pattern TEXT = Pattern.compile("(\\S+) via (\\S+) metric ([0-9]{1,10})");
 
-    /** Returns the route of an interface that {@link #text()} has written; empty if it has not. */
+    /** Parses the output of {@link #text()}; empty if the text has another form. */
     public static Optional<Route> parse(String interfaceName, String text) {
         Matcher matcher = TEXT.matcher(text);
         if (!matcher.matches()) {
@@ -30,7 +30,7 @@ public record Route(String interfaceName, InterfacePrefix destination, Optional<
                 Integer.parseUnsignedInt(matcher.group(3))));
     }
 
-    /** Returns {@code 10.0.0.0/8 via 192.0.2.1 metric 0}, for a route with a gateway. */
+    /** Formats a route that has a gateway, for example {@code 10.0.0.0/8 via 192.0.2.1 metric 0}. */
     public String text() {
         return "%s via %s metric %s".formatted(destination, gateway.orElseThrow(), Integer.toUnsignedString(metric));
     }

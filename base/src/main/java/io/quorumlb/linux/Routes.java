@@ -12,7 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** The kernel's routes, read from its text files and added to. */
+/** Reads the kernel's routes from /proc and adds routes through netlink. */
 public final class Routes {
     private static final int RTM_NEWROUTE = 24;
     private static final int RT_TABLE_MAIN = 254;
@@ -24,12 +24,12 @@ public final class Routes {
     private static final int RTA_PRIORITY = 6;
     private static final int IPV4_COLUMNS = 8;
     private static final int IPV6_COLUMNS = 10;
-    /** Of routes that refuse, and of the machine's own addresses. */
+    /** Flags of reject routes and local routes. */
     private static final long RTF_REJECT_LOCAL = 0x8000_0200L;
 
     private Routes() {}
 
-    /** Returns the routes of both versions of IP. */
+    /** Returns the routes of both address families. */
     public static List<Route> read() throws IOException {
         List<Route> found = new ArrayList<>();
         for (String line : lines(Path.of("/proc/net/route"))) {
@@ -45,7 +45,10 @@ public final class Routes {
         return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.US_ASCII) : List.of();
     }
 
-    /** Interface, destination, gateway, flags, two counters, metric, mask: addresses as this machine has numbers. */
+    /**
+     * Parses the columns interface, destination, gateway, flags, two counters, metric and mask. Addresses are in host
+     * byte order.
+     */
     static Optional<Route> ipv4(String[] columns) {
         if (columns.length < IPV4_COLUMNS || columns[1].length() != 8) {
             return Optional.empty();
@@ -64,7 +67,10 @@ public final class Routes {
         return new byte[] {(byte) (number >>> 24), (byte) (number >>> 16), (byte) (number >>> 8), (byte) number};
     }
 
-    /** Destination, its length, source, its length, gateway, metric, two counters, flags, interface. */
+    /**
+     * Parses the columns destination, its length, source, its length, gateway, metric, two counters, flags and
+     * interface.
+     */
     static Optional<Route> ipv6(String[] columns) {
         if (columns.length < IPV6_COLUMNS || (HexFormat.fromHexDigitsToLong(columns[8]) & RTF_REJECT_LOCAL) != 0) {
             return Optional.empty();
@@ -81,9 +87,10 @@ public final class Routes {
     }
 
     /**
-     * Adds a route with a gateway, which may be there already.
+     * Adds or replaces a route that has a gateway.
      *
-     * @throws LinuxException if there is no such interface, or the kernel refuses, as it does while the gateway cannot be reached
+     * @throws LinuxException if there is no such interface, or the kernel rejects the request, for example because the
+     *     gateway is unreachable
      */
     public static void add(Route route) throws LinuxException {
         IpAddress gateway = route.gateway().orElseThrow();
@@ -98,6 +105,6 @@ public final class Routes {
         order.attribute(RTA_GATEWAY, gateway.bytes())
                 .attribute(RTA_OIF, NetworkInterfaces.index(route.interfaceName()))
                 .attribute(RTA_PRIORITY, route.metric())
-                .order("adding route %s by %s".formatted(route.text(), route.interfaceName()));
+                .order("adding route %s on %s".formatted(route.text(), route.interfaceName()));
     }
 }

@@ -1,13 +1,16 @@
 package io.quorumlb.linux;
 
-/** How much a thread gets of a processor that others want as well. */
+/** Lowers the CPU scheduling priority of threads. */
 public final class ThreadPriority {
-    /** A tenth of what a usual thread gets. */
+    /** Gives about a tenth of a normal thread's CPU share. */
     private static final int NICE = 10;
 
     private ThreadPriority() {}
 
-    /** Gives the calling thread less, for good; it must be one of the system's. Threads that it starts inherit that. */
+    /**
+     * Permanently lowers the priority of the calling thread, which must be a platform thread. Threads that it starts
+     * inherit the priority.
+     */
     public static void lower() throws LinuxException {
         Libc.setpriority(NICE);
     }

@@ -1,4 +1,7 @@
-/** System calls through the foreign function interface: the kernel's neighbour table, and frames to and from an interface. */
+/**
+ * Linux system calls through the foreign function API: netlink, packet sockets, ethtool, clocks and systemd
+ * notification.
+ */
 @NullMarked
 package io.quorumlb.linux;
 

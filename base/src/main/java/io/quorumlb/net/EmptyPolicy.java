@@ -1,26 +1,26 @@
 package io.quorumlb.net;
 
-/** What becomes of a listener's packets while its pool is empty. */
+/** The treatment of a listener's packets while its pool is empty. */
 public sealed interface EmptyPolicy {
-    /** They are dropped and counted. */
+    /** Drops and counts the packets. */
     record Drop() implements EmptyPolicy {}
 
     /**
-     * Clients are told: a TCP client by a reset, others by an ICMP port unreachable, so many a second; the rest is dropped.
-     * Members below the least number that the pool waits for do not get them either.
+     * Rejects clients, TCP with a reset and others with an ICMP port unreachable, up to a rate limit; the rest is
+     * dropped. Also applies while the pool has fewer members than its required minimum.
      */
     record Reject() implements EmptyPolicy {}
 
-    /** All enabled members of the pool get them, although none is up. */
+    /** Forwards to all enabled members of the pool, although none is up. */
     record FailOpen() implements EmptyPolicy {}
 
     /**
-     * The members of another pool get them; if that one has none either, they are dropped.
+     * Forwards to another pool, and drops the packets if that pool is empty too.
      *
-     * @param pool name of the pool, which nothing changes; a pool that is named here cannot be deleted
+     * @param pool name of the pool; names never change, and a fallback pool cannot be deleted
      */
     record FallbackPool(String pool) implements EmptyPolicy {}
 
-    /** They are dropped, and a VIP all of whose listeners say so is not announced. */
+    /** Drops the packets. A VIP is withdrawn while this applies to all its listeners. */
     record Withdraw() implements EmptyPolicy {}
 }

@@ -1,7 +1,7 @@
 package io.quorumlb.net;
 
 /**
- * An address with the length of its network's prefix, as an interface has it.
+ * An interface address with its prefix length.
  *
  * @param address any address
  * @param length 0..32 for IPv4, 0..128 for IPv6
@@ -19,9 +19,9 @@ public record InterfacePrefix(IpAddress address, int length) implements Comparab
     }
 
     /**
-     * Reads {@code 10.20.0.11/24} or {@code fd00:20::11/64}.
+     * Parses {@code 10.20.0.11/24} or {@code fd00:20::11/64}.
      *
-     * @throws IllegalArgumentException naming what is wrong
+     * @throws IllegalArgumentException naming the invalid part
      */
     public static InterfacePrefix parse(String text) {
         int slash = text.indexOf('/');
@@ -37,7 +37,7 @@ public record InterfacePrefix(IpAddress address, int length) implements Comparab
         return new InterfacePrefix(IpAddress.parse(text.substring(0, slash)), Integer.parseInt(digits));
     }
 
-    /** Returns true if the address lies in the interface's own network. */
+    /** Returns true if the address is in this prefix's subnet. */
     public boolean reaches(IpAddress other) {
         if (other.family() != address.family()) {
             return false;

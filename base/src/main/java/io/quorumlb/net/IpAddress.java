@@ -1,9 +1,9 @@
 package io.quorumlb.net;
 
-/** An IP address of either version, in one canonical text each. Ordered by version, then by value. */
+/** An IPv4 or IPv6 address with one canonical text form. Ordered by address family, then by value. */
 public sealed interface IpAddress extends Comparable<IpAddress> permits Ipv4Address, Ipv6Address {
     /**
-     * Reads an address of either version.
+     * Parses an IPv4 or IPv6 address.
      *
      * @throws IllegalArgumentException if the text is neither
      */
@@ -15,7 +15,7 @@ public sealed interface IpAddress extends Comparable<IpAddress> permits Ipv4Addr
      * Returns the address with these bytes.
      *
      * @param bytes in network order, 4 or 16
-     * @throws IllegalArgumentException if there are not so many
+     * @throws IllegalArgumentException for any other length
      */
     static IpAddress ofBytes(byte[] bytes) {
         return switch (bytes.length) {
@@ -33,20 +33,17 @@ public sealed interface IpAddress extends Comparable<IpAddress> permits Ipv4Addr
         return number;
     }
 
-    /** Returns the version. */
+    /** Returns the address family. */
     IpFamily family();
 
-    /**
-     * Returns true if routers may carry packets to it: it is not unspecified, loopback, link-local, multicast or
-     * reserved.
-     */
+    /** Returns true if the address is routable: not unspecified, loopback, link-local, multicast or reserved. */
     default boolean routable() {
         return switch (this) {
             case Ipv4Address(int bits) -> {
                 int first = bits >>> 24;
                 yield first != 0 && first != 127 && first < 224 && bits >>> 16 != 0xa9fe;
             }
-            // ::/8 has the unspecified and the loopback address and nothing that is routed; fe80::/10, ff00::/8.
+            // Excludes ::/8 (unspecified, loopback and nothing routable), fe80::/10 and ff00::/8.
             case Ipv6Address(long high, long _) -> {
                 int first = (int) (high >>> 48);
                 yield first >>> 8 != 0 && first >>> 6 != 0x3fa && first >>> 8 != 0xff;
@@ -54,7 +51,7 @@ public sealed interface IpAddress extends Comparable<IpAddress> permits Ipv4Addr
         };
     }
 
-    /** Returns the address in network order, 4 or 16 bytes; a fresh array. */
+    /** Returns a copy of the address in network order, 4 or 16 bytes. */
     byte[] bytes();
 
     /** Returns the canonical text. */

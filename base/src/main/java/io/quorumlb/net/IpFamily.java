@@ -1,9 +1,9 @@
 package io.quorumlb.net;
 
-/** The version of an IP address, in the order of their numbers. */
+/** An IP address family. IPv4 sorts before IPv6. */
 public enum IpFamily {
-    /** Version 4, 32 bits. */
+    /** IPv4, 32 bits. */
     IPV4,
-    /** Version 6, 128 bits. */
+    /** IPv6, 128 bits. */
     IPV6
 }

@@ -11,7 +11,7 @@ public record Ipv4Address(int bits) implements IpAddress {
     private static final int OCTET_MAX = 255;
 
     /**
-     * Reads dotted decimal, for example {@code 10.20.0.2}.
+     * Parses dotted decimal, for example {@code 10.20.0.2}.
      *
      * @throws IllegalArgumentException if the text is not four decimal numbers 0..255 without leading zeros
      */
@@ -41,7 +41,7 @@ public record Ipv4Address(int bits) implements IpAddress {
 
     private static IllegalArgumentException notAnAddress(String text) {
         return new IllegalArgumentException(
-                "address '%s' is not IPv4: four decimal numbers 0..255 without leading zeros expected".formatted(text));
+                "address '%s' is not IPv4: expected four decimal numbers 0..255 without leading zeros".formatted(text));
     }
 
     @Override
@@ -54,7 +54,7 @@ public record Ipv4Address(int bits) implements IpAddress {
         return IpFamily.IPV4;
     }
 
-    /** Orders by numeric value, 0.0.0.0 first; before every address of version 6. */
+    /** Orders by numeric value, 0.0.0.0 first, and before every IPv6 address. */
     @Override
     public int compareTo(IpAddress other) {
         return switch (other) {

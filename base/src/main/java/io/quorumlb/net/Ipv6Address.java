@@ -16,7 +16,7 @@ public record Ipv6Address(long high, long low) implements IpAddress {
     private static final String GAP = "::";
     private static final long MAPPED_PREFIX = 0xffffL;
 
-    /** Refuses IPv4-mapped addresses: the same host would have two keys. */
+    /** Rejects IPv4-mapped addresses, which would give one host two keys. */
     public Ipv6Address {
         if (high == 0 && (low >>> 32) == MAPPED_PREFIX) {
             throw new IllegalArgumentException("address ::ffff:%s is IPv4-mapped: write it as %s"
@@ -25,7 +25,8 @@ public record Ipv6Address(long high, long low) implements IpAddress {
     }
 
     /**
-     * Reads eight hexadecimal groups with at most one {@code ::}, in either case; no zone, no embedded dotted decimal.
+     * Parses eight hexadecimal groups with at most one {@code ::}, in either case. Zones and embedded dotted decimal
+     * are not accepted.
      *
      * @throws IllegalArgumentException if the text is anything else
      */
@@ -73,7 +74,7 @@ public record Ipv6Address(long high, long low) implements IpAddress {
 
     private static IllegalArgumentException notAnAddress(String text) {
         return new IllegalArgumentException(
-                "address '%s' is not IPv6: eight groups of 1..4 hexadecimal digits or one '::' expected"
+                "address '%s' is not IPv6: expected eight groups of 1..4 hexadecimal digits, or fewer with one '::'"
                         .formatted(text));
     }
 
@@ -93,7 +94,7 @@ public record Ipv6Address(long high, long low) implements IpAddress {
         return IpFamily.IPV6;
     }
 
-    /** Orders by numeric value, :: first; behind every address of version 4. */
+    /** Orders by numeric value, :: first, and after every IPv4 address. */
     @Override
     public int compareTo(IpAddress other) {
         return switch (other) {
@@ -110,7 +111,10 @@ public record Ipv6Address(long high, long low) implements IpAddress {
         return (int) (half >>> (GROUP_BITS * (GROUPS_PER_LONG - 1 - index % GROUPS_PER_LONG))) & GROUP_MASK;
     }
 
-    /** Returns the form of RFC 5952: lower case, no leading zeros, the first longest run of two or more zero groups cut. */
+    /**
+     * Returns the RFC 5952 form: lower case, no leading zeros, the first longest run of two or more zero groups
+     * compressed.
+     */
     @Override
     public String toString() {
         int gapStart = GROUPS;

@@ -13,14 +13,15 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
     /** Checks the range of the value. */
     public MacAddress {
         if (value < 0 || value > VALUE_MAX) {
-            throw new IllegalArgumentException("MAC address must fit 48 bits, is 0x" + Long.toHexString(value));
+            throw new IllegalArgumentException("MAC address must fit 48 bits, got 0x" + Long.toHexString(value));
         }
     }
 
     /**
-     * Returns the address written as six hexadecimal bytes.
+     * Parses six hexadecimal bytes.
      *
-     * @param text for example {@code 02:00:0a:14:00:02}, or with hyphens; upper or lower case, one or two digits per byte
+     * @param text for example {@code 02:00:0a:14:00:02}, or with hyphens; upper or lower case, one or two digits per
+     *     byte
      * @throws IllegalArgumentException if the text is not of that form
      */
     public static MacAddress parse(String text) {
@@ -36,15 +37,15 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
     }
 
     /**
-     * Returns the address of one station, written as {@link #parse} reads it.
+     * Parses a unicast address, in the format of {@link #parse}.
      *
-     * @throws IllegalArgumentException if it is not of that form, or nobody's or a group's address
+     * @throws IllegalArgumentException if the text is malformed, or the address is zero or multicast
      */
     public static MacAddress ofStation(String text) {
         MacAddress address = parse(text);
         if (!address.isStation()) {
             throw new IllegalArgumentException(
-                    "MAC address %s is not that of one station: it is zero or a group's".formatted(address));
+                    "MAC address %s is not a unicast address: it is zero or multicast".formatted(address));
         }
         return address;
     }
@@ -68,7 +69,7 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
         return new IllegalArgumentException("MAC address '%s' must look like 02:00:0a:14:00:02".formatted(text));
     }
 
-    /** Returns whether one station can have the address: it is neither zero nor a group's. */
+    /** Returns whether a host can have this address: it is neither zero nor multicast. */
     public boolean isStation() {
         return value != 0 && (value & GROUP_BIT) == 0;
     }

@@ -1,20 +1,23 @@
 package io.quorumlb.net;
 
-/** What somebody else wrote, fit for a log, a table and a record: one line of bounded length that moves no cursor. */
+/**
+ * Sanitises untrusted text for logs, tables and records: one line of bounded length without terminal control
+ * characters.
+ */
 public final class PlainText {
     private static final String CUT = "...";
 
     private PlainText() {}
 
     /**
-     * Returns the text with a question mark for each character that is not shown as itself (control and format characters,
-     * halves of pairs), cut to a length.
+     * Replaces each unprintable character (control and format characters, lone surrogates) with a question mark, and
+     * truncates the text.
      *
      * @param lengthMax at least 4
      */
     public static String of(String text, int lengthMax) {
         var plain = new StringBuilder();
-        // Enough to see that it is too long, however long it is.
+        // Stop once the text is known to be too long, whatever its length.
         for (int i = 0; i < text.length() && plain.length() <= lengthMax; ) {
             int character = text.codePointAt(i);
             plain.appendCodePoint(shown(character) ? character : '?');
@@ -24,7 +27,7 @@ public final class PlainText {
             return plain.toString();
         }
         int end = lengthMax - CUT.length();
-        // A pair is kept or left out whole.
+        // Never split a surrogate pair.
         return plain.substring(0, Character.isHighSurrogate(plain.charAt(end - 1)) ? end - 1 : end) + CUT;
     }
 

@@ -1,7 +1,7 @@
 package io.quorumlb.net;
 
 /**
- * Ports in a row.
+ * A range of consecutive ports.
  *
  * @param first lowest, 0..65535
  * @param last highest, {@code first}..65535
@@ -10,14 +10,14 @@ public record PortRange(int first, int last) {
     /** Highest port. */
     public static final int PORT_MAX = 65_535;
 
-    /** Every port, the reserved 0 among them. */
+    /** Every port, including the reserved port 0. */
     static final PortRange ALL = new PortRange(0, PORT_MAX);
 
     /** Checks order and limits. */
     public PortRange {
         if (first < 0 || last > PORT_MAX || first > last) {
-            throw new IllegalArgumentException(
-                    "ports %d-%d: first to last, in 0..%d, expected".formatted(first, last, PORT_MAX));
+            throw new IllegalArgumentException("ports %d-%d: expected FIRST-LAST in ascending order within 0..%d"
+                    .formatted(first, last, PORT_MAX));
         }
     }
 
@@ -26,12 +26,12 @@ public record PortRange(int first, int last) {
         return new PortRange(port, port);
     }
 
-    /** Returns true if every port of the other lies in this one. */
+    /** Returns true if this range contains every port of the other. */
     public boolean contains(PortRange other) {
         return first <= other.first && other.last <= last;
     }
 
-    /** Returns true if some port lies in both. */
+    /** Returns true if the ranges have a port in common. */
     public boolean overlaps(PortRange other) {
         return first <= other.last && other.first <= last;
     }

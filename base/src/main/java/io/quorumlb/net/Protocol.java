@@ -1,6 +1,6 @@
 package io.quorumlb.net;
 
-/** Transport with ports. */
+/** A transport protocol with ports. */
 public enum Protocol {
     TCP(6),
     UDP(17);

@@ -3,17 +3,17 @@ package io.quorumlb.net;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Which packets to its VIP a listener takes, and what becomes of their port on the way to a member. */
+/** The packets to a VIP that a listener matches, and the translation of their destination port. */
 public sealed interface Traffic {
     /**
-     * Some ports of a transport.
+     * One port or a port range of a protocol.
      *
-     * @param protocol transport
-     * @param ports 1..65535; in a range the client's port is the member's
-     * @param memberPort port of the members, 1..65535, for a single port only; empty is each member's own
+     * @param protocol transport protocol
+     * @param ports 1..65535; ports in a range are not translated
+     * @param memberPort port on the members, 1..65535, for a single port only; empty means each member's own port
      */
     record Ports(Protocol protocol, PortRange ports, OptionalInt memberPort) implements Traffic {
-        /** Checks that a reply can be given its port back. */
+        /** Checks that a reply's port can be translated back. */
         public Ports {
             if (ports.first() < 1) {
                 throw new IllegalArgumentException("port %d is outside 1..%d".formatted(0, PortRange.PORT_MAX));
@@ -24,8 +24,8 @@ public sealed interface Traffic {
             }
             if (memberPort.isPresent() && ports.first() < ports.last()) {
                 throw new IllegalArgumentException(
-                        ("member port %d with ports %s: only a listener of a single port can have one, a reply would not"
-                                        + " know its port otherwise")
+                        ("member port %d with ports %s: a member port requires a listener with a single port, because replies"
+                                        + " could not be translated back otherwise")
                                 .formatted(memberPort.getAsInt(), ports));
             }
         }
@@ -48,9 +48,9 @@ public sealed interface Traffic {
     }
 
     /**
-     * All ports of a transport, which stay as they are.
+     * All ports of a protocol, untranslated.
      *
-     * @param protocol transport
+     * @param protocol transport protocol
      */
     record AllPorts(Protocol protocol) implements Traffic {
         @Override
@@ -75,7 +75,7 @@ public sealed interface Traffic {
         }
     }
 
-    /** All packets, whatever is above IP; nothing but addresses is changed. */
+    /** All IP protocols. Only addresses are translated. */
     record Everything() implements Traffic {
         @Override
         public Optional<Protocol> transport() {
@@ -99,20 +99,20 @@ public sealed interface Traffic {
         }
     }
 
-    /** Returns the traffic to one port, on to each member's own. */
+    /** Returns the traffic to one port, forwarded to each member's own port. */
     static Traffic port(Protocol protocol, int port) {
         return new Ports(protocol, PortRange.of(port), OptionalInt.empty());
     }
 
-    /** Returns the traffic to a range of ports, which stay as they are. */
+    /** Returns the traffic to a range of ports, which are not translated. */
     static Traffic range(Protocol protocol, int first, int last) {
         return new Ports(protocol, new PortRange(first, last), OptionalInt.empty());
     }
 
-    /** Returns the transport; empty stands for every protocol above IP. */
+    /** Returns the transport protocol; empty means all IP protocols. */
     Optional<Protocol> transport();
 
-    /** Returns the ports that are taken. */
+    /** Returns the matched ports. */
     PortRange ports();
 
     /**
@@ -122,7 +122,7 @@ public sealed interface Traffic {
      */
     PortRange repliesFrom(int ownPort);
 
-    /** Returns true if some packet is of both kinds of traffic, as far as protocols go. */
+    /** Returns true if both match a common protocol. */
     default boolean sharesProtocol(Traffic other) {
         return transport().isEmpty()
                 || other.transport().isEmpty()
@@ -130,8 +130,8 @@ public sealed interface Traffic {
     }
 
     /**
-     * Returns true if a packet to one address that both take belongs to the narrower of the two: one port before a
-     * range, a narrow range before a wide one, a range before all ports, a transport before everything.
+     * Returns true if both can share a VIP, because any packet that both match has a more specific one. From most to
+     * least specific: one port, a nested range, its enclosing range, all ports, all protocols.
      */
     default boolean dividesWith(Traffic other) {
         if (!sharesProtocol(other) || !ports().overlaps(other.ports())) {
@@ -145,7 +145,8 @@ public sealed interface Traffic {
     }
 
     /**
-     * Returns true if a member answers both from the same ports of one transport, so that nothing in a reply tells which was asked.
+     * Returns true if a member replies to both from the same ports of one protocol, so that a reply does not reveal the
+     * listener.
      *
      * @param ownPort the member's own port
      */

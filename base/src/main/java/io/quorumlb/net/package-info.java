@@ -1,4 +1,4 @@
-/** Addresses, ports and protocols, as both the configuration and the switch have them. */
+/** Addresses, ports and protocols, shared by the configuration and the data plane. */
 @NullMarked
 package io.quorumlb.net;
 

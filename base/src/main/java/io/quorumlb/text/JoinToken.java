@@ -12,10 +12,10 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A word that somebody copies to a new machine, and what it unlocks there. A node that keeps what is locked learns nothing of it: it
- * knows the {@link #name} only.
+ * A secret that an operator copies to a new host, where it decrypts the join data. A node that stores the encrypted
+ * data cannot read it, because it knows only the token's {@link #name}.
  *
- * @param secret 24 letters and digits, none of which looks like another
+ * @param secret 24 letters and digits, from an alphabet without look-alikes
  */
 public record JoinToken(String secret) {
     private static final String LETTERS = "23456789ABCDEFGHJKLMNPQRSTUVWXYZ";
@@ -24,16 +24,16 @@ public record JoinToken(String secret) {
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
 
-    /** Takes it as it was copied: with or without dashes and spaces, in small letters or capitals. */
+    /** Accepts the token with or without dashes and spaces, in either case. */
     public JoinToken {
         secret = secret.replaceAll("[\\s-]", "").toUpperCase(Locale.ROOT);
         if (secret.length() != LENGTH || !secret.chars().allMatch(letter -> LETTERS.indexOf(letter) >= 0)) {
             throw new IllegalArgumentException(
-                    "a token has %d letters and digits in groups of %d, this is none".formatted(LENGTH, GROUP));
+                    "invalid token: expected %d letters and digits in groups of %d".formatted(LENGTH, GROUP));
         }
     }
 
-    /** Makes one that nobody can guess. */
+    /** Generates a random token. */
     public static JoinToken make() {
         var random = new SecureRandom();
         var letters = new StringBuilder();
@@ -43,12 +43,12 @@ public record JoinToken(String secret) {
         return new JoinToken(letters.toString());
     }
 
-    /** Returns what the locked content is asked for by; says nothing of the key. */
+    /** Returns the lookup name of the encrypted data. It reveals nothing about the key. */
     public String name() {
         return HexFormat.of().formatHex(digest("name"), 0, 16);
     }
 
-    /** Locks. */
+    /** Encrypts content with this token. */
     public byte[] lock(byte[] content) {
         byte[] nonce = new byte[NONCE_BYTES];
         new SecureRandom().nextBytes(nonce);
@@ -63,19 +63,19 @@ public record JoinToken(String secret) {
     }
 
     /**
-     * Unlocks.
+     * Decrypts content.
      *
-     * @throws IllegalArgumentException if it was not locked by this token, or was changed since
+     * @throws IllegalArgumentException if it was encrypted with another token, or has been modified
      */
     public byte[] unlock(byte[] locked) {
         if (locked.length < NONCE_BYTES) {
-            throw new IllegalArgumentException("what was offered is not whole");
+            throw new IllegalArgumentException("the join data is truncated");
         }
         try {
             return cipher(Cipher.DECRYPT_MODE, Arrays.copyOf(locked, NONCE_BYTES))
                     .doFinal(locked, NONCE_BYTES, locked.length - NONCE_BYTES);
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("what was offered is not locked by this token", e);
+            throw new IllegalArgumentException("the join data was not encrypted with this token", e);
         }
     }
 
@@ -94,7 +94,7 @@ public record JoinToken(String secret) {
         }
     }
 
-    /** Returns the token in groups, as people copy it. */
+    /** Returns the token in dash-separated groups, for copying. */
     @Override
     public String toString() {
         return secret.replaceAll("(.{%d})(?!$)".formatted(GROUP), "$1-");

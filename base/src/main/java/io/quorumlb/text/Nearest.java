@@ -4,16 +4,16 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds the word that somebody probably meant. */
+/** Suggests the closest known word for a misspelled one. */
 public final class Nearest {
-    /** A word with more than one letter in so many wrong is another word. */
+    /** A suggestion may differ in at most one of this many letters. */
     private static final int PART = 3;
 
     private static final int LENGTH_MAX = 64;
 
     private Nearest() {}
 
-    /** Returns the known word that is nearest, by letters put in, left out and exchanged, large or small; empty if none is near. */
+    /** Returns the known word with the smallest case-insensitive edit distance; empty if none is close. */
     public static Optional<String> of(String word, Collection<String> known) {
         if (word.length() > LENGTH_MAX) {
             return Optional.empty();
@@ -24,7 +24,7 @@ public final class Nearest {
                         .thenComparing(Comparator.naturalOrder()));
     }
 
-    /** A word that shares no letter is not near, however short it is. */
+    /** A word that shares no letter is never close, however short it is. */
     private static boolean isNear(int distance, int length) {
         return distance < length && distance <= Math.max(2, length / PART);
     }

@@ -45,8 +45,8 @@ public final class PemKeys {
         if (!block.find()) {
             throw new GeneralSecurityException(
                     text.contains("ENCRYPTED")
-                            ? "its private key is encrypted: decrypt it with 'openssl pkey -in FILE -out NEW'"
-                            : "it has no private key in PKCS #8, PKCS #1 or SEC1 (-----BEGIN [RSA |EC ]PRIVATE KEY-----)");
+                            ? "the private key is encrypted: decrypt it with 'openssl pkey -in FILE -out NEW'"
+                            : "the file has no private key in PKCS #8, PKCS #1 or SEC1 (-----BEGIN [RSA |EC ]PRIVATE KEY-----)");
         }
         byte[] pkcs8;
         try {
@@ -57,7 +57,7 @@ public final class PemKeys {
                 default -> encoded;
             };
         } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException _) {
-            throw new GeneralSecurityException("its private key cannot be read: it is not valid base 64 or DER");
+            throw new GeneralSecurityException("the private key cannot be read: it is not valid base 64 or DER");
         }
         for (String algorithm : ALGORITHMS) {
             try {
@@ -66,7 +66,7 @@ public final class PemKeys {
                 // Try the next algorithm.
             }
         }
-        throw new GeneralSecurityException("its private key cannot be read as one of " + ALGORITHMS);
+        throw new GeneralSecurityException("the private key cannot be read as one of " + ALGORITHMS);
     }
 
     private static byte[] envelope(byte[] algorithm, byte[] key) {

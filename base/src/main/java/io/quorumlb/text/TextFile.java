@@ -18,9 +18,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads files that people write, in UTF-8 or any form of Unicode that shows by its first bytes: some editors and shells save UTF-16. */
+/**
+ * Reads user-written text files in UTF-8 or UTF-16, detected from the first bytes. Some editors and shells save UTF-16.
+ */
 public final class TextFile {
-    /** A folder with more files is not searched for the one that was meant. */
+    /** Maximum number of directory entries to search for a similar file name. */
     private static final int NEIGHBOURS_MAX = 1_000;
 
     private TextFile() {}
@@ -28,16 +30,16 @@ public final class TextFile {
     /**
      * Returns the text of a file, without a byte order mark.
      *
-     * @param bytesMax longest file that is read
+     * @param bytesMax maximum file size
      */
     public static String read(Path file, int bytesMax) throws UnreadableFileException {
         return decode(bytes(file, bytesMax));
     }
 
     /**
-     * Returns the text that comes until a stream ends, as {@link #read(Path, int)} does.
+     * Reads a stream to its end, like {@link #read(Path, int)}.
      *
-     * @param bytesMax most bytes that are read
+     * @param bytesMax maximum number of bytes
      */
     public static String read(InputStream in, int bytesMax) throws UnreadableFileException {
         try {
@@ -45,39 +47,39 @@ public final class TextFile {
         } catch (UnreadableFileException e) {
             throw e;
         } catch (IOException e) {
-            throw new UnreadableFileException("it cannot be read: " + e.getMessage());
+            throw new UnreadableFileException("read failed: " + e.getMessage());
         }
     }
 
     /**
-     * Returns what is in a file.
+     * Returns the content of a file.
      *
-     * @param bytesMax longest file that is read
+     * @param bytesMax maximum file size
      */
     public static byte[] bytes(Path file, int bytesMax) throws UnreadableFileException {
         if (Files.isDirectory(file)) {
-            throw new UnreadableFileException("it is a folder: name a file in it");
+            throw new UnreadableFileException("is a directory; specify a file in it");
         }
         try (InputStream in = Files.newInputStream(file)) {
             return bytes(in, bytesMax);
         } catch (UnreadableFileException e) {
             throw e;
         } catch (NoSuchFileException _) {
-            throw new UnreadableFileException("there is no such file" + meant(file));
+            throw new UnreadableFileException("no such file" + meant(file));
         } catch (AccessDeniedException _) {
-            throw new UnreadableFileException("this user may not read it");
+            throw new UnreadableFileException("permission denied");
         } catch (FileSystemException e) {
             throw new UnreadableFileException(
-                    "it cannot be read: " + Objects.requireNonNullElse(e.getReason(), "it is no ordinary file"));
+                    "read failed: " + Objects.requireNonNullElse(e.getReason(), "not a regular file"));
         } catch (IOException e) {
-            throw new UnreadableFileException("it cannot be read: " + e.getMessage());
+            throw new UnreadableFileException("read failed: " + e.getMessage());
         }
     }
 
     private static byte[] bytes(InputStream in, int bytesMax) throws IOException {
         byte[] content = in.readNBytes(bytesMax + 1);
         if (content.length > bytesMax) {
-            throw new UnreadableFileException("it is longer than %d bytes, the most that is read".formatted(bytesMax));
+            throw new UnreadableFileException("larger than the limit of %d bytes".formatted(bytesMax));
         }
         return content;
     }
@@ -85,7 +87,7 @@ public final class TextFile {
     private static String meant(Path file) {
         Path folder = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
         if (!Files.isDirectory(folder)) {
-            return ", and no folder " + folder;
+            return ", and no directory " + folder;
         }
         try (Stream<Path> neighbours = Files.list(folder)) {
             List<String> names = neighbours
@@ -99,13 +101,13 @@ public final class TextFile {
         }
     }
 
-    /** Returns the text of bytes of which only comments may have more than ASCII: what is no text in them hurts nobody. */
+    /** Decodes content and replaces invalid bytes. For files in which only comments can contain non-ASCII text. */
     public static String decodeLoosely(byte[] content) {
         Form form = Form.of(content);
         return new String(content, form.mark(), content.length - form.mark(), form.charset());
     }
 
-    /** Returns the text of bytes, without a byte order mark. */
+    /** Decodes content strictly and drops the byte order mark. */
     public static String decode(byte[] content) throws UnreadableFileException {
         Form form = Form.of(content);
         CharsetDecoder decoder = form.charset().newDecoder();
@@ -114,22 +116,24 @@ public final class TextFile {
         CoderResult result = decoder.decode(in, out, true);
         if (result.isError()) {
             long line = out.flip().chars().filter(letter -> letter == '\n').count() + 1;
-            throw new UnreadableFileException("line %d: byte 0x%02x is no text in %s; save the file in UTF-8"
+            throw new UnreadableFileException("line %d: byte 0x%02x is not valid %s; save the file in UTF-8"
                     .formatted(line, in.get(), form.charset()));
         }
         return out.flip().toString();
     }
 
     /**
-     * How text became bytes.
+     * The encoding of a file.
      *
-     * @param charset one of Unicode
+     * @param charset a Unicode charset
      * @param mark length of the byte order mark
      */
     private record Form(Charset charset, int mark) {
         private static final int BYTE = 0xff;
 
-        /** As YAML does: by the mark, or by where the zeros of a first letter of ASCII stand. */
+        /**
+         * Detects the encoding as YAML does: by the byte order mark, or by the zero bytes of a leading ASCII character.
+         */
         static Form of(byte[] content) {
             int first = at(content, 0);
             int second = at(content, 1);
@@ -149,7 +153,7 @@ public final class TextFile {
             return new Form(first == 0 && second > 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8, 0);
         }
 
-        /** Returns a byte; -1 behind the end. */
+        /** Returns a byte, or -1 past the end. */
         private static int at(byte[] content, int index) {
             return index < content.length ? content[index] & BYTE : -1;
         }

@@ -2,7 +2,7 @@ package io.quorumlb.text;
 
 import java.io.IOException;
 
-/** A file that cannot be taken as it is; the message says why and what to do, but not which file. */
+/** A file cannot be read or decoded. The message gives the reason and the remedy, but not the file name. */
 public final class UnreadableFileException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -10,7 +10,7 @@ public final class UnreadableFileException extends IOException {
         super(why);
     }
 
-    /** Returns why, to go on "FILE: ". */
+    /** Returns the reason, which is meant to follow "FILE: ". */
     public String why() {
         return String.valueOf(getMessage());
     }

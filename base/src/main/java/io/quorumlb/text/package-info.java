@@ -1,4 +1,4 @@
-/** Text as people write it: files however they were saved, and the word that was probably meant. */
+/** User-supplied text: files in any Unicode encoding, spelling suggestions, PEM keys and join tokens. */
 @NullMarked
 package io.quorumlb.text;
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Answers that Linux 6.1 gave of a datapath of Open vSwitch 3.1.0. */
+/** Parses responses recorded from Linux 6.1 with an Open vSwitch 3.1.0 datapath. */
 class KernelDatapathTest {
     private static final String HEADER =
             "00000000" + "1e00" + "0000" + "01000000" + "00000000" + "03020000" + "02000000";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Any datagram of the kernel is read, or refused with an error number. */
+/** Any netlink datagram is either parsed or rejected with an error number. */
 @Tag("slow")
 class NeighbourFuzzTest {
     private static final List<byte[]> REAL = Captures.bytes("netlink.hex");

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On the other side is a socket as systemd's. */
+/** Sends to a datagram socket like systemd's. */
 class NotificationSocketTest {
     private static String heardAt(String name) throws LinuxException {
         int manager = Libc.socket(NotificationSocket.AF_UNIX, NotificationSocket.SOCK_DGRAM, 0);

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the kernel says of offloads and of the packet filter, in a namespace of its own. */
+/** Reads offloads and nftables chains from the kernel, in a separate network namespace. */
 @Tag("slow")
 class SurroundingsTest {
     /** Runs in the namespace: says what this package reads there. */

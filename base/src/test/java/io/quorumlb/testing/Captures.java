@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 
-/** What real switches and kernels said, recorded by {@code RecordCaptures}: one message a line. */
+/** Messages from real switches and kernels, recorded by {@code RecordCaptures}, one per line. */
 public final class Captures {
     private Captures() {}
 

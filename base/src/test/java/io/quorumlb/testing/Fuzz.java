@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Inputs for whoever decodes bytes: random ones, and real ones that were bent. Each is a function of the seed and of its
- * number alone; a failure names both.
+ * Fuzz inputs for decoders: random bytes and mutated real messages. Each input depends only on the seed and its index,
+ * and a failure reports both.
  */
 public final class Fuzz {
     /** Bytes a decoder may allocate whatever the input, for what it says of a refusal too. */

@@ -5,7 +5,7 @@ import java.util.List;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
-/** A network namespace of this process, gone when it is closed. No packet leaves it but through what a test connects. */
+/** A network namespace that is deleted on close. Packets leave it only through links that a test adds. */
 public final class Namespace implements AutoCloseable {
     private final String name;
 

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
-/** The tools of Open vSwitch on this machine. */
+/** The Open vSwitch command-line tools on this host. */
 public final class OvsTools {
     private static final List<Path> DIRECTORIES =
             List.of(Path.of("/usr/bin"), Path.of("/usr/sbin"), Path.of("/usr/local/bin"), Path.of("/usr/local/sbin"));

@@ -5,15 +5,16 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * How evenly a table spreads its slots over the members that take traffic, measured by their effective weights.
+ * Statistics on how evenly a table distributes its slots, relative to the members' effective weights.
  *
- * @param shares of each member with effective weight, by key
- * @param average slots per such member, 0 without any
- * @param deviation standard deviation of their slots, all of them being the population
+ * @param shares the share of each member with an effective weight, ordered by key
+ * @param average mean slots per such member, 0 if there is none
+ * @param deviation population standard deviation of their slot counts
  * @param variation coefficient of variation: deviation / average, 0 without members
- * @param overprovision the greatest slots / exact share of a member: what capacity must allow for, 0 without members
- * @param surplus how many slots the member furthest above its exact share is above it, at least 0
- * @param shortfall how many slots the member furthest below its exact share is below it, at least 0
+ * @param overprovision the highest ratio of slots to exact share, which capacity planning must allow for; 0 without
+ *     members
+ * @param surplus the largest number of slots by which a member exceeds its exact share, at least 0
+ * @param shortfall the largest number of slots by which a member falls short of its exact share, at least 0
  */
 public record Balance(
         List<Share> shares,
@@ -29,7 +30,7 @@ public record Balance(
     }
 
     /**
-     * What one member has and should have.
+     * A member's actual and exact share.
      *
      * @param member the member
      * @param slots slots it owns

@@ -1,6 +1,6 @@
 package io.quorumlb.maglev;
 
-/** The base slots of the members that release some. Keeps its memory from table to table. */
+/** The base slots of the members that release slots. Reuses its buffers across tables. */
 final class BaseSlots {
     private final int[] starts;
     private final int[] ends;
@@ -9,7 +9,7 @@ final class BaseSlots {
     private char[] ascending = new char[0];
     private int size;
 
-    /** Creates room for members. */
+    /** Allocates buffers for this many members. */
     BaseSlots(int members) {
         this.starts = new int[members];
         this.ends = new int[members];
@@ -17,11 +17,11 @@ final class BaseSlots {
     }
 
     /**
-     * Collects the slots of some members.
+     * Collects the slots of the selected members.
      *
      * @param owners rank of the owner of each slot in the base
      * @param counts slots of each rank in the base
-     * @param wanted whose slots
+     * @param wanted the selected members, by rank
      */
     void collect(int[] owners, int[] counts, boolean[] wanted) {
         size = 0;
@@ -37,7 +37,7 @@ final class BaseSlots {
         for (int i = 0; i < counts.length; i++) {
             ends[i] = wanted[i] ? starts[i] : size;
         }
-        // Without branches, which no processor could foresee: slots of others are written behind the end.
+        // Branch-free, because the branch would be unpredictable: other members' slots are written past the end.
         int all = 0;
         for (int slot = 0; slot < owners.length; slot++) {
             int owner = owners[slot];
@@ -49,17 +49,17 @@ final class BaseSlots {
         }
     }
 
-    /** Returns how many slots there are. */
+    /** Returns the number of collected slots. */
     int size() {
         return size;
     }
 
-    /** Returns the slot with an index, in ascending order of all. */
+    /** Returns the collected slot at an index, in ascending slot order. */
     int slot(int index) {
         return ascending[index];
     }
 
-    /** Copies the slots of a wanted rank to the front of the list, in ascending order. */
+    /** Copies the slots of a selected rank to the front of the list, in ascending order. */
     void copy(int rank, int[] list) {
         for (int i = starts[rank]; i < ends[rank]; i++) {
             list[i - starts[rank]] = slots[i];

@@ -3,15 +3,15 @@ package io.quorumlb.maglev;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Bytes being written, numbers most significant byte first. */
+/** A growable byte buffer that writes numbers in big-endian order. */
 final class BigEndian {
     private byte[] bytes;
     private int size;
 
     /**
-     * Creates an empty sequence.
+     * Creates an empty buffer.
      *
-     * @param expected bytes expected; more make it grow
+     * @param expected initial capacity in bytes
      */
     BigEndian(int expected) {
         this.bytes = new byte[Math.max(Long.BYTES, expected)];
@@ -53,12 +53,12 @@ final class BigEndian {
         return u16(text.length()).ascii(text);
     }
 
-    /** Returns what was written; a fresh array. */
+    /** Returns a copy of the written bytes. */
     byte[] toBytes() {
         return Arrays.copyOf(bytes, size);
     }
 
-    /** Returns the number at a position of an array. */
+    /** Reads a u32 at an offset. */
     static int u32(byte[] bytes, int at) {
         return ((bytes[at] & 0xff) << 24)
                 | ((bytes[at + 1] & 0xff) << 16)

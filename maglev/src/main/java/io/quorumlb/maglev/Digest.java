@@ -4,16 +4,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/**
- * A SHA-256 over a table.
- *
- * @param hex all 64 lower-case hexadecimal digits
- */
+/** A SHA-256 digest of a table or a pool definition. */
 public record Digest(String hex) {
     private static final int HEX_LENGTH = 64;
     private static final int SHORT_LENGTH = 16;
 
-    /** Checks the form. */
+    /** Checks the format. */
     public Digest {
         boolean lowerHex = hex.chars().allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'));
         if (hex.length() != HEX_LENGTH || !lowerHex) {
@@ -35,12 +31,12 @@ public record Digest(String hex) {
         }
     }
 
-    /** Returns the first 8 bytes as a number, for a flow that marks its generation. */
+    /** Returns the first 8 bytes as a number, for the generation marker flow. */
     public long prefix() {
         return Long.parseUnsignedLong(shortHex(), 16);
     }
 
-    /** Returns the first 16 digits, the form for people. */
+    /** Returns the first 16 digits, the form used for display. */
     public String shortHex() {
         return hex.substring(0, SHORT_LENGTH);
     }

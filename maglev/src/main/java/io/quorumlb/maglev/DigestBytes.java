@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The bytes under each digest, big endian throughout. */
+/** Serialises the input of each digest, big-endian throughout. */
 final class DigestBytes {
     private static final String TABLE_LABEL = "quorumlb/slots/2";
     private static final String DEFINITION_LABEL = "quorumlb/generation/1";
     private static final int UNOWNED_INDEX = 0xffff;
     private static final int MEMBER_BYTES = 32;
-    /** Sorts behind every IPv4 key and before every IPv6 key; no key starts with it. */
+    /** Sorts after every IPv4 key and before every IPv6 key; no key starts with it. */
     private static final String STRANGER_MARK = "?";
 
     private DigestBytes() {}
@@ -27,8 +27,8 @@ final class DigestBytes {
     /**
      * Version 2: pool, log2 M, the owners' keys, and for each slot the index of its owner's key.
      *
-     * <p>What only a read-back can hold has a form of its own: an id without a member counts as key {@code ?id}, a slot
-     * without owner in a table that is not empty as index 65535.
+     * <p>Two cases occur only in tables read back from a switch. An ID without a member counts as the key {@code ?id},
+     * and an unowned slot in a non-empty table has the index 65535.
      */
     static Digest ofKeys(PoolDefinition definition, int[] owners) {
         OwnerIndex index = new OwnerIndex(definition.members().size());

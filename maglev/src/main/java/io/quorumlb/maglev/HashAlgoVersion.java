@@ -1,10 +1,16 @@
 package io.quorumlb.maglev;
 
-/** A recipe from members to slots. A recipe never changes; another result is another version. */
+/**
+ * The algorithm that assigns slots to members. A released algorithm never changes; different output needs a new
+ * version.
+ */
 public enum HashAlgoVersion {
     /** FNV-1a offsets and odd skips, one slot per turn, quota by effective weight. */
     V1(1),
-    /** A base over the configured weights, second choices, exact shares: a failure moves no slot of another member. */
+    /**
+     * A base table over the configured weights, second choices and exact shares. One member's failure moves no other
+     * member's slot.
+     */
     V2(2);
 
     private final int number;

@@ -1,8 +1,8 @@
 package io.quorumlb.maglev;
 
-/** What of a packet decides its slot. */
+/** The packet fields that determine a slot. */
 public enum HashFields {
-    /** Addresses, protocol and ports: each connection for itself. */
+    /** Addresses, protocol and ports: each connection is hashed separately. */
     FIVE_TUPLE,
     /** The source address alone: all connections of a client go to one member. */
     SOURCE_ADDRESS,

@@ -2,7 +2,7 @@ package io.quorumlb.maglev;
 
 import java.util.List;
 
-/** The hash words of member keys in one pool: they depend on version, pool and key only. Immutable. */
+/** The hash words of a pool's member keys. They depend only on version, pool and key. Immutable. */
 final class HashedKeys {
     private static final String LABEL = "quorumlb/maglev/2";
     private static final int KEY_BYTES = 64;
@@ -23,12 +23,12 @@ final class HashedKeys {
         this.words = words;
     }
 
-    /** Returns the words of no keys. */
+    /** Returns an empty instance. */
     static HashedKeys none() {
         return new HashedKeys(HashAlgoVersion.V2, 1, new MemberKey[0], new int[0]);
     }
 
-    /** Returns the number of words of one key: version 1 has offset and skip, version 2 a0, m0, a1, m1, a2, m2. */
+    /** Returns the number of words per key: offset and skip in version 1; a0, m0, a1, m1, a2, m2 in version 2. */
     private static int wordsPerKey(HashAlgoVersion version) {
         return switch (version) {
             case V1 -> 2;
@@ -41,12 +41,12 @@ final class HashedKeys {
         return keys.length;
     }
 
-    /** Returns a word of the key with an index, in the order of the keys. */
+    /** Returns a word of the key at an index, in key order. */
     int word(int index, int word) {
         return words[index * wordsPerKey(version) + word];
     }
 
-    /** Returns the words of members of a definition, this if they are the same; only keys not known here are hashed. */
+    /** Returns the words for the given members, hashing only new keys. Returns this instance if nothing has changed. */
     HashedKeys of(PoolDefinition definition, List<TableMember> members) {
         boolean same = version == definition.version() && poolId == definition.poolId();
         return same && covers(members) ? this : hashed(definition, members, same);

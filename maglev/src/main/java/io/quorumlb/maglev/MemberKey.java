@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Where a member serves: its canonical text {@code address:port} or {@code [address]:port} is what the table hashes and
- * sorts by.
+ * A member's address and port. The table hashes and sorts its canonical text, {@code address:port} or {@code
+ * [address]:port}.
  *
- * <p>The order is that of the text's bytes, so {@code 10.20.0.10:8080} comes before {@code 10.20.0.9:8080}. Addresses
- * of IPv6 are written as in RFC 5952, so that one member has one key. The text is made once.
+ * <p>Keys sort by the bytes of that text, so {@code 10.20.0.10:8080} comes before {@code 10.20.0.9:8080}. IPv6
+ * addresses are written as in RFC 5952, so that a member has only one key. The text is computed once.
  */
 public final class MemberKey implements Comparable<MemberKey> {
     private static final int PORT_MAX = 65_535;
@@ -41,9 +41,9 @@ public final class MemberKey implements Comparable<MemberKey> {
     }
 
     /**
-     * Reads {@code address:port} or {@code [address]:port}.
+     * Parses {@code address:port} or {@code [address]:port}.
      *
-     * @throws IllegalArgumentException naming the part that is wrong
+     * @throws IllegalArgumentException naming the invalid part
      */
     public static MemberKey parse(String text) {
         int colon = text.lastIndexOf(':');
@@ -59,7 +59,7 @@ public final class MemberKey implements Comparable<MemberKey> {
         String address = text.substring(0, colon);
         if (address.indexOf(':') >= 0 && !address.startsWith("[")) {
             throw new IllegalArgumentException(
-                    "'%s' is not address:port: an IPv6 address stands in brackets, as in [2001:db8::1]:8080"
+                    "'%s' is not address:port: put an IPv6 address in brackets, as in [2001:db8::1]:8080"
                             .formatted(text));
         }
         return new MemberKey(address(address), Integer.parseInt(digits));
@@ -85,7 +85,7 @@ public final class MemberKey implements Comparable<MemberKey> {
         return port;
     }
 
-    /** Returns the canonical text as ASCII bytes; a fresh array. */
+    /** Returns a copy of the canonical text as ASCII bytes. */
     byte[] bytes() {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
@@ -93,7 +93,7 @@ public final class MemberKey implements Comparable<MemberKey> {
     /** Orders by the bytes of the canonical text. */
     @Override
     public int compareTo(MemberKey other) {
-        // The text is ASCII, so the order of its characters is that of its bytes.
+        // The text is ASCII, so character order equals byte order.
         return text.compareTo(other.text);
     }
 

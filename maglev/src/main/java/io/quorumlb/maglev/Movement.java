@@ -7,13 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What changes between two tables of one pool.
+ * The slot movement between two tables of one pool.
  *
  * @param moved slots whose owner differs, 0..M
- * @param collateral moved slots that nothing asked to move: the old owner's effective weight did not fall and the new
- *     owner's did not rise
- * @param usual how much collateral is usual for such a change in tables of this size
- * @param transfers moved slots by old and new owner, in this order
+ * @param collateral slots that moved although the old owner's effective weight did not fall and the new owner's did not
+ *     rise
+ * @param usual the typical collateral for such a change in tables of this size
+ * @param transfers moved slots, ordered by old and then new owner
  */
 public record Movement(int moved, int collateral, UsualBand usual, List<Transfer> transfers) {
     /** Copies the list. */
@@ -22,25 +22,26 @@ public record Movement(int moved, int collateral, UsualBand usual, List<Transfer
     }
 
     /**
-     * Slots that pass from one member to another.
+     * Slots that move from one member to another.
      *
-     * @param from id of the old owner, or {@link SlotTable#NOBODY}
-     * @param to id of the new owner, or {@link SlotTable#NOBODY}
-     * @param slots how many, at least 1
-     * @param asked true if a change of an effective weight asked for it: the old owner's fell, or the new owner's rose; from and to
-     *     nobody counts as asked for
+     * @param from ID of the old owner, or {@link SlotTable#NOBODY}
+     * @param to ID of the new owner, or {@link SlotTable#NOBODY}
+     * @param slots number of slots, at least 1
+     * @param asked true if a weight change required the move: the old owner's effective weight fell or the new owner's
+     *     rose, or the slot was or becomes unowned
      */
     public record Transfer(int from, int to, int slots, boolean asked) {}
 
     /**
-     * What a change does to one member.
+     * The effect of a change on one member.
      *
-     * @param gained slots that it gets
-     * @param lost slots that it had
-     * @param collateral those of the lost ones that nothing asked to move; over all members the collateral of the change
+     * @param gained slots that it gains
+     * @param lost slots that it loses
+     * @param collateral the lost slots that no weight change required; summed over all members, the collateral of the
+     *     change
      */
     public record Share(int gained, int lost, int collateral) {
-        /** Of a member that the change leaves alone. */
+        /** The share of an unaffected member. */
         public static final Share NONE = new Share(0, 0, 0);
     }
 
@@ -94,7 +95,7 @@ public record Movement(int moved, int collateral, UsualBand usual, List<Transfer
         return Collections.unmodifiableList(transfers);
     }
 
-    /** Returns what the change does to a member. */
+    /** Returns the effect of the change on a member. */
     public Share of(int memberId) {
         int gained = 0;
         int lost = 0;

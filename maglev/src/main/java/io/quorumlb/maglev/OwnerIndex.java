@@ -2,7 +2,7 @@ package io.quorumlb.maglev;
 
 import java.util.Arrays;
 
-/** Numbers the ids of owners in the order in which they are met, from 0 on: a hash table without objects. */
+/** Numbers owner IDs from 0 in order of first appearance. An open-addressing hash table of primitives. */
 final class OwnerIndex {
     private static final int SPREAD = 0x9e37_79b9;
     private static final int SIZE_MIN = 16;
@@ -11,29 +11,29 @@ final class OwnerIndex {
     private int[] places;
     private int size;
 
-    /** Creates an index that expects so many ids; more make it grow. */
+    /** Creates an index sized for this many IDs; it grows as needed. */
     OwnerIndex(int expected) {
         int room = Integer.highestOneBit(Math.max(SIZE_MIN, expected)) * 2;
         this.ids = new int[room];
         this.places = new int[2 * room];
     }
 
-    /** Returns how many ids have a number. */
+    /** Returns the number of IDs. */
     int size() {
         return size;
     }
 
-    /** Returns the id with a number. */
+    /** Returns the ID with a number. */
     int id(int number) {
         return ids[number];
     }
 
-    /** Returns the number of an id, -1 if it has none. */
+    /** Returns the number of an ID, -1 if it has none. */
     int find(int id) {
         return places[place(id)] - 1;
     }
 
-    /** Returns the number of an id, a new one if it has none. */
+    /** Returns the number of an ID, assigning the next one if necessary. */
     int number(int id) {
         int place = place(id);
         if (places[place] == 0) {

@@ -9,12 +9,12 @@ import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 
 /**
- * Everything a slot table is a function of.
+ * The complete input of a slot table.
  *
- * @param version recipe
+ * @param version algorithm version
  * @param poolId salt of the hash, so that pools spread independently, 1..65535
  * @param slots number of slots M, a power of two, 256..65536
- * @param members configured members by key, at most 65536; keys and ids are distinct
+ * @param members configured members by key, at most 65536; keys and IDs are distinct
  */
 public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, List<TableMember> members) {
     private static final Comparator<TableMember> BY_KEY = Comparator.comparing(TableMember::key);
@@ -36,7 +36,7 @@ public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, Lis
         requireDistinctIds(members);
     }
 
-    /** Returns the definition of members in any order; see the constructor. */
+    /** Creates a definition from members in any order; see the constructor. */
     public static PoolDefinition of(HashAlgoVersion version, int poolId, int slots, Collection<TableMember> members) {
         return new PoolDefinition(version, poolId, slots, List.copyOf(members));
     }
@@ -66,10 +66,10 @@ public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, Lis
     }
 
     /**
-     * Returns why nobody may ask for this; empty if it is allowed.
+     * Returns the reason why this definition must not be committed; empty if it is allowed.
      *
-     * <p>To be asked before a definition is written. A table can be built from a definition that is refused here: what
-     * was once committed must never fail to build.
+     * <p>Call this before writing a definition. A table can still be built from a rejected definition, because a
+     * committed definition must never fail to build.
      */
     public Optional<TableRefusal> refusal() {
         return switch (version) {
@@ -78,7 +78,7 @@ public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, Lis
         };
     }
 
-    /** Version 1 gives every effective member a slot, which the documents define only while that leaves enough. */
+    /** Version 1 gives every effective member a slot, which is specified only while the quotas fit the table. */
     private Optional<TableRefusal> crowded() {
         long weights = members.stream().mapToLong(TableMember::effectiveWeight).sum();
         long quotas = quotas(slots, weights);
@@ -103,7 +103,7 @@ public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, Lis
                 .sum();
     }
 
-    /** Version 2 has no minimum: whoever is configured must be worth a slot. */
+    /** Version 2 has no minimum quota, so each configured weight must be worth at least one slot. */
     private Optional<TableRefusal> starved() {
         long weights = members.stream().mapToLong(TableMember::weight).sum();
         return members.stream()
@@ -127,7 +127,10 @@ public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, Lis
         return OptionalInt.empty();
     }
 
-    /** Returns the generation digest: it covers this whole definition, where the table's covers only who owns what. */
+    /**
+     * Returns the generation digest. It covers the whole definition, whereas the table digest covers only slot
+     * ownership.
+     */
     public Digest digest() {
         return DigestBytes.ofDefinition(this);
     }

@@ -3,11 +3,11 @@ package io.quorumlb.maglev;
 import java.util.Arrays;
 
 /**
- * Hands out turns one at a time to whoever is furthest below its exact share, without doing it one at a time.
+ * Computes in bulk the result of giving turns, one at a time, to the member that is furthest below its exact share.
  *
- * <p>With V the sum of the weights, the deficit of member i is M v - h V and falls by V with each turn: all its turns
- * form a falling series, and the turns given are the c greatest of all series together. So whole multiples of V are
- * cut first, and of what remains each member has one: the greatest win.
+ * <p>With V the sum of the weights, the deficit of member i is M v - h V and falls by V with each turn. A member's
+ * turns therefore form a descending series, and the c turns given are the c greatest values of all series together. So
+ * whole multiples of V are handed out first. Each member then has one remainder, and the greatest remainders win.
  */
 final class Quotas {
     private static final int TIE_BITS = 17;
@@ -16,13 +16,13 @@ final class Quotas {
     private Quotas() {}
 
     /**
-     * Adds turns to what members hold.
+     * Adds turns to the members' counts.
      *
-     * @param held what each holds, changed
-     * @param weights of each; nobody with 0 gets a turn
-     * @param turns how many
-     * @param first wins ties, then the ranks behind it, cyclic
-     * @param slots number of slots M; held and turns add up to it
+     * @param held count of each member, updated in place
+     * @param weights weight of each member; weight 0 gets no turn
+     * @param turns number of turns to give
+     * @param first the rank that wins ties, followed cyclically by the higher ranks
+     * @param slots number of slots M; the counts and the turns add up to it
      */
     static void fill(int[] held, int[] weights, int turns, int first, int slots) {
         int n = held.length;
@@ -62,7 +62,7 @@ final class Quotas {
         return (long) slots * weight - held * sum;
     }
 
-    /** Returns how many whole multiples of the sum are in the deficit, -1 if it is negative or nobody's. */
+    /** Returns deficit / sum, or -1 if the deficit is negative or the weight is 0. */
     private static long whole(int held, int weight, int slots, long sum) {
         long deficit = deficit(held, weight, slots, sum);
         if (weight == 0 || deficit < 0) {
@@ -71,7 +71,7 @@ final class Quotas {
         return deficit < sum ? 0 : deficit / sum;
     }
 
-    /** Returns the least number of whole multiples to leave, so that no more than the turns are given by those above. */
+    /** Returns the lowest level such that the whole multiples above it do not exceed the turns. */
     private static long level(int[] held, int[] weights, int slots, long sum, int turns, long most) {
         long low = 0;
         long high = most;

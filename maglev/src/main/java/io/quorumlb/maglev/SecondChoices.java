@@ -3,17 +3,18 @@ package io.quorumlb.maglev;
 import java.util.Arrays;
 
 /**
- * The second choice of each base slot of members that are out: who would have it if that member alone had never been.
+ * Computes the second choice for each base slot of the members that are out: the member that would own the slot if only
+ * its owner did not exist.
  *
- * <p>How many slots each other member takes are the turns of {@link Quotas#fill} over the base without that member.
- * The deficits of the others depend on the weight of the member that is out, not on who it is. So they are sorted
- * once for each weight, and a member that is out costs only as much as it gives away. Keeps its memory from table to table.
+ * <p>The other members' slot counts are the turns of {@link Quotas#fill} over the base without that member. Their
+ * deficits depend on its weight, not on its identity. They are therefore sorted once per weight, and each member that
+ * is out costs only as much as it releases. Reuses its buffers across tables.
  */
 final class SecondChoices {
     private static final int TIE_BITS = 17;
     private static final int WEIGHT_BITS = 10;
     private static final long TIE_MASK = (1L << TIE_BITS) - 1;
-    /** With fewer deals it does not pay to run them in step. */
+    /** Below this many assignments, batching does not pay off. */
     private static final int IN_STEP_MIN = 12;
 
     private final int slots;
@@ -36,10 +37,10 @@ final class SecondChoices {
     private int size;
 
     /**
-     * Creates room for members.
+     * Allocates the buffers.
      *
      * @param slots number of slots M
-     * @param members how many, at least two
+     * @param members number of members, at least two
      */
     SecondChoices(int slots, int members) {
         this.slots = slots;
@@ -54,8 +55,8 @@ final class SecondChoices {
     /**
      * Starts with a base.
      *
-     * @param configured weights, by rank, none 0; not changed until the next start
-     * @param counts slots of each in the base, all together M; not changed until the next start
+     * @param configured weights, by rank, none 0; must not change until the next start
+     * @param counts slots of each member in the base, M in total; must not change until the next start
      * @return this
      */
     SecondChoices start(int[] configured, int[] counts) {
@@ -67,12 +68,12 @@ final class SecondChoices {
     }
 
     /**
-     * Deals the base slots of members that are out.
+     * Assigns second choices to the base slots of the members that are out.
      *
-     * @param out which members
+     * @param out the members that are out, by rank
      * @param own their base slots
-     * @param list room for the base slots of one of them
-     * @param owners gets the complement of the second choice for each slot
+     * @param list buffer for the base slots of one member
+     * @param owners receives the complement of each slot's second choice
      */
     void deal(boolean[] out, BaseSlots own, SlotDeal dealer, int[] list, int[] owners) {
         int[] ranks = new int[out.length];
@@ -95,7 +96,7 @@ final class SecondChoices {
         }
     }
 
-    /** The most base slots first; equal weights together, so that the deficits are sorted once for each. */
+    /** Sorts by descending base slots and groups equal weights, so that the deficits are sorted once per weight. */
     private void sortByBase(int[] ranks, int count) {
         long[] keys = new long[count];
         for (int i = 0; i < count; i++) {
@@ -129,7 +130,7 @@ final class SecondChoices {
         inStep.run(deals, counts, owners);
     }
 
-    /** Finds who takes how many slots of the member; returns how many takers there are. */
+    /** Computes how many of the member's slots each other member takes, and returns the number of takers. */
     private int find(int out) {
         if (weights[out] != weight) {
             sort(weights[out]);
@@ -172,7 +173,7 @@ final class SecondChoices {
         Arrays.sort(order, 0, candidates);
     }
 
-    /** The greatest deficits win; equal ones in the order of rank from behind the member that is out, cyclic. */
+    /** The greatest deficits win. Ties go cyclically by rank, starting after the member that is out. */
     private void bySorted(int out, int turns) {
         for (int i = 0; i < severalsSize; i++) {
             give(severals[i], severals[i] == out ? 0 : wholes[severals[i]]);
@@ -215,7 +216,7 @@ final class SecondChoices {
         return at < 0 ? -1 - at : at;
     }
 
-    /** So many are above their share that not all whole multiples can be given: rare, so nothing is prepared for it. */
+    /** The slow path for the rare case that the whole multiples exceed the released slots. */
     private void byFill(int out) {
         int[] held = base.clone();
         int[] others = weights.clone();

@@ -1,17 +1,17 @@
 package io.quorumlb.maglev;
 
 /**
- * Deals the base slots of many members that are out to their second choices, all deals in step: in each turn every deal
- * asks its taker for the first of the slots that are left. The deals do not touch each other, so the same step of all
- * of them is a vector instruction; one deal alone is too short for that.
+ * Assigns the base slots of many members to their second choices in lockstep, one vector lane per member that is out.
+ * In each turn, every lane's taker takes the remaining slot that comes first in its permutation. The lanes are
+ * independent, so each step vectorises across them; a single assignment is too short for that.
  *
- * <p>As in {@link WalksTogether} everything that is computed is in planes of one array and each loop is one short step.
+ * <p>As in {@link WalksTogether}, all values are in planes of one array and each loop is one short step.
  */
 final class SecondDeals {
-    /** Deals in a block, and the distance of the planes. */
+    /** Lanes per block, and the stride between planes. */
     static final int BLOCK = 512;
 
-    /** Slots in a deal, at most: the work grows with their square. */
+    /** Maximum slots per lane: the work grows with their square. */
     static final int SLOTS_MAX = 512;
 
     private static final int BEST_PLANE = Walks.WORDS * BLOCK;
@@ -27,14 +27,14 @@ final class SecondDeals {
     private int[] slots = new int[0];
     private char[] takers = new char[0];
 
-    /** Creates deals among members. */
+    /** Creates a batch for the given permutations. */
     SecondDeals(Walks walks) {
         this.steps = walks.undoing();
         this.mask = walks.slots() - 1;
         this.shift = walks.shift();
     }
 
-    /** Makes room for a number of deals of at most so many slots each. */
+    /** Grows the buffers for a number of lanes with at most this many slots each. */
     void room(int deals, int slotsMax) {
         if (slots.length < slotsMax * deals) {
             slots = new int[slotsMax * deals];
@@ -42,22 +42,22 @@ final class SecondDeals {
         }
     }
 
-    /** Sets a slot of a deal. */
+    /** Sets a slot of a lane. */
     void slot(int deal, int index, int deals, int slot) {
         slots[index * deals + deal] = slot;
     }
 
-    /** Sets the rank of the member that has a turn in a deal. */
+    /** Sets the rank of the member that has a turn in a lane. */
     void taker(int deal, int turn, int deals, int rank) {
         takers[turn * deals + deal] = (char) rank;
     }
 
     /**
-     * Runs the deals.
+     * Runs all lanes.
      *
-     * @param deals how many, 1..512
-     * @param counts slots of each, 1..512, falling
-     * @param owners gets the complement of the taker's rank for each slot
+     * @param deals number of lanes, 1..512
+     * @param counts slots of each lane, 1..512, descending
+     * @param owners receives the complement of the taker's rank for each slot
      */
     void run(int deals, int[] counts, int[] owners) {
         int going = deals;
@@ -116,7 +116,7 @@ final class SecondDeals {
             int x = planes[i + STEP_PLANE];
             x ^= x >>> shift;
             x = (x * planes[i + 5 * BLOCK] + planes[i + 4 * BLOCK]) & mask;
-            // Position and index in one signed number, so that the least of the numbers is the least position.
+            // Packs position and index into one signed number, so that the minimum has the lowest position.
             planes[i + BEST_PLANE] = Math.min(planes[i + BEST_PLANE], (x << INDEX_BITS) ^ low);
         }
     }

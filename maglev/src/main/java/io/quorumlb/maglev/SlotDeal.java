@@ -3,14 +3,14 @@ package io.quorumlb.maglev;
 import java.util.Optional;
 
 /**
- * Deals slots: at each turn the taker walks its own order to the next slot that is still there and takes it.
+ * Assigns slots: in each turn, the taker advances through its permutation to the next free slot and takes it.
  *
- * <p>While many slots are there a walk finds one soon. When few are left a walk would be long, and it is faster to ask
- * at which position each of them stands in the taker's order: nothing that is left stands before where its walk is.
- * Keeps its working memory from deal to deal.
+ * <p>While many slots are free, a scan finds one quickly. When few are left, it is faster to compute each free slot's
+ * position in the taker's permutation and take the lowest. The result is the same, because no free slot precedes the
+ * point that the taker has reached. Reuses its buffers across assignments.
  */
 final class SlotDeal {
-    /** The tail starts at 2^((k + this) / 2) slots: there a walk and a look at all of them cost the same. */
+    /** The tail starts at 2^((k + this) / 2) free slots, where a scan costs as much as checking all of them. */
     private static final int TAIL_EXTRA_BITS = 2;
 
     private final Walks walks;
@@ -25,7 +25,7 @@ final class SlotDeal {
     private Optional<SecondDeals> inStep = Optional.empty();
     private Optional<SlotSet> listed = Optional.empty();
 
-    /** Creates a dealer for members, their ranks the indices of their walks. */
+    /** Creates an assigner. A member's rank is the index of its permutation. */
     SlotDeal(Walks walks) {
         this.walks = walks;
         this.order = new TurnOrder(walks.members());
@@ -40,26 +40,26 @@ final class SlotDeal {
         return walks.slots();
     }
 
-    /** Returns the walks of the members. */
+    /** Returns the members' permutations. */
     Walks walks() {
         return walks;
     }
 
-    /** Returns an empty set to be filled and dealt; the same each time. */
+    /** Returns a reusable empty set, to be filled and assigned. */
     SlotSet emptySet() {
         return emptySet;
     }
 
     /**
-     * Deals all slots of a set.
+     * Assigns all slots of a set.
      *
      * @param there the set, empty afterwards
-     * @param count how many they are, the sum of the needs
-     * @param ranks of the takers, ascending; their index stands for them in {@code needs}
-     * @param needs how many each takes
-     * @param takers how many they are
-     * @param owners gets the taker's rank for each slot, xor {@code flip}
-     * @param flip 0, or -1 for marks that are no owners
+     * @param count the size of the set, which is the sum of the needs
+     * @param ranks ranks of the takers, ascending and parallel to {@code needs}
+     * @param needs number of slots for each taker
+     * @param takers number of takers
+     * @param owners receives the taker's rank for each slot, xor {@code flip}
+     * @param flip 0, or -1 to mark second choices instead of owners
      */
     void deal(SlotSet there, int count, int[] ranks, int[] needs, int takers, int[] owners, int flip) {
         order.start(needs, takers, count);
@@ -89,7 +89,7 @@ final class SlotDeal {
         return walking;
     }
 
-    /** Deals all slots of a list, in any order; see {@link #deal}. */
+    /** Assigns all slots of an unordered list; see {@link #deal}. */
     void dealList(int[] slots, int count, int[] ranks, int[] needs, int takers, int[] owners, int flip) {
         if (count <= tailMax) {
             order.start(needs, takers, count);
@@ -105,28 +105,28 @@ final class SlotDeal {
         deal(set, count, ranks, needs, takers, owners, flip);
     }
 
-    /** Returns room for the base slots of these members; the same each time. */
+    /** Returns the reusable buffer for base slots. */
     BaseSlots baseSlots() {
         BaseSlots slots = baseSlots.orElseGet(() -> new BaseSlots(walks.members()));
         baseSlots = Optional.of(slots);
         return slots;
     }
 
-    /** Returns the second choices of these members, not yet started; the same each time. */
+    /** Returns the reusable second-choice calculator, not yet started. */
     SecondChoices secondChoices() {
         SecondChoices choices = secondChoices.orElseGet(() -> new SecondChoices(walks.slots(), walks.members()));
         secondChoices = Optional.of(choices);
         return choices;
     }
 
-    /** Returns the deals in step among these members; the same each time. */
+    /** Returns the reusable second-choice batch. */
     SecondDeals secondDeals() {
         SecondDeals deals = inStep.orElseGet(() -> new SecondDeals(walks));
         inStep = Optional.of(deals);
         return deals;
     }
 
-    /** Writes the rank of each turn's taker, in the order of the turns, to a list. */
+    /** Writes the rank of each turn's taker to a list, in turn order. */
     void turns(int[] ranks, int[] needs, int takers, int count, int[] list) {
         order.start(needs, takers, count);
         char[] window = order.window();

@@ -1,9 +1,11 @@
 package io.quorumlb.maglev;
 
-/** By which of the switch's hashes TCP connections get their slots; one choice for a whole cluster. */
+/** The switch hash that assigns slots to TCP connections. The choice applies to the whole cluster. */
 public enum SlotFunction {
-    /** The flow table's hash: works everywhere, costs the datapath an entry for each connection. */
+    /** The flow table hash. Works everywhere, but needs a datapath flow for each connection. */
     MULTIPATH,
-    /** The datapath's hash: the datapath needs at most one entry for each slot of a listener. */
+    /**
+     * The datapath hash. The number of datapath flows depends on the slots in use, not on the number of connections.
+     */
     DP_HASH
 }

@@ -3,8 +3,8 @@ package io.quorumlb.maglev;
 import java.util.Arrays;
 
 /**
- * A set of slots. A byte for each slot and not a bit: a walk asks for the next slots before the last one is known to be
- * taken, and that pays only while they are seldom in one word.
+ * A set of slots, stored as one byte per slot. A scan tests its next slots before the previous turn's removal is
+ * complete. That only pays off if they rarely share a memory word, as bits would.
  */
 final class SlotSet {
     private static final int BLOCK = WalksTogether.BLOCK;
@@ -25,12 +25,12 @@ final class SlotSet {
         members[slot] = 1;
     }
 
-    /** Returns a bit for each of four slots below M, 16 bits each: whether it is in the set. */
+    /** Tests four packed 16-bit slots below M and returns one membership bit for each. */
     int four(long slots) {
         return four(members, slots);
     }
 
-    /** Takes one of four slots out and returns it. */
+    /** Removes one of four packed slots and returns it. */
     int remove(long slots, int index) {
         byte[] in = members;
         int slot = (int) (slots >>> (index << 4)) & SLOT_MASK;
@@ -39,18 +39,19 @@ final class SlotSet {
     }
 
     /**
-     * Takes a slot for each turn, the first in the set of those that stand for its taker; stops when none is.
+     * Takes one slot per turn: the first of the taker's precomputed slots that is in the set. Stops at a turn that
+     * finds none.
      *
-     * <p>This loop is the one that cannot be hurried: each turn has to wait for the one before. So it has nothing in it
-     * that can wait, and few variables.
+     * <p>This loop is the bottleneck, because each turn depends on the previous one. It therefore contains nothing that
+     * can be deferred, and few variables.
      *
      * @param window taker of each turn
      * @param from first turn
-     * @param to behind the last turn
-     * @param ahead four slots of taker i at {@code i % BLOCK}, the next four a block behind, and so on
-     * @param limit behind the last of them
-     * @param taken gets at {@code turn % BLOCK} the slot and above it the number of slots before it
-     * @return the turn that found none, or {@code to}
+     * @param to end of the turns, exclusive
+     * @param ahead four slots of taker i at {@code i % BLOCK}, the next four one block later, and so on
+     * @param limit end of the precomputed slots, exclusive
+     * @param taken receives at {@code turn % BLOCK} the slot, with the number of skipped positions in the upper half
+     * @return the turn that found no slot, or {@code to}
      */
     int take(char[] window, int from, int to, long[] ahead, int limit, int[] taken) {
         byte[] in = members;
@@ -75,7 +76,7 @@ final class SlotSet {
     }
 
     private static int four(byte[] in, long slots) {
-        // The masks change nothing, but the compiler sees that the indices are in range.
+        // The masks change nothing, but let the JIT compiler drop the bounds checks.
         return in[(int) slots & (in.length - 1)]
                 | (in[(int) (slots >>> 16) & (in.length - 1)] << 1)
                 | (in[(int) (slots >>> 32) & (in.length - 1)] << 2)

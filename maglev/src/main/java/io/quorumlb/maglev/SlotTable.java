@@ -5,18 +5,18 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Which member owns each of M slots. Immutable; a lookup is an array read. */
+/** A Maglev lookup table: the owning member of each of M slots. Immutable; a lookup is an array read. */
 public final class SlotTable {
-    /** The owner of a slot that belongs to nobody. */
+    /** The owner value of an unowned slot. */
     public static final int NOBODY = 0;
 
-    /** Smallest and largest number of slots. */
+    /** Smallest number of slots. */
     public static final int SLOTS_MIN = 256;
 
-    /** See {@link #SLOTS_MIN}. */
+    /** Largest number of slots. */
     public static final int SLOTS_MAX = 65_536;
 
-    /** Largest pool id: what fits the hash basis of the switch and the flow cookie. */
+    /** Largest pool ID that fits the switch's hash basis and the flow cookie. */
     public static final int POOL_ID_MAX = 65_535;
 
     private final PoolDefinition definition;
@@ -27,16 +27,16 @@ public final class SlotTable {
         this.owners = owners;
     }
 
-    /** Builds the table that the definition describes; {@link TableBuilder} is faster for several of one pool. */
+    /** Builds the table for a definition. {@link TableBuilder} is faster for successive tables of one pool. */
     public static SlotTable build(PoolDefinition definition) {
         return new TableBuilder().build(definition);
     }
 
     /**
-     * Returns the table that a switch holds.
+     * Creates the table that a switch holds.
      *
-     * @param definition what it should be built from: gives M, and the keys for the digest
-     * @param ownersBySlot member id by slot 0..M-1; a missing slot belongs to nobody
+     * @param definition the expected definition; supplies M and the keys for the digest
+     * @param ownersBySlot member ID by slot 0..M-1; a missing slot is unowned
      * @throws IllegalArgumentException if a slot is outside the table
      */
     public static SlotTable readBack(PoolDefinition definition, SortedMap<Integer, Integer> ownersBySlot) {
@@ -67,7 +67,7 @@ public final class SlotTable {
         return slots >= SLOTS_MIN && slots <= SLOTS_MAX && Integer.bitCount(slots) == 1;
     }
 
-    /** Returns what it was built from, or should have been. */
+    /** Returns the definition. For a table read back from a switch, this is the expected definition. */
     public PoolDefinition definition() {
         return definition;
     }
@@ -83,8 +83,8 @@ public final class SlotTable {
     }
 
     /**
-     * Returns the table with more slots that gives every packet the same owner. A packet's slot is its hash modulo the number of slots,
-     * so each slot of the larger table lies in one of this.
+     * Returns a larger table that gives every packet the same owner. A packet's slot is its hash modulo the slot count,
+     * so each slot of the larger table maps to one slot of this table.
      *
      * @param larger number of slots, a power of two, not less than M
      */

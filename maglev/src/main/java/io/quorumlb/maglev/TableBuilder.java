@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds tables of one pool, one after the other, and keeps what the next one needs too: the hash words of the keys and
- * working memory. The tables do not depend on that. Not for use by several threads at once.
+ * Builds successive tables of one pool, reusing key hashes and buffers. The reuse does not affect the result. Not
+ * thread-safe.
  */
 public final class TableBuilder {
     private HashedKeys keys = HashedKeys.none();
     private Optional<SlotDeal> dealer = Optional.empty();
 
-    /** Creates a builder that has not built anything. */
+    /** Creates a builder with empty caches. */
     public TableBuilder() {
         // Only the field initializers run.
     }
 
-    /** Builds the table that the definition describes; the fastest if only effective weights differ from the last. */
+    /** Builds the table for a definition. Fastest if only effective weights differ from the previous call. */
     public SlotTable build(PoolDefinition definition) {
         HashedKeys hashed = keys.of(definition, definition.members());
         if (hashed != keys) {
@@ -36,7 +36,7 @@ public final class TableBuilder {
         if (members.stream().allMatch(member -> member.effectiveWeight() == 0)) {
             return new int[definition.slots()];
         }
-        // Members without configured weight are not part of anything.
+        // Members with configured weight 0 take no part in the algorithm.
         List<TableMember> configured =
                 members.stream().filter(member -> member.weight() > 0).toList();
         if (configured.size() < members.size()) {

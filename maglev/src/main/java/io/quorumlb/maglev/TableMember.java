@@ -1,15 +1,16 @@
 package io.quorumlb.maglev;
 
 /**
- * A configured member as the table sees it.
+ * A configured member, as input to a slot table.
  *
- * @param id 1..16777215, what slots hold
- * @param key where it serves
- * @param weight configured weight, 0..1000: its part of the base
- * @param effectiveWeight 0 (down, drained, disabled, retired) up to {@code weight}; only this takes slots
+ * @param id 1..16777215, the value stored in slots
+ * @param key address and port
+ * @param weight configured weight, 0..1000, which determines its share of the base table
+ * @param effectiveWeight 0 (down, drained, disabled, retired) up to {@code weight}, which determines its share of the
+ *     final table
  */
 public record TableMember(int id, MemberKey key, int weight, int effectiveWeight) {
-    /** Largest member id: what fits the flow cookie. */
+    /** Largest member ID that fits the flow cookie. */
     public static final int ID_MAX = 0xff_ffff;
 
     /** Largest weight. */
@@ -32,7 +33,7 @@ public record TableMember(int id, MemberKey key, int weight, int effectiveWeight
         }
     }
 
-    /** Returns a member that takes its whole configured weight. */
+    /** Returns a member whose effective weight equals its configured weight. */
     public static TableMember full(int id, MemberKey key, int weight) {
         return new TableMember(id, key, weight, weight);
     }

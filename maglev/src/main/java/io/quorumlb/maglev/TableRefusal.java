@@ -2,12 +2,12 @@ package io.quorumlb.maglev;
 
 import java.util.OptionalInt;
 
-/** Why a definition or one of its parts is refused: what is wrong, its value, its limit and what would do. */
+/** The reason why a definition or one of its parts is invalid: the field, its value, its limit and a remedy. */
 public sealed interface TableRefusal {
-    /** Returns one sentence for people. */
+    /** Returns a readable one-line message. */
     String message();
 
-    /** Returns the exception that carries this. */
+    /** Wraps this error in an exception. */
     default TableRefusedException exception() {
         return new TableRefusedException(this);
     }
@@ -20,7 +20,7 @@ public sealed interface TableRefusal {
     record SlotsNotAllowed(int slots) implements TableRefusal {
         @Override
         public String message() {
-            return "slots %d: a power of two in %d..%d expected"
+            return "slots %d: expected a power of two in %d..%d"
                     .formatted(slots, SlotTable.SLOTS_MIN, SlotTable.SLOTS_MAX);
         }
     }
@@ -38,10 +38,10 @@ public sealed interface TableRefusal {
     }
 
     /**
-     * The member id is outside 1..16777215.
+     * The member ID is outside 1..16777215.
      *
-     * @param member whose id
-     * @param id the id given
+     * @param member the member
+     * @param id the ID given
      */
     record MemberIdOutOfRange(MemberKey member, int id) implements TableRefusal {
         @Override
@@ -53,7 +53,7 @@ public sealed interface TableRefusal {
     /**
      * The configured weight is outside 0..1000.
      *
-     * @param member whose weight
+     * @param member the member
      * @param weight the weight given
      */
     record WeightOutOfRange(MemberKey member, int weight) implements TableRefusal {
@@ -66,7 +66,7 @@ public sealed interface TableRefusal {
     /**
      * The effective weight is negative or above the configured weight.
      *
-     * @param member whose weight
+     * @param member the member
      * @param effectiveWeight the effective weight given
      * @param weight its configured weight, the limit
      */
@@ -79,7 +79,7 @@ public sealed interface TableRefusal {
     }
 
     /**
-     * Two members have one key.
+     * Two members have the same key.
      *
      * @param member the key
      */
@@ -91,9 +91,9 @@ public sealed interface TableRefusal {
     }
 
     /**
-     * Two members have one id.
+     * Two members have the same ID.
      *
-     * @param id the id
+     * @param id the ID
      */
     record DuplicateId(int id) implements TableRefusal {
         @Override
@@ -105,55 +105,55 @@ public sealed interface TableRefusal {
     /**
      * There are more members than the largest table has slots.
      *
-     * @param members how many they are
+     * @param members the number of members
      */
     record TooManyMembers(int members) implements TableRefusal {
         @Override
         public String message() {
-            return "%d members: at most %d expected, a slot for each in the largest table"
+            return "%d members: the limit is %d, one slot each in the largest table"
                     .formatted(members, SlotTable.SLOTS_MAX);
         }
     }
 
     /**
-     * Version 2: a configured weight stands for less than one slot.
+     * Version 2: a configured weight is worth less than one slot.
      *
      * @param member the lightest such member
      * @param weight its configured weight
      * @param weights sum of all configured weights
      * @param slots number of slots M
-     * @param leastSlots the least M with a slot for everybody; empty if 65536 is not enough
+     * @param leastSlots the smallest M that gives every member a slot; empty if 65536 is not enough
      */
     record ShareUnderOneSlot(MemberKey member, int weight, long weights, int slots, OptionalInt leastSlots)
             implements TableRefusal {
         @Override
         public String message() {
-            return "member %s with weight %d of %d has less than one of %d slots: %s"
+            return "member %s with weight %d of %d would get less than one of %d slots: %s"
                     .formatted(member, weight, weights, slots, advice(leastSlots));
         }
     }
 
     /**
-     * Version 1: one slot for each member and the proportional shares add up to more than the table has.
+     * Version 1: the proportional quotas, at least one slot each, add up to more than the table has.
      *
      * @param member the lightest member, which gets more than its share
      * @param weight its weight
-     * @param quotas what the quotas add up to
+     * @param quotas the sum of the quotas
      * @param slots number of slots M, the limit
-     * @param leastSlots the least M in which they fit; empty if 65536 is not enough
+     * @param leastSlots the smallest M in which the quotas fit; empty if 65536 is not enough
      */
     record QuotasOverSlots(MemberKey member, int weight, long quotas, int slots, OptionalInt leastSlots)
             implements TableRefusal {
         @Override
         public String message() {
-            return "quotas of at least one slot, as for member %s with weight %d, add up to %d of %d slots: %s"
+            return "member %s with weight %d needs at least one slot, so the quotas add up to %d of %d slots: %s"
                     .formatted(member, weight, quotas, slots, advice(leastSlots));
         }
     }
 
     private static String advice(OptionalInt leastSlots) {
         return leastSlots.isPresent()
-                ? "at least %d slots would do".formatted(leastSlots.getAsInt())
-                : "not even %d slots would do, so raise its weight or take members away".formatted(SlotTable.SLOTS_MAX);
+                ? "use at least %d slots".formatted(leastSlots.getAsInt())
+                : "even %d slots are not enough, so raise its weight or remove members".formatted(SlotTable.SLOTS_MAX);
     }
 }

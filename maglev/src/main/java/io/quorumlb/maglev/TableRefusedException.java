@@ -1,6 +1,6 @@
 package io.quorumlb.maglev;
 
-/** Thrown for a table that cannot be; says why in a form that programs can read. */
+/** Thrown for an invalid table definition. Carries the reason in a structured form. */
 public final class TableRefusedException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
@@ -12,7 +12,7 @@ public final class TableRefusedException extends IllegalArgumentException {
         this.refusal = refusal;
     }
 
-    /** Returns why. */
+    /** Returns the reason. */
     public TableRefusal refusal() {
         return refusal;
     }

@@ -3,13 +3,14 @@ package io.quorumlb.maglev;
 import java.util.Arrays;
 
 /**
- * Who takes a slot when: takers with {@code need} turns each, turn k at time ceil(k T / need), T the greatest need, by
- * time and then by rank. Handed out in windows of whole times, so that it needs little memory. Reusable.
+ * The order in which takers pick slots. A taker with {@code need} turns has turn k at time ceil(k T / need), where T is
+ * the greatest need. Turns are ordered by time, then by rank. They are produced in windows of whole time steps, to save
+ * memory. Reusable.
  */
 final class TurnOrder {
-    /** Turns in a window, about. */
+    /** Approximate number of turns in a window. */
     private static final int WINDOW = 1024;
-    /** Looking at every taker at every time is fastest while it costs at most this many looks per turn. */
+    /** Checking every taker at every time step is fastest while it costs at most this many checks per turn. */
     private static final int LOOKS_PER_TURN = 4;
 
     private final char[] window;
@@ -24,7 +25,7 @@ final class TurnOrder {
     private int time;
     private boolean dense;
 
-    /** Creates an order for at most so many takers, 65536 at most. */
+    /** Creates an order for up to this many takers, at most 65536. */
     TurnOrder(int takersMax) {
         this.window = new char[WINDOW + takersMax];
         this.clock = new int[takersMax];
@@ -32,9 +33,9 @@ final class TurnOrder {
     }
 
     /**
-     * Starts anew.
+     * Starts a new order.
      *
-     * @param needs turns of each taker, by rank, none negative; not changed until the next start
+     * @param needs turns of each taker, by rank, none negative; must not change until the next start
      * @param count number of takers
      * @param turns sum of the needs
      */
@@ -57,22 +58,22 @@ final class TurnOrder {
         }
     }
 
-    /** Returns the takers of the window whose turns are given by {@link #fill}. */
+    /** Returns the buffer that {@link #fill} writes the takers to. */
     char[] window() {
         return window;
     }
 
-    /** Returns true if the turns of each window are those of one time, so that each taker has at most one. */
+    /** Returns true if each window covers one time step, so that each taker has at most one turn in it. */
     boolean oneTurnEach() {
         return dense;
     }
 
-    /** Fills the window with the next turns; returns how many, 0 after the last. */
+    /** Fills the window with the next turns and returns their number, 0 at the end. */
     int fill() {
         return dense ? fillByTime() : fillByTaker();
     }
 
-    /** At each time, each taker whose share of turns passes a whole number. */
+    /** At each time step, a taker has a turn if its accumulated share passes a whole number. */
     private int fillByTime() {
         char[] turns = window;
         int[] share = clock;
@@ -82,7 +83,7 @@ final class TurnOrder {
             for (int i = 0; i < takers; i++) {
                 int passed = share[i] + need[i] - last;
                 turns[size] = (char) i;
-                // Without branches: the sign tells whether there is a turn.
+                // Branch-free: the sign shows whether there is a turn.
                 size += 1 + (passed >> 31);
                 share[i] = passed + (last & (passed >> 31));
             }
@@ -90,7 +91,7 @@ final class TurnOrder {
         return size;
     }
 
-    /** Sorts the turns of some times by time, each taker's in its place. */
+    /** Counting-sorts the turns of several time steps by time. */
     private int fillByTaker() {
         int times = (int) Math.max(1, (long) WINDOW * last / total);
         if (starts.length <= times) {
@@ -113,7 +114,7 @@ final class TurnOrder {
         return 0;
     }
 
-    /** Leaves in starts where the turns of each time begin; returns how many there are. */
+    /** Stores the offset of each time step's turns in {@code starts} and returns the number of turns. */
     private int countTurns(int from) {
         Arrays.fill(starts, 0);
         for (int i = 0; i < takers; i++) {
@@ -134,7 +135,7 @@ final class TurnOrder {
         return size;
     }
 
-    /** The next turn is the least time with time x need >= k x T; the clock holds by how much it is over. */
+    /** The next turn is at the earliest time with time x need >= k x T; the clock holds the excess. */
     private void step(int taker) {
         if (next[taker] == Integer.MAX_VALUE) {
             return;

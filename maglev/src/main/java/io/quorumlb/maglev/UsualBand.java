@@ -6,16 +6,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How many slots move between members that did not change, when one of equal members goes out or comes back: nine
- * changes in ten lie in the band. Measured over random addresses, not derived.
+ * The typical number of slots that move between unchanged members when one of several equal members goes out or
+ * returns. Nine changes in ten fall within the range. The values were measured over random addresses, not derived.
  *
- * @param low slots, the 5th of 100 changes
- * @param high slots, the 95th of 100 changes
+ * @param low 5th percentile, in slots
+ * @param high 95th percentile, in slots
  */
 public record UsualBand(int low, int high) {
     private static final UsualBand NONE = new UsualBand(0, 0);
 
-    /** Members that take traffic before the change, a column each; the rows below are M = 256, 512, ... 65536. */
+    /** Active members before the change, one per column. The rows below are M = 256, 512, ... 65536. */
     private static final int[] MEMBERS = {2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 96, 128, 192, 256, 512, 1024, 4096};
 
     private static final int[][] VERSION_1_LOW = rows("""
@@ -42,7 +42,7 @@ public record UsualBand(int low, int high) {
         0 56 90 142 215 235 357 284 289 329 348 380 422 506 511 633 399 141
         """);
 
-    /** Version 2 with one other member out already; with nobody else out there is no collateral at all. */
+    /** Version 2 with one other member already out. With no other member out there is no collateral. */
     private static final int[][] VERSION_2_SECOND_HIGH = rows("""
         0 0 0 0 1 1 2 4 4 3 3 2 2
         0 0 0 0 0 2 3 5 5 5 4 3 3 2 2
@@ -64,7 +64,7 @@ public record UsualBand(int low, int high) {
                 .toArray(int[][]::new);
     }
 
-    /** Returns what is usual between the tables of two definitions of one size. */
+    /** Returns the typical range between the tables of two definitions with the same slot count. */
     static UsualBand between(PoolDefinition before, PoolDefinition after) {
         int changes = changes(before, after);
         if (changes == 0 && before.version() == after.version()) {
@@ -81,7 +81,7 @@ public record UsualBand(int low, int high) {
         return switch (out) {
             case 0 -> NONE;
             case 1 -> new UsualBand(0, at(VERSION_2_SECOND_HIGH, taking, after.slots()));
-            // Not measured for every number; without a base it would be this, and it is less.
+            // Not measured for every count. The value for a table without a base is an upper bound.
             default -> new UsualBand(0, plain(taking, after.slots()).high);
         };
     }
@@ -90,7 +90,7 @@ public record UsualBand(int low, int high) {
         return new UsualBand(at(VERSION_1_LOW, taking, slots), at(VERSION_1_HIGH, taking, slots));
     }
 
-    /** Returns the value between the nearest columns. */
+    /** Interpolates between the nearest columns. */
     private static int at(int[][] rows, int taking, int slots) {
         int[] row = rows[Integer.numberOfTrailingZeros(slots / SlotTable.SLOTS_MIN)];
         int right = 0;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Version 1: each member walks the slots by its own offset and skip and takes one free slot per turn until its quota
- * is used up.
+ * Version 1: each member steps through the slots by its offset and skip, and takes one free slot per turn until its
+ * quota is used up.
  */
 final class Version1 {
     private Version1() {}
@@ -13,7 +13,7 @@ final class Version1 {
     /**
      * Returns the owner of each slot.
      *
-     * @param keys of all members of the definition
+     * @param keys hash words of all members of the definition
      */
     static int[] owners(PoolDefinition definition, HashedKeys keys) {
         List<TableMember> members = definition.members();
@@ -27,7 +27,10 @@ final class Version1 {
         return owners;
     }
 
-    /** Proportional quota rounded down, at least 1; what is left goes one each from the first member on, cyclic. */
+    /**
+     * Computes proportional quotas, rounded down and at least 1. The remainder is added round-robin from the first
+     * member on.
+     */
     private static int[] quotas(int slots, List<TableMember> members, int[] active) {
         long weights = 0;
         for (int member : active) {

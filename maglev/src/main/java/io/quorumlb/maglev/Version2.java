@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Version 2: a base over the configured weights, in which members that are out or ramping release slots; released slots
- * go to their second choice and what is left is dealt anew. Owners are ranks, ids at the very end.
+ * Version 2: builds a base table over the configured weights. Members that are out or ramping release slots. Released
+ * slots go to their second choice, and the rest are reassigned. Owners are ranks until the last step converts them to
+ * IDs.
  */
 final class Version2 {
     private final int slots;
@@ -17,10 +18,10 @@ final class Version2 {
     private final int[] owners;
 
     /**
-     * Prepares for a table.
+     * Prepares to build a table.
      *
-     * @param members with configured weight, by key
-     * @param dealer for these members
+     * @param members the members with a configured weight, by key
+     * @param dealer the assigner for these members
      */
     Version2(List<TableMember> members, SlotDeal dealer) {
         int n = members.size();
@@ -37,7 +38,7 @@ final class Version2 {
         this.owners = new int[slots];
     }
 
-    /** Returns the owner of each slot; somebody must have effective weight. */
+    /** Returns the owner of each slot. At least one member must have an effective weight. */
     int[] build() {
         int[] base = new int[weights.length];
         Quotas.fill(base, weights, slots, 0, slots);
@@ -66,7 +67,7 @@ final class Version2 {
         deal(released, free, held, needs);
     }
 
-    /** Deals the slots of a set to members until each holds what it needs. */
+    /** Assigns the slots of a set until each member holds its target count. */
     private void deal(SlotSet set, int count, int[] held, int[] needs) {
         int[] takers = new int[needs.length];
         int[] turns = new int[needs.length];
@@ -79,7 +80,7 @@ final class Version2 {
         dealer.deal(set, count, takers, turns, size, owners, 0);
     }
 
-    /** Marks the released slots, with the complement of their second choice as owner. */
+    /** Marks each released slot by storing the complement of its second choice as the owner. */
     private BaseSlots releaseSlots(int[] base, int[] held) {
         boolean[] out = new boolean[weights.length];
         int most = 0;
@@ -101,16 +102,16 @@ final class Version2 {
         return own;
     }
 
-    /** Exact share rounded up. */
+    /** Returns a member's exact share, rounded up. */
     private int target(int member) {
         return (int) (((long) slots * effective[member] + effectiveSum - 1) / effectiveSum);
     }
 
-    /** Sorts a member's slots by its own order and gives it back the first of them. */
+    /** Sorts a member's slots by its permutation and lets it keep the first ones. */
     private void keepFirst(int member, int[] list, int count, int kept) {
         Walks walks = dealer.walks();
         for (int i = 0; i < count; i++) {
-            // The position in front, as a signed number.
+            // The position goes into the high bits, adjusted for signed comparison.
             list[i] = ((walks.position(member, list[i]) << 16) | list[i]) ^ Integer.MIN_VALUE;
         }
         Arrays.sort(list, 0, count);
@@ -123,8 +124,8 @@ final class Version2 {
     }
 
     /**
-     * Gives released slots to their second choice while it takes its whole weight and is below its exact share; leaves
-     * the others in the set and returns how many they are.
+     * Gives each released slot to its second choice, if that member is at full weight and below its exact share. Leaves
+     * the other slots in the set and returns their number.
      */
     private int acceptSecondChoices(BaseSlots own, int[] held, SlotSet released) {
         int[] room = new int[held.length];
@@ -135,7 +136,7 @@ final class Version2 {
         for (int i = 0; i < own.size(); i++) {
             int slot = own.slot(i);
             int second = ~owners[slot];
-            // Kept slots of a member that ramps have their owner.
+            // Slots that a ramping member keeps already have their owner.
             if (second >= 0) {
                 if (room[second] > 0) {
                     room[second]--;

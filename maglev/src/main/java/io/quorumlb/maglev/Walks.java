@@ -1,23 +1,23 @@
 package io.quorumlb.maglev;
 
 /**
- * The order in which each member would like the slots: a keyed bijection of 0..M-1 for each, three rounds of an affine
- * step and a shift, all modulo M = 2^k.
+ * Each member's preference order over the slots: a keyed permutation of 0..M-1. It has three rounds of an affine step
+ * and an xorshift, all modulo M = 2^k.
  */
 final class Walks {
-    /** How many positions {@link #four} computes together. */
+    /** Number of positions that {@link #four} computes together. */
     static final int AT_ONCE = 4;
 
-    /** Words of a member: summand and odd factor of each round. */
+    /** Words per member: the addend and odd factor of each round. */
     static final int WORDS = 6;
 
-    /** The longest list of slots that {@link #first} takes. */
+    /** The longest list of slots that {@link #first} accepts. */
     static final int LIST_MAX = 512;
 
-    /** Vector instructions pay for longer lists only. */
+    /** Vector instructions pay off only for longer lists. */
     private static final int SHORT_LIST = 64;
 
-    /** The signs of both halves. */
+    /** The sign bits of both halves. */
     private static final long FLIP = 0x8000_0000_8000_0000L;
 
     private static final int NEWTON_STEPS = 4;
@@ -25,17 +25,17 @@ final class Walks {
     private final int mask;
     private final int shift;
     private final int[] words;
-    /** What undoes a step in the same form: factor and summand of the last round first. Made when first asked for. */
+    /** The words of the inverse rounds, last round first. Computed on first use. */
     private int[] undoing = new int[0];
 
     /**
-     * Takes the words of members, a0, m0, a1, m1, a2, m2 of each, cut to numbers modulo M.
+     * Reduces the members' hash words a0, m0, a1, m1, a2, m2 modulo M.
      *
      * @param slots number of slots M
      */
     Walks(int slots, HashedKeys keys) {
         this.mask = slots - 1;
-        // At least half of k, so that a shift undoes itself.
+        // At least half of k, so that the xorshift is its own inverse.
         this.shift = (Integer.numberOfTrailingZeros(slots) + 1) / 2;
         this.words = new int[WORDS * keys.size()];
         for (int i = 0; i < keys.size(); i++) {
@@ -46,7 +46,7 @@ final class Walks {
         }
     }
 
-    /** Returns how many members there are. */
+    /** Returns the number of members. */
     int members() {
         return words.length / WORDS;
     }
@@ -66,9 +66,9 @@ final class Walks {
         return words[WORDS * member + index];
     }
 
-    /** Returns the slots at four positions from the given one on, 16 bits each, the first in the lowest. */
+    /** Returns the slots at four consecutive positions, 16 bits each, the first in the lowest bits. */
     long four(int member, int position) {
-        // Two in the halves of a long: 16-bit factors leave each half without a carry into the other.
+        // Two values per long: with 16-bit factors neither half carries into the other.
         long pair = 0x1_0000_0001L;
         long masks = pair * mask;
         int at = WORDS * member;
@@ -89,7 +89,7 @@ final class Walks {
         return (even ^ ((even >>> shift) & masks)) | ((odd ^ ((odd >>> shift) & masks)) << 16);
     }
 
-    /** Returns what undoes the rounds, {@link #WORDS} numbers of each member: summand and factor, the last round first. */
+    /** Returns the {@link #WORDS} words per member that invert the rounds: addend and factor, last round first. */
     int[] undoing() {
         if (undoing.length == 0) {
             undoing = new int[words.length];
@@ -104,7 +104,7 @@ final class Walks {
         return undoing;
     }
 
-    /** Returns the position of a slot in the order of a member, found by undoing the rounds. */
+    /** Returns the position of a slot in a member's permutation, by inverting the rounds. */
     int position(int member, int slot) {
         int[] steps = undoing();
         int x = slot;
@@ -115,10 +115,10 @@ final class Walks {
     }
 
     /**
-     * Returns the index of the slot that comes first in the order of a member.
+     * Returns the index of the slot that comes first in a member's permutation.
      *
-     * @param slots at the front of an array of 2 x 512 numbers; what is behind them is overwritten
-     * @param count how many they are, 1..512
+     * @param slots the slots, at the front of an array of 2 x 512 elements; the rest is overwritten
+     * @param count number of slots, 1..512
      */
     int first(int member, int[] slots, int count) {
         int[] steps = undoing();
@@ -132,14 +132,14 @@ final class Walks {
         return least(slots, count, shift, steps[at + 5], steps[at + 4], mask);
     }
 
-    /** Two slots at a time in the halves of a long, as in {@link #four}. */
+    /** Handles two slots per long, as {@link #four} does. */
     private int firstOfFew(int[] slots, int count, long f2, int s2, long f1, int s1, long f0, int s0) {
         long pair = 0x1_0000_0001L;
         long masks = pair * mask;
         long add2 = pair * s2;
         long add1 = pair * s1;
         long add0 = pair * s0;
-        // An odd number is filled up with the first, whose index wins.
+        // Pad an odd count with the first slot, whose lower index wins the tie.
         slots[count] = slots[0];
         long index = (1L << Integer.SIZE) ^ FLIP;
         int least = Integer.MAX_VALUE;
@@ -148,7 +148,7 @@ final class Walks {
             x = ((x ^ ((x >>> shift) & masks)) * f2 + add2) & masks;
             x = ((x ^ ((x >>> shift) & masks)) * f1 + add1) & masks;
             x = ((x ^ ((x >>> shift) & masks)) * f0 + add0) & masks;
-            // Position and index in one signed number, so that the least of the numbers is the least position.
+            // Packs position and index into one signed number, so that the minimum has the lowest position.
             x = (x << 16) ^ index;
             least = Math.min(least, Math.min((int) x, (int) (x >>> Integer.SIZE)));
             index += 2 * pair;
@@ -156,7 +156,7 @@ final class Walks {
         return least & 0xffff;
     }
 
-    /** A short loop over one array: the compiler makes vector instructions of it. The others as well. */
+    /** This and the following loops are short and use one array, so the JIT compiler vectorises them. */
     private static void undoLast(int[] slots, int count, int by, int inverse, int summand, int keep) {
         for (int i = 0; i < count; i++) {
             int x = slots[i];
@@ -181,7 +181,7 @@ final class Walks {
         return least & 0xffff;
     }
 
-    /** Newton's iteration for an odd number modulo 2^32; each step doubles the number of right bits. */
+    /** Inverts an odd number modulo 2^32 by Newton's iteration; each step doubles the number of correct bits. */
     private static int inverse(int factor) {
         int inverse = factor;
         for (int step = 0; step < NEWTON_STEPS; step++) {

@@ -1,13 +1,16 @@
 package io.quorumlb.maglev;
 
-/** Walks of few takers, or of takers with many turns one after the other: each computes its own next positions. */
+/**
+ * The scanner for few takers, or for takers with many consecutive turns. Each taker computes its next positions
+ * separately.
+ */
 final class WalksAlone implements WalkingTurns {
     private final Walks walks;
     private final int[] position;
     private final long[] ahead;
     private int[] ranks = new int[0];
 
-    /** Creates walks that have not been started. */
+    /** Creates a scanner that has not been started. */
     WalksAlone(Walks walks) {
         this.walks = walks;
         this.position = new int[walks.members()];
@@ -40,7 +43,7 @@ final class WalksAlone implements WalkingTurns {
             owners[there.remove(four, steps)] = rank ^ flip;
             at += steps + 1;
             position[taker] = at;
-            // Nobody waits for these until the taker's next turn.
+            // Computed early, because the result is not needed until the taker's next turn.
             ahead[taker] = walks.four(rank, at);
         }
     }

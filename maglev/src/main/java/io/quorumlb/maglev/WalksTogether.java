@@ -1,20 +1,20 @@
 package io.quorumlb.maglev;
 
 /**
- * Walks of many takers with at most one turn each per call: the slots at their next positions are computed together
- * before their turns, a block of takers at a time.
+ * The scanner for many takers with at most one turn each per call. The slots at their next positions are computed in
+ * advance, one block of takers at a time.
  *
- * <p>The numbers are in one array, in planes of a constant distance, and each loop is one short step: only so does the
- * compiler see that nothing is written before another element reads it, and use vector instructions.
+ * <p>All values are in one array, in planes with a constant stride, and each loop is one short step. Only then can the
+ * JIT compiler rule out aliasing and use vector instructions.
  */
 final class WalksTogether implements WalkingTurns {
     private static final int TAKERS_MIN = 64;
     private static final int SLOTS_MIN = 1 << 14;
 
-    /** How many positions of each taker are computed together, at most. */
+    /** Maximum number of positions computed in advance per taker. */
     private static final int POSITIONS_MAX = 32;
 
-    /** Takers in a block, and the distance of the planes: element i of plane p stands at {@code i + p * BLOCK}. */
+    /** Takers per block, and the stride between planes: element i of plane p is at {@code i + p * BLOCK}. */
     static final int BLOCK = 512;
 
     private static final int STEP_PLANE = Walks.WORDS * BLOCK;
@@ -30,10 +30,10 @@ final class WalksTogether implements WalkingTurns {
     private int takers;
     /** The slots at positions 4 p to 4 p + 3 of taker i of the block, 16 bits each, at {@code i + p * BLOCK}. */
     private final long[] fours = new long[POSITIONS_MAX / Walks.AT_ONCE * BLOCK];
-    /** What the turns of a block take: the slot and above it the steps to it. */
+    /** The result of each turn in a block: the slot, with the number of skipped positions in the upper half. */
     private final int[] taken = new int[BLOCK];
 
-    /** Creates walks that have not been started. */
+    /** Creates a scanner that has not been started. */
     WalksTogether(Walks walks) {
         this.walks = walks;
         this.mask = walks.slots() - 1;
@@ -41,7 +41,7 @@ final class WalksTogether implements WalkingTurns {
         this.planes = new int[(walks.members() + BLOCK - 1) / BLOCK * PLANES];
     }
 
-    /** Returns true if there are enough takers and slots. */
+    /** Returns true if there are enough takers and slots for vectorisation to pay off. */
     static boolean pays(int takers, int slots) {
         return takers >= TAKERS_MIN && slots >= SLOTS_MIN;
     }
@@ -65,7 +65,7 @@ final class WalksTogether implements WalkingTurns {
 
     @Override
     public void walk(char[] window, int turns, SlotSet there, int left, int[] owners, int flip) {
-        // Twice the mean length of a walk, in groups of four.
+        // Twice the mean scan length, in groups of four.
         int groups = Math.min(POSITIONS_MAX / Walks.AT_ONCE, (walks.slots() / 2 + left - 1) / left);
         int turn = 0;
         for (int first = 0; first < takers && turn < turns; first += BLOCK) {

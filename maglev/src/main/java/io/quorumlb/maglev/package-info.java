@@ -1,4 +1,4 @@
-/** Maglev slot tables: which slot belongs to which member. Pure; a function of its arguments only. */
+/** Maglev slot tables, which assign slots to members. Pure: results depend only on the arguments. */
 @NullMarked
 package io.quorumlb.maglev;
 

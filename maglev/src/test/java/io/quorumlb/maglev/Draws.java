@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Definitions drawn at random from a seed. */
+/** Random pool definitions from a seed. */
 final class Draws {
     private static final int PORT = 8080;
 

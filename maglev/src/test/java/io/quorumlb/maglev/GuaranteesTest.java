@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What version 2 promises, over random pools; and that version 1 and the table without a base do not keep it. */
+/**
+ * Checks the guarantees of version 2 over random pools, and shows that version 1 and a table without a base violate
+ * them.
+ */
 @Tag("slow")
 class GuaranteesTest {
     private static final int SLOTS = 1024;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What cannot be built, or must not be asked for, is refused with member, value, limit and what would do. */
+/** Invalid definitions are rejected with the member, the value, the limit and a remedy. */
 class RefusalTest {
     private static final MemberKey KEY = MemberKey.parse("10.20.0.2:8080");
     private static final MemberKey OTHER = MemberKey.parse("10.20.0.3:8080");

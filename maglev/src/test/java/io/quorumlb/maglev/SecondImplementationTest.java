@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program in another language, written from docs/maglev.md alone, gives the same tables and digests. */
+/** A program in another language, written from docs/internals/maglev.md alone, gives the same tables and digests. */
 @Tag("slow")
 class SecondImplementationTest {
     private static final long SEED = 20_260_101;

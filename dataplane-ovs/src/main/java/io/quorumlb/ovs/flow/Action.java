@@ -5,8 +5,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing done to a packet. Only forms that Open vSwitch gives back unchanged when flows are read, so that a
- * desired and an installed flow can be compared with {@code equals}.
+ * An OpenFlow action. Only forms that Open vSwitch returns unchanged in a flow dump are modelled, so a desired and an
+ * installed flow can be compared with {@code equals}.
  */
 public sealed interface Action {
     /**
@@ -15,10 +15,10 @@ public sealed interface Action {
      * @param port port number, unsigned 32 bits; never the input port, see {@link InPort}
      */
     record Output(int port) implements Action {
-        /** Refuses the reserved number that {@link InPort} stands for. */
+        /** Rejects the reserved port number that {@link InPort} represents. */
         public Output {
             if (port == Ports.OFPP_IN_PORT) {
-                throw new IllegalArgumentException("output to the input port is written InPort");
+                throw new IllegalArgumentException("use InPort to output to the input port");
             }
         }
 
@@ -28,7 +28,7 @@ public sealed interface Action {
         }
     }
 
-    /** Sends the packet back out of the port it came in by. */
+    /** Sends the packet back out of its input port. */
     record InPort() implements Action {
         @Override
         public String toString() {
@@ -57,7 +57,7 @@ public sealed interface Action {
             value &= mask;
         }
 
-        /** Writes some bits of a field of at most 64. */
+        /** Writes the masked bits of a field of at most 64 bits. */
         public SetField(Field field, long value, long mask) {
             this(field, 0, value, 0, mask);
         }
@@ -135,15 +135,15 @@ public sealed interface Action {
     }
 
     /**
-     * Sends the packet to the controllers that want it.
+     * Sends the packet to the subscribed controllers as a packet-in.
      *
-     * @param bytes most bytes of it, 1..65535
+     * @param bytes maximum number of packet bytes to send, 1..65535
      */
     record Controller(int bytes) implements Action {
         /** Checks the range. */
         public Controller {
             if (bytes < 1 || bytes > 0xffff) {
-                throw new IllegalArgumentException("controller: bytes must be 1..65535, are " + bytes);
+                throw new IllegalArgumentException("controller: bytes must be 1..65535, got " + bytes);
             }
         }
 
@@ -154,9 +154,9 @@ public sealed interface Action {
     }
 
     /**
-     * Does what a group says.
+     * Passes the packet to a group.
      *
-     * @param id number of the group, unsigned 32 bits
+     * @param id group ID, unsigned 32 bits
      */
     record ToGroup(int id) implements Action {
         @Override
@@ -166,7 +166,7 @@ public sealed interface Action {
     }
 
     /**
-     * Does what a table says and comes back.
+     * Looks the packet up in another table, runs the matching actions and then continues.
      *
      * @param table 0..254
      */
@@ -174,7 +174,7 @@ public sealed interface Action {
         /** Checks the range. */
         public Resubmit {
             if (table < 0 || table > FlowKey.TABLE_MAX) {
-                throw new IllegalArgumentException("resubmit: table must be 0..254, is " + table);
+                throw new IllegalArgumentException("resubmit: table must be 0..254, got " + table);
             }
         }
 
@@ -185,9 +185,9 @@ public sealed interface Action {
     }
 
     /**
-     * Ends here for a packet that is one too many for a meter.
+     * Applies a meter. Packets above its rate are dropped.
      *
-     * @param id number of the meter, see {@link Meter}
+     * @param id meter ID, see {@link Meter}
      */
     record ToMeter(int id) implements Action {
         @Override
@@ -197,17 +197,17 @@ public sealed interface Action {
     }
 
     /**
-     * Has the connection tracker look at the packet.
+     * The {@code ct} action: passes the packet through conntrack.
      *
-     * @param zone the connections to look among, 0..65535
-     * @param next table in which the packet goes on, with what the tracker knows of it; {@link #ON} if it goes on with the next action, and
-     *     without that
-     * @param commit whether the tracker is to remember the packet's connection
-     * @param anew whether it forgets first what it knows of the connection, if that began from the other side
-     * @param marking what is written down of the connection; only if it is remembered
+     * @param zone conntrack zone, 0..65535
+     * @param next table to recirculate to with the conntrack fields set; {@link #ON} continues with the next action and
+     *     leaves them unset
+     * @param commit whether to commit the connection
+     * @param anew whether to first delete an existing entry that was created in the opposite direction
+     * @param marking actions that write the connection's mark; only allowed with {@code commit}
      */
     record Track(int zone, int next, boolean commit, boolean anew, List<Action> marking) implements Action {
-        /** No table: the packet stays where it is. */
+        /** Table number that means no recirculation. */
         public static final int ON = 0xff;
 
         /** Checks the ranges and copies the list. */
@@ -217,16 +217,16 @@ public sealed interface Action {
                 throw new IllegalArgumentException("ct: zone %d or table %d is out of range".formatted(zone, next));
             }
             if (!commit && (anew || !marking.isEmpty())) {
-                throw new IllegalArgumentException("ct: nothing is written down of what is not remembered");
+                throw new IllegalArgumentException("ct: force and exec require commit");
             }
         }
 
-        /** Asks what is known of the packet's connection. */
+        /** Looks up the packet's connection without committing it. */
         public Track(int zone, int next) {
             this(zone, next, false, List.of());
         }
 
-        /** Keeps what is known of the connection. */
+        /** Creates the action without the {@code force} flag. */
         public Track(int zone, int next, boolean commit, List<Action> marking) {
             this(zone, next, commit, false, marking);
         }
@@ -241,7 +241,7 @@ public sealed interface Action {
         }
     }
 
-    /** Forgets what the connection tracker said of the packet, so that it looks anew. */
+    /** Clears the packet's conntrack state so that it can be looked up again. */
     record ForgetTracked() implements Action {
         @Override
         public String toString() {
@@ -249,7 +249,7 @@ public sealed interface Action {
         }
     }
 
-    /** Takes one from the IP time to live; a packet whose time is over is dropped. The flow must match ip. */
+    /** Decrements the IP TTL and drops the packet if it expires. The flow must match ip. */
     record DecTtl() implements Action {
         @Override
         public String toString() {
@@ -257,13 +257,16 @@ public sealed interface Action {
         }
     }
 
-    /** What a {@link Multipath} reads of a packet: never a MAC address, so that every node gives the same answer. */
+    /**
+     * The packet fields that a {@link Multipath} hashes. MAC addresses are never included, so every node computes the
+     * same result.
+     */
     enum PacketFields {
-        /** Addresses, protocol, ports of TCP and UDP; both directions alike. */
+        /** Addresses, protocol and TCP or UDP ports; symmetric. */
         SYMMETRIC_L3L4_UDP("symmetric_l3l4+udp", 3),
         /** The source address. */
         NW_SRC("nw_src", 4),
-        /** Addresses; both directions alike. */
+        /** Both addresses; symmetric. */
         SYMMETRIC_L3("symmetric_l3", 6);
 
         private final String ovsName;
@@ -288,7 +291,7 @@ public sealed interface Action {
     /**
      * Writes a packet hash modulo the number of links ({@code modulo_n}) into a whole register.
      *
-     * @param fields what of the packet is hashed
+     * @param fields packet fields to hash
      * @param basis salt of the hash, 0..65535
      * @param maxLink highest result, number of links minus one, 0..65535
      * @param register register to write
@@ -297,10 +300,10 @@ public sealed interface Action {
         /** Checks the ranges. */
         public Multipath {
             if (basis < 0 || basis > 0xffff) {
-                throw new IllegalArgumentException("multipath: basis must be 0..65535, is " + basis);
+                throw new IllegalArgumentException("multipath: basis must be 0..65535, got " + basis);
             }
             if (maxLink < 0 || maxLink > 0xffff) {
-                throw new IllegalArgumentException("multipath: links must be 1..65536, are " + (maxLink + 1L));
+                throw new IllegalArgumentException("multipath: links must be 1..65536, got " + (maxLink + 1L));
             }
             if (maxLink >>> Math.min(register.bits(), 31) != 0) {
                 throw new IllegalArgumentException(

@@ -73,7 +73,7 @@ public sealed interface ConntrackZones {
         public Range {
             if (first < 1 || last > ZONE_MAX || last - first + 1 < SIZE_MIN) {
                 throw new IllegalArgumentException(
-                        "'%d-%d': a range of at least %d zones within 1-%d expected, for example 40000-59999"
+                        "'%d-%d': expected a range of at least %d zones within 1-%d, for example 40000-59999"
                                 .formatted(first, last, SIZE_MIN, ZONE_MAX));
             }
         }
@@ -86,7 +86,7 @@ public sealed interface ConntrackZones {
         public static Range parse(String text) {
             if (!text.matches("[0-9]{1,9}-[0-9]{1,9}")) {
                 throw new IllegalArgumentException(
-                        "'%s': FIRST-LAST expected, for example 40000-59999".formatted(text));
+                        "'%s': expected FIRST-LAST, for example 40000-59999".formatted(text));
             }
             int dash = text.indexOf('-');
             return new Range(Integer.parseInt(text.substring(0, dash)), Integer.parseInt(text.substring(dash + 1)));

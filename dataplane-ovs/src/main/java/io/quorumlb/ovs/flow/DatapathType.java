@@ -1,10 +1,10 @@
 package io.quorumlb.ovs.flow;
 
-/** What forwards packets under the switch. */
+/** The Open vSwitch datapath that forwards packets. */
 public enum DatapathType {
-    /** In user space, in the process of ovs-vswitchd. */
+    /** The userspace datapath, inside ovs-vswitchd. */
     NETDEV("netdev"),
-    /** In the kernel, by the module openvswitch. */
+    /** The kernel datapath: the openvswitch module. */
     SYSTEM("system");
 
     private final String word;
@@ -13,7 +13,7 @@ public enum DatapathType {
         this.word = word;
     }
 
-    /** Returns Open vSwitch's word for it. */
+    /** Returns the value of the bridge's {@code datapath_type} column. */
     public String word() {
         return word;
     }

@@ -7,9 +7,9 @@ import java.util.stream.IntStream;
 /**
  * A packet field or register that flows match, set or move, with its OXM/NXM identity and its name in Open vSwitch.
  *
- * <p>The order is canonical: a field stands behind those it needs ({@code tcp_dst} behind {@code ip_proto} behind
- * {@code eth_type}), because the switch checks prerequisites while it reads. Values have two words: the low 64 bits, and
- * the high ones, which are zero for all but the fields of IPv6 addresses and their scratch register.
+ * <p>The order is canonical: a field follows its prerequisites ({@code eth_type}, then {@code ip_proto}, then {@code
+ * tcp_dst}), because the switch checks prerequisites while it parses. A value has a low and a high 64-bit word. The
+ * high word is zero except for IPv6 addresses and their scratch register.
  */
 public enum Field {
     IN_PORT("in_port", OxmClass.OPENFLOW_BASIC, 0, 32, Format.PORT),
@@ -49,11 +49,11 @@ public enum Field {
     REG4("reg4", OxmClass.NXM_1, 4, 32, Format.HEX),
     REG5("reg5", OxmClass.NXM_1, 5, 32, Format.HEX),
     XXREG2("xxreg2", OxmClass.NXM_1, 113, 128, Format.HEX),
-    /** What the connection tracker says of the packet: see {@link Action.Track}. */
+    /** The packet's conntrack state: see {@link Action.Track}. */
     CT_STATE("ct_state", OxmClass.NXM_1, 105, 32, Format.HEX),
-    /** What was written down of the packet's connection. */
+    /** The conntrack mark of the packet's connection. */
     CT_MARK("ct_mark", OxmClass.NXM_1, 107, 32, Format.HEX),
-    /** The datapath's hash, in a bucket of a group that asks for it; no flow may match it. */
+    /** The datapath hash. Readable in a bucket of a group that selects by it; no flow may match it. */
     DP_HASH("dp_hash", OxmClass.NXM_1, 35, 32, Format.HEX);
 
     private final String ovsName;
@@ -109,11 +109,11 @@ public enum Field {
         return fullMaskHigh;
     }
 
-    /** Refuses bits outside the field. */
+    /** Rejects a value with bits outside the field. */
     void check(String what, long high, long value) {
         if ((value & ~fullMask) != 0 || (high & ~fullMaskHigh) != 0) {
             throw new IllegalArgumentException(
-                    ovsName + ": " + what + " must fit " + bits + " bits, is " + Format.HEX.exact(high, value));
+                    ovsName + ": " + what + " must fit " + bits + " bits, got " + Format.HEX.exact(high, value));
         }
     }
 
@@ -157,7 +157,7 @@ public enum Field {
             };
         }
 
-        /** The form of RFC 5952: the first longest run of two or more zero groups is cut. */
+        /** Formats as in RFC 5952: the first longest run of two or more zero groups is compressed. */
         private static String ipv6(long high, long low) {
             int cut = GROUPS;
             int length = 1;
@@ -186,7 +186,7 @@ public enum Field {
             return (index < GROUPS / 2 ? high : low) >>> shift & 0xffff;
         }
 
-        /** Bit 0 says "is a fragment", bit 1 "is not the first". */
+        /** Formats {@code nw_frag}: bit 0 means "is a fragment", bit 1 "is not the first". */
         static String fragment(long value, long mask) {
             if (mask == 3) {
                 return value == 0 ? "no" : value == 1 ? "first" : "later";

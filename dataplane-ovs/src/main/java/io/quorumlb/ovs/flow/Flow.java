@@ -7,13 +7,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A flow as desired or as read from a switch. Two flows are equal when the switch would treat packets alike and the
- * cookies agree; counters are no part of it.
+ * An OpenFlow flow, desired or read from a switch. Two flows are equal if the switch would treat packets alike and the
+ * cookies agree. Counters are not part of a flow.
  *
  * @param key table, priority and match
- * @param cookie owner's mark, any 64 bits
- * @param instructions canonical: no empty list of actions, {@code goto_table} last; empty drops the packet
- * @param lifetime when the switch removes the flow by itself; ours never expire
+ * @param cookie identifies the owner, any 64 bits
+ * @param instructions canonical: no empty action list, {@code goto_table} last; empty drops the packet
+ * @param lifetime idle and hard timeouts; our flows never expire
  */
 public record Flow(FlowKey key, long cookie, List<Instruction> instructions, Lifetime lifetime) {
     private static final Comparator<Instruction> CANONICAL_ORDER = Comparator.comparingInt(Flow::rank);
@@ -30,12 +30,12 @@ public record Flow(FlowKey key, long cookie, List<Instruction> instructions, Lif
         instructions = List.copyOf(canonical);
     }
 
-    /** A flow that stays until it is deleted. */
+    /** Creates a permanent flow. */
     public Flow(FlowKey key, long cookie, List<Instruction> instructions) {
         this(key, cookie, instructions, Lifetime.PERMANENT);
     }
 
-    // Said in full: those of a record go through method handles, which is felt at a hundred thousand flows.
+    // Written out because the generated record method uses method handles, which is slow at 100,000 flows.
     @Override
     public boolean equals(@Nullable Object other) {
         if (this == other) {
@@ -61,7 +61,7 @@ public record Flow(FlowKey key, long cookie, List<Instruction> instructions, Lif
         };
     }
 
-    /** Returns the flow as one line that {@code ovs-ofctl add-flow} reads, if all of it was recognised. */
+    /** Returns the flow in {@code ovs-ofctl add-flow} syntax, provided that all its parts were recognised. */
     @Override
     public String toString() {
         String actions = instructions.isEmpty()
@@ -71,10 +71,10 @@ public record Flow(FlowKey key, long cookie, List<Instruction> instructions, Lif
     }
 
     /**
-     * When a switch removes a flow by itself.
+     * The timeouts after which the switch removes a flow.
      *
      * @param idleSeconds seconds without a packet, 0..65535, 0 is never
-     * @param hardSeconds seconds after it was added, 0..65535, 0 is never
+     * @param hardSeconds seconds after the flow was added, 0..65535, 0 is never
      */
     public record Lifetime(int idleSeconds, int hardSeconds) {
         /** Stays until deleted. */
@@ -86,7 +86,7 @@ public record Flow(FlowKey key, long cookie, List<Instruction> instructions, Lif
         public Lifetime {
             if (idleSeconds < 0 || idleSeconds > SECONDS_MAX || hardSeconds < 0 || hardSeconds > SECONDS_MAX) {
                 throw new IllegalArgumentException(
-                        "timeouts must be 0..65535 s, are idle " + idleSeconds + ", hard " + hardSeconds);
+                        "timeouts must be 0..65535 s, got idle " + idleSeconds + ", hard " + hardSeconds);
             }
         }
 

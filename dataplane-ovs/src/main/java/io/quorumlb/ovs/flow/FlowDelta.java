@@ -10,14 +10,14 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that turn the flows and groups a switch holds into the desired ones. Adding a flow replaces one of the same
- * key, so a key is in one of the two lists at most; the same holds for groups. Groups are put before the flows that use
- * them and deleted after those.
+ * The changes that turn a switch's flows and groups into the desired ones. Adding a flow replaces the flow with the
+ * same key, so a key appears in at most one list; the same holds for groups. Groups are written before the flows that
+ * use them and deleted after those flows.
  *
  * @param putGroups groups to add or replace
- * @param add flows to add or replace, later tables first, so that the target of a goto is there before its use
+ * @param add flows to add or replace, later tables first, so that a goto target exists before it is used
  * @param delete keys to delete, earlier tables first
- * @param deleteGroups numbers of groups to delete
+ * @param deleteGroups IDs of groups to delete
  */
 public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> delete, List<Integer> deleteGroups) {
     private static final Comparator<FlowKey> LATER_TABLES_FIRST =
@@ -31,16 +31,16 @@ public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> del
         delete = Collections.unmodifiableList(new ArrayList<>(delete));
     }
 
-    /** A change of flows alone. */
+    /** Creates a delta without group changes. */
     public FlowDelta(List<Flow> add, List<FlowKey> delete) {
         this(List.of(), add, delete, List.of());
     }
 
     /**
-     * Returns this change of flows together with what must change of groups.
+     * Returns this delta with the required group changes added.
      *
-     * @param installed own groups as read back from the switch, by number
-     * @param desired all own groups that should be there, by number
+     * @param installed our groups as read back from the switch, by ID
+     * @param desired all our desired groups, by ID
      */
     public FlowDelta withGroups(SortedMap<Integer, Group> installed, SortedMap<Integer, Group> desired) {
         var put = new ArrayList<Group>();
@@ -55,11 +55,11 @@ public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> del
     }
 
     /**
-     * Returns what must change.
+     * Computes the delta from the installed flows to the desired ones.
      *
-     * @param installed own flows as read back from the switch; flows of others must not be in it, they would go
-     * @param desired all own flows that should be there, in any order
-     * @throws IllegalArgumentException if two different desired flows have one key
+     * @param installed our flows as read back from the switch; a foreign flow in this map would be deleted
+     * @param desired all our desired flows, in any order
+     * @throws IllegalArgumentException if two different desired flows have the same key
      */
     public static FlowDelta between(SortedMap<FlowKey, Flow> installed, Collection<Flow> desired) {
         List<Flow> wanted = new ArrayList<>(desired);
@@ -69,11 +69,11 @@ public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> del
         Iterator<Flow> held = installed.values().iterator();
         @Nullable Flow there = next(held);
         @Nullable Flow last = null;
-        // Both are in the order of their keys, so they are gone through side by side.
+        // Both sides are sorted by key, so one merge pass compares them.
         for (Flow flow : wanted) {
             if (last != null && last.key().equals(flow.key())) {
                 if (!last.equals(flow)) {
-                    throw new IllegalArgumentException("two desired flows have one key: " + last + " and " + flow);
+                    throw new IllegalArgumentException("two desired flows have the same key: " + last + " and " + flow);
                 }
                 continue;
             }
@@ -102,7 +102,7 @@ public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> del
         return flows.hasNext() ? flows.next() : null;
     }
 
-    /** Returns whether nothing has to change. */
+    /** Returns true if nothing has to change. */
     public boolean isEmpty() {
         return size() == 0;
     }

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** One thing that somebody did to our flows, as a reading of the switch shows it. */
+/** An external change to one of our flows, found in a flow dump. */
 public sealed interface FlowDifference {
-    /** Returns which flow it is about. */
+    /** Returns the key of the affected flow. */
     FlowKey key();
 
-    /** A flow of ours is gone. */
+    /** One of our flows is missing. */
     record Deleted(Flow flow) implements FlowDifference {
         @Override
         public FlowKey key() {
@@ -22,7 +22,7 @@ public sealed interface FlowDifference {
         }
     }
 
-    /** There is a flow in our name that we did not make. */
+    /** A flow carries our cookie but we did not install it. */
     record Added(Flow flow) implements FlowDifference {
         @Override
         public FlowKey key() {
@@ -35,7 +35,7 @@ public sealed interface FlowDifference {
         }
     }
 
-    /** A flow of ours does something else, or has another cookie of ours. */
+    /** One of our flows has different instructions, or a different cookie that is still ours. */
     record Altered(Flow found, Flow flow) implements FlowDifference {
         @Override
         public FlowKey key() {
@@ -49,10 +49,10 @@ public sealed interface FlowDifference {
     }
 
     /**
-     * Returns what was done, if the switch held exactly the desired flows before.
+     * Returns the external changes, assuming that the switch held exactly the desired flows before.
      *
-     * @param installed own flows as read back
-     * @param delta what would make them the desired ones again
+     * @param installed our flows as read back
+     * @param delta the delta that would restore the desired flows
      */
     static List<FlowDifference> of(Map<FlowKey, InstalledFlow> installed, FlowDelta delta) {
         List<FlowDifference> found = new ArrayList<>();

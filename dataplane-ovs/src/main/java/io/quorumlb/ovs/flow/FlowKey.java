@@ -3,12 +3,12 @@ package io.quorumlb.ovs.flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What identifies a flow in a switch: adding a flow with the key of another replaces it. Ordered by table, then by
- * priority from high to low, then by match, as a reader wants to see them.
+ * The identity of a flow in a switch: adding a flow with an existing key replaces that flow. Keys sort in reading
+ * order: by table, then by descending priority, then by match.
  *
  * @param table table number, 0..254
  * @param priority 0..65535, the highest matching flow wins
- * @param match packets the flow is for
+ * @param match the packets that the flow applies to
  */
 public record FlowKey(int table, int priority, Match match) implements Comparable<FlowKey> {
     static final int TABLE_MAX = 254;
@@ -17,14 +17,14 @@ public record FlowKey(int table, int priority, Match match) implements Comparabl
     /** Checks the ranges. */
     public FlowKey {
         if (table < 0 || table > TABLE_MAX) {
-            throw new IllegalArgumentException("table must be 0..254, is " + table);
+            throw new IllegalArgumentException("table must be 0..254, got " + table);
         }
         if (priority < 0 || priority > PRIORITY_MAX) {
-            throw new IllegalArgumentException("priority must be 0..65535, is " + priority);
+            throw new IllegalArgumentException("priority must be 0..65535, got " + priority);
         }
     }
 
-    // Said in full: those of a record go through method handles, which is felt at a hundred thousand flows.
+    // Written out because the generated record method uses method handles, which is slow at 100,000 flows.
     @Override
     public boolean equals(@Nullable Object other) {
         if (this == other) {
@@ -50,7 +50,7 @@ public record FlowKey(int table, int priority, Match match) implements Comparabl
         return order != 0 ? order : match.compareTo(other.match);
     }
 
-    /** Returns the key as {@code ovs-ofctl} reads it, for example {@code table=11,priority=100,reg0=0x1}. */
+    /** Returns the key in {@code ovs-ofctl} syntax, for example {@code table=11,priority=100,reg0=0x1}. */
     @Override
     public String toString() {
         String fields = match.toString();

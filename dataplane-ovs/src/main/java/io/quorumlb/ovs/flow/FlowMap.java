@@ -21,16 +21,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map by flow key in two arrays: a switch of a hundred thousand flows is gone through in about a millisecond, and
- * is copied without a comparison.
+ * An immutable map by flow key, backed by two arrays. Iterating over 100,000 flows takes about a millisecond, and
+ * copying needs no comparisons.
  *
- * @param <V> what is known of a flow
+ * @param <V> the value stored for each flow
  */
 public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedMap<FlowKey, V> {
     private static final FlowMap<?> EMPTY = new FlowMap<>(new FlowKey[0], new Object[0]);
 
     private final FlowKey[] keys;
-    /** Beside the keys; each is a V. */
+    /** Parallel to the keys; each element is a V. */
     private final Object[] values;
 
     private FlowMap(FlowKey[] keys, Object[] values) {
@@ -38,13 +38,13 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
         this.values = values;
     }
 
-    /** Returns the map without flows. */
+    /** Returns the empty map. */
     @SuppressWarnings("unchecked")
     public static <V> FlowMap<V> empty() {
         return (FlowMap<V>) EMPTY;
     }
 
-    /** Returns a map with the same entries; the same map if it is of this kind. */
+    /** Returns a map with the same entries, or the argument itself if it is a FlowMap. */
     public static <V> FlowMap<V> of(SortedMap<FlowKey, V> map) {
         if (map instanceof FlowMap<V> same) {
             return same;
@@ -52,7 +52,7 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
         return new FlowMap<>(map.keySet().toArray(new FlowKey[0]), map.values().toArray());
     }
 
-    /** Returns a map of values by their own keys; of several with one key the last. Quick if they are nearly in order. */
+    /** Indexes values by their keys; the last value of a duplicate key wins. Fast if the input is nearly sorted. */
     public static <V> FlowMap<V> of(Collection<V> values, Function<V, FlowKey> key) {
         List<V> sorted = new ArrayList<>(values);
         sorted.sort(Comparator.comparing(key));
@@ -73,7 +73,7 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
         return (V) values[at];
     }
 
-    /** Returns another map of the same flows. */
+    /** Returns a map with the same keys and transformed values. */
     public <W> FlowMap<W> mapped(Function<V, W> function) {
         Object[] others = new Object[keys.length];
         for (int i = 0; i < others.length; i++) {
@@ -82,7 +82,7 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
         return new FlowMap<>(keys, others);
     }
 
-    /** Returns the entries whose values pass. */
+    /** Returns the entries whose values match the predicate. */
     public FlowMap<V> filtered(Predicate<V> passes) {
         FlowKey[] left = new FlowKey[keys.length];
         Object[] beside = new Object[keys.length];
@@ -96,7 +96,7 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
         return count == keys.length ? this : new FlowMap<>(Arrays.copyOf(left, count), Arrays.copyOf(beside, count));
     }
 
-    /** Returns the entries of both; where both have one, the other's. */
+    /** Returns the union of both maps; the other map wins on equal keys. */
     public FlowMap<V> with(FlowMap<V> other) {
         FlowKey[] all = new FlowKey[keys.length + other.keys.length];
         Object[] beside = new Object[all.length];
@@ -119,8 +119,8 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
     }
 
     /**
-     * Returns the place of a key that is not before a place, or -1 less where it would be. Looks ahead in longer and longer
-     * leaps, so that few keys find theirs among many and many find theirs near by.
+     * Searches for a key at or after an index, with the result convention of {@link Arrays#binarySearch}. Gallops
+     * ahead, which is fast both for a few keys among many and for many keys close together.
      */
     private int placeFrom(int from, FlowKey key) {
         int low = from;
@@ -132,7 +132,7 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
         return Arrays.binarySearch(keys, low, Math.min(low + leap + 1, keys.length), key);
     }
 
-    /** Returns the place of a key, or -1 less where it would be. */
+    /** Returns the index of a key, or {@code -(insertion point) - 1} if it is absent. */
     private int place(FlowKey key) {
         return Arrays.binarySearch(keys, key);
     }
@@ -210,7 +210,7 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
         };
     }
 
-    /** Goes through what is at each place. */
+    /** Iterates over the array indexes. */
     private final class Places<E> implements Iterator<E> {
         private final IntFunction<E> at;
         private int next;
@@ -273,7 +273,7 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
 
     private int present(int at) {
         if (keys.length == 0) {
-            throw new NoSuchElementException("there are no flows");
+            throw new NoSuchElementException("the flow map is empty");
         }
         return at;
     }

@@ -6,12 +6,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A group of one bucket: actions done with what a selection gives. Two groups are equal when the switch would treat
- * packets alike.
+ * An OpenFlow select group with a single bucket. Two groups are equal if the switch would treat packets alike.
  *
- * @param id group number, unsigned 32 bits; it alone tells whose the group is, for groups have no cookie
- * @param selection what the switch works out before the actions
- * @param actions actions of the bucket, first one first
+ * @param id group ID, unsigned 32 bits; it also identifies the owner, because groups have no cookie
+ * @param selection the selection method, evaluated before the actions
+ * @param actions the bucket's actions, in order
  */
 public record Group(int id, Selection selection, List<Action> actions) {
     /** Copies the list. */
@@ -19,12 +18,12 @@ public record Group(int id, Selection selection, List<Action> actions) {
         actions = Collections.unmodifiableList(new ArrayList<>(actions));
     }
 
-    /** What the switch works out before the actions. */
+    /** The selection method of a group. */
     public sealed interface Selection {
         /**
-         * The datapath's hash of the packet, to be read as {@link Field#DP_HASH}.
+         * The datapath hash of the packet, readable as {@link Field#DP_HASH}.
          *
-         * @param algorithm number of the hash, 1 is {@code OVS_HASH_ALG_SYM_L4}
+         * @param algorithm hash algorithm, 1 is {@code OVS_HASH_ALG_SYM_L4}
          * @param basis salt, 0..65535
          */
         record DatapathHash(int algorithm, int basis) implements Selection {
@@ -33,11 +32,11 @@ public record Group(int id, Selection selection, List<Action> actions) {
             /** Checks the range of the basis. */
             public DatapathHash {
                 if (basis < 0 || basis > BASIS_MAX) {
-                    throw new IllegalArgumentException("dp_hash: basis must be 0..65535, is " + basis);
+                    throw new IllegalArgumentException("dp_hash: basis must be 0..65535, got " + basis);
                 }
             }
 
-            /** Returns the parameter as the switch takes it. */
+            /** Returns the value of {@code selection_method_param}. */
             public long parameter() {
                 return ((long) algorithm << 32) | basis;
             }
@@ -61,7 +60,7 @@ public record Group(int id, Selection selection, List<Action> actions) {
         }
     }
 
-    /** Returns the group as {@code ovs-ofctl} reads it. */
+    /** Returns the group in {@code ovs-ofctl} syntax. */
     @Override
     public String toString() {
         return "group_id=" + Integer.toUnsignedString(id) + "," + selection + ",bucket=bucket_id=0,weight=1,actions="

@@ -1,10 +1,10 @@
 package io.quorumlb.ovs.flow;
 
 /**
- * A flow as the switch holds it.
+ * A flow in the switch, with its counters.
  *
  * @param flow the flow
- * @param packets packets counted, unsigned; the switch brings them up to date when it revalidates, within 0.6 s
- * @param bytes bytes counted, unsigned
+ * @param packets packet count, unsigned; the switch updates it when it revalidates, within 0.6 s
+ * @param bytes byte count, unsigned
  */
 public record InstalledFlow(Flow flow, long packets, long bytes) {}

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What a table does with a packet that a flow matches. A flow without instructions drops it. */
+/** An OpenFlow instruction. A flow without instructions drops the packet. */
 public sealed interface Instruction {
     /**
-     * Does the actions in order, at once.
+     * Applies the actions immediately.
      *
-     * @param actions actions, first one first
+     * @param actions the actions, in order
      */
     record ApplyActions(List<Action> actions) implements Instruction {
         /** Copies the list. */
@@ -17,7 +17,7 @@ public sealed interface Instruction {
             actions = List.copyOf(actions);
         }
 
-        /** Does the given actions in order. */
+        /** Returns an instruction that applies the given actions in order. */
         public static ApplyActions of(Action... actions) {
             return new ApplyActions(List.of(actions));
         }
@@ -39,15 +39,15 @@ public sealed interface Instruction {
     }
 
     /**
-     * Goes on in a later table.
+     * Continues in a later table.
      *
-     * @param table number of the next table, 1..254, higher than the flow's own
+     * @param table number of the next table, 1..254, higher than the flow's table
      */
     record GotoTable(int table) implements Instruction {
         /** Checks the range. */
         public GotoTable {
             if (table < 1 || table > FlowKey.TABLE_MAX) {
-                throw new IllegalArgumentException("goto_table must be 1..254, is " + table);
+                throw new IllegalArgumentException("goto_table must be 1..254, got " + table);
             }
         }
 

@@ -7,12 +7,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which packets a flow is for: field values that must all hold, in canonical form, so that equal matches are equal
- * values.
+ * An OpenFlow match: field conditions that must all hold. The form is canonical, so equivalent matches are equal.
  *
  * @param terms conditions in the order of {@link Field}, each field at most once; empty matches every packet
- * @param unrecognised further conditions found in a switch that this program never writes: their OXM bytes in
- *     hexadecimal, empty if none. They keep foreign flows apart and can be sent back to delete a flow
+ * @param unrecognised OXM bytes, in hexadecimal, of further conditions that this program never writes; empty if none.
+ *     They distinguish foreign flows and can be sent back to delete a flow
  */
 public record Match(List<Term> terms, String unrecognised) implements Comparable<Match> {
     private static final Match ANY = new Match(List.of(), "");
@@ -24,7 +23,7 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
     private static final long ETH_TYPE_IPV6 = 0x86dd;
     private static final long ETH_TYPE_ARP = 0x0806;
 
-    /** Sorts the terms and refuses a field that occurs twice. */
+    /** Sorts the terms and rejects a duplicate field. */
     public Match {
         var sorted = new ArrayList<Term>(terms);
         Collections.sort(sorted);
@@ -37,13 +36,13 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
         terms = List.copyOf(sorted);
     }
 
-    /** Returns the match that every packet meets. */
+    /** Returns the match for all packets. */
     public static Match of() {
         return ANY;
     }
 
     /**
-     * Returns this match with one exact condition more.
+     * Returns this match with an additional exact condition.
      *
      * @param field must not be in this match yet
      * @param value must fit the field
@@ -53,7 +52,7 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
     }
 
     /**
-     * Returns this match with one masked condition more.
+     * Returns this match with an additional masked condition.
      *
      * @param field must not be in this match yet
      * @param value must fit the field; bits outside the mask are cleared
@@ -64,7 +63,7 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
     }
 
     /**
-     * Returns this match with one condition more.
+     * Returns this match with an additional condition.
      *
      * @param term its field must not be in this match yet
      */
@@ -75,7 +74,7 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
         return new Match(longer, unrecognised);
     }
 
-    /** Returns the condition on a field, empty if this match does not look at it. */
+    /** Returns the condition on a field, or empty if the field is a wildcard. */
     public Optional<Term> term(Field field) {
         for (Term term : terms) {
             if (term.field() == field) {
@@ -91,7 +90,7 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
                 .isPresent();
     }
 
-    // Said in full: those of a record go through method handles, which is felt at a hundred thousand flows.
+    // Written out because the generated record method uses method handles, which is slow at 100,000 flows.
     @Override
     public boolean equals(@Nullable Object other) {
         if (this == other) {
@@ -118,7 +117,7 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
         return order != 0 ? order : unrecognised.compareTo(other.unrecognised);
     }
 
-    /** Returns the match as {@code ovs-ofctl} reads it, for example {@code tcp,nw_dst=10.99.0.10,tcp_dst=80}. */
+    /** Returns the match in {@code ovs-ofctl} syntax, for example {@code tcp,nw_dst=10.99.0.10,tcp_dst=80}. */
     @Override
     public String toString() {
         String protocol = protocolName();
@@ -159,13 +158,13 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
     }
 
     /**
-     * One condition: the field, under the mask, has this value.
+     * A condition on one field: the masked field equals the value.
      *
-     * @param field field to look at
-     * @param high high word of the bits to find, zero for a field of at most 64 bits; bits outside the mask are cleared
-     * @param value low word of the bits to find; bits outside the mask are cleared
-     * @param maskHigh high word of the bits to compare, within the field
-     * @param mask low word of the bits to compare, within the field; not both words are zero
+     * @param field field to compare
+     * @param high high word of the value, zero for a field of at most 64 bits; bits outside the mask are cleared
+     * @param value low word of the value; bits outside the mask are cleared
+     * @param maskHigh high word of the mask, within the field
+     * @param mask low word of the mask, within the field; at least one mask word is not zero
      */
     public record Term(Field field, long high, long value, long maskHigh, long mask) implements Comparable<Term> {
         /** Checks widths and clears the bits that are not compared. */
@@ -180,12 +179,12 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
             value &= mask;
         }
 
-        /** A condition on a field of at most 64 bits. */
+        /** Creates a condition on a field of at most 64 bits. */
         public Term(Field field, long value, long mask) {
             this(field, 0, value, 0, mask);
         }
 
-        /** Returns the condition that a whole field of more than 64 bits has a value of two words. */
+        /** Returns an exact condition on a field of more than 64 bits. */
         public static Term wide(Field field, long high, long low) {
             return new Term(field, high, low, field.fullMaskHigh(), field.fullMask());
         }

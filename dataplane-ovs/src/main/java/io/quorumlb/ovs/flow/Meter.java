@@ -1,21 +1,21 @@
 package io.quorumlb.ovs.flow;
 
 /**
- * A bound of packets that flows may share; what is above it is dropped.
+ * An OpenFlow meter: a packet rate limit that flows can share. Excess packets are dropped.
  *
- * @param id its number in the switch, 1..65535
- * @param rate packets a second, at least 1
- * @param burst packets that may come at once after a pause, at least 1
+ * @param id meter ID, 1..65535
+ * @param rate packets per second, at least 1
+ * @param burst burst size in packets, at least 1
  */
 public record Meter(int id, int rate, int burst) {
     /** Checks the ranges. */
     public Meter {
         if (id < 1 || id > 0xffff) {
-            throw new IllegalArgumentException("meter: id must be 1..65535, is " + id);
+            throw new IllegalArgumentException("meter: id must be 1..65535, got " + id);
         }
         if (rate < 1 || burst < 1) {
             throw new IllegalArgumentException(
-                    "meter: rate and burst must be at least 1, are %d and %d".formatted(rate, burst));
+                    "meter: rate and burst must be at least 1, got %d and %d".formatted(rate, burst));
         }
     }
 }

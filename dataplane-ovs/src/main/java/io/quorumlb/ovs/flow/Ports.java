@@ -2,7 +2,7 @@ package io.quorumlb.ovs.flow;
 
 /** Names of the port numbers that OpenFlow reserves. */
 final class Ports {
-    /** The port a packet came in by. */
+    /** The packet's input port. */
     static final int OFPP_IN_PORT = 0xffff_fff8;
 
     private static final int OFPP_CONTROLLER = 0xffff_fffd;

@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * How the switch is configured, as its database says.
+ * The switch configuration as stored in OVSDB.
  *
- * @param version version of Open vSwitch, empty while the database has none
+ * @param version Open vSwitch version, empty while the database has none
  * @param bridge the node's bridge; empty if the database has no bridge of that name
  * @param ports interfaces of that bridge, by name
- * @param settings {@code other_config} of the whole switch
+ * @param settings global {@code other_config}
  */
 public record SwitchDatabase(
         String version, Optional<Bridge> bridge, SortedMap<String, Port> ports, SortedMap<String, String> settings) {
@@ -26,13 +26,13 @@ public record SwitchDatabase(
     }
 
     /**
-     * A bridge.
+     * A row of the Bridge table.
      *
-     * @param name its name
-     * @param datapathType {@code netdev} or {@code system}; empty is {@code system}
-     * @param failMode {@code secure} or {@code standalone}; empty is {@code standalone}
-     * @param controllers targets of the controllers that it connects to, sorted
-     * @param protocols versions of OpenFlow that it speaks, as {@code OpenFlow15}; none if it is left to the switch
+     * @param name bridge name
+     * @param datapathType {@code netdev} or {@code system}; empty means {@code system}
+     * @param failMode {@code secure} or {@code standalone}; empty means {@code standalone}
+     * @param controllers controller targets, sorted
+     * @param protocols enabled OpenFlow versions, such as {@code OpenFlow15}; empty for the switch's default
      * @param settings {@code other_config} of the bridge
      */
     public record Bridge(
@@ -55,11 +55,11 @@ public record SwitchDatabase(
     /**
      * An interface of the bridge.
      *
-     * @param type {@code internal}, {@code afxdp} and so on; empty for one of the kernel's
-     * @param number OpenFlow port number; empty while the switch has not made it
-     * @param error why the switch could not make it, or empty
-     * @param linkState {@code up} or {@code down}; empty if not known
-     * @param mac its address while in use, or empty
+     * @param type {@code internal}, {@code afxdp} and so on; empty for a system interface
+     * @param number OpenFlow port number; empty until the switch has created the port
+     * @param error the reason why the switch could not create the port, or empty
+     * @param linkState {@code up} or {@code down}; empty if unknown
+     * @param mac MAC address in use, or empty
      */
     public record Port(String type, Optional<Integer> number, String error, String linkState, String mac) {}
 }

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a switch held when it was read. A switch that cannot be read gives an exception, never an empty snapshot.
+ * The flows, groups and ports read from a switch. An unreadable switch causes an exception, never an empty snapshot.
  *
  * @param own flows with our cookie
- * @param foreign flows of others, never touched
+ * @param foreign all other flows, never modified
  * @param ports ports by interface name
- * @param groups groups with our numbers, by number
+ * @param groups groups in our ID range, by ID
  */
 public record SwitchSnapshot(
         FlowMap<InstalledFlow> own,
@@ -28,10 +28,7 @@ public record SwitchSnapshot(
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
     }
 
-    /**
-     * Returns the flows of ours that only one of two snapshots has, whatever their counters; one that was replaced is there
-     * twice.
-     */
+    /** Returns our flows that are in only one of two snapshots, ignoring counters. A replaced flow appears twice. */
     public List<Flow> differing(SwitchSnapshot other) {
         List<Flow> differing = new ArrayList<>();
         Iterator<InstalledFlow> mine = own.values().iterator();
@@ -39,7 +36,7 @@ public record SwitchSnapshot(
         @Nullable Flow one = next(mine);
         @Nullable Flow two = next(theirs);
         while (one != null || two != null) {
-            // Flows that were read twice are one object nearly always.
+            // A flow that was dumped twice is nearly always the same object.
             if (one != null && one.equals(two)) {
                 one = next(mine);
                 two = next(theirs);

@@ -1,4 +1,4 @@
-/** Flows as values, the difference between two sets of flows, and what a switch held when it was read. Pure. */
+/** Value types for flows, flow deltas and switch snapshots. Pure. */
 @NullMarked
 package io.quorumlb.ovs.flow;
 

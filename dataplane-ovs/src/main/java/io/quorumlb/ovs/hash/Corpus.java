@@ -7,15 +7,17 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The packets that two switches are compared by: always the same ones, of both families, TCP and UDP in turn. */
+/**
+ * The fixed set of test packets used to compare the hashes of switches. It covers TCP and UDP in both address families.
+ */
 public final class Corpus {
-    /** Number of tuples of a node's fingerprint. */
+    /** Number of tuples in a node's fingerprint. */
     public static final int FINGERPRINT_TUPLES = 1_200;
 
-    /** Number of slots that the fingerprint asks for. */
+    /** Slot count used for the fingerprint. */
     public static final int SLOTS = 65_536;
 
-    /** Salt of the datapath's hash in the fingerprint. */
+    /** Salt of the datapath hash in the fingerprint. */
     public static final int DATAPATH_BASIS = 1;
 
     private static final int BASES = 65_535;
@@ -24,7 +26,7 @@ public final class Corpus {
 
     private Corpus() {}
 
-    /** Returns the first tuples of the corpus, a fourth each TCP and UDP of both families. */
+    /** Returns the first tuples of the corpus, split evenly among TCP and UDP in both families. */
     public static List<Tuple> tuples(int count) {
         List<Tuple> tuples = new ArrayList<>(count);
         for (int index = 0; index < count; index++) {
@@ -33,7 +35,7 @@ public final class Corpus {
         return Collections.unmodifiableList(tuples);
     }
 
-    /** Returns the salt of the table's hash that the tuple of this index is asked with. */
+    /** Returns the salt of the flow table hash for the tuple at this index. */
     public static int tableBasis(int index) {
         return 1 + index % BASES;
     }
@@ -62,7 +64,7 @@ public final class Corpus {
         return new Ipv6Address(0x2000_0000_0000_0000L | high >>> 3, low);
     }
 
-    /** Steele, Lea and Flood's SplitMix64, of the n-th state. */
+    /** Returns the n-th output of Steele, Lea and Flood's SplitMix64. */
     private static long mixed(long n) {
         long z = (n + 1) * GOLDEN_GAMMA;
         z = (z ^ (z >>> 30)) * 0xbf58_476d_1ce4_e5b9L;

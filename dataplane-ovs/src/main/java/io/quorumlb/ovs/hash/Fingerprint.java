@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the hashes of a switch gave for the {@link Corpus}. Two switches with one fingerprint give every connection the same
- * slot.
+ * Digests of a switch's hash results for the {@link Corpus}. Switches with equal fingerprints map every connection to
+ * the same slot.
  *
- * @param table by the flow table's hashes: all fields a listener may choose
- * @param datapath by the datapath's hash; empty if it could not be had
- * @param trouble why not, for people; empty if it could
+ * @param table digest of the flow table hashes, for every choice of hash fields
+ * @param datapath digest of the datapath hash; empty if it could not be measured
+ * @param trouble readable reason why {@code datapath} is empty; otherwise empty
  */
 public record Fingerprint(Digest table, Optional<Digest> datapath, String trouble) {
-    /** Makes the fingerprint of a switch that has both. */
+    /** Creates a fingerprint with both digests. */
     public Fingerprint(Digest table, Digest datapath) {
         this(table, Optional.of(datapath), "");
     }
@@ -29,7 +29,7 @@ public record Fingerprint(Digest table, Optional<Digest> datapath, String troubl
         return predicted(Corpus.FINGERPRINT_TUPLES);
     }
 
-    /** Returns that fingerprint for another number of tuples of the corpus. */
+    /** Returns the predicted fingerprint for the first {@code count} tuples of the corpus. */
     public static Fingerprint predicted(int count) {
         List<Tuple> corpus = Corpus.tuples(count);
         List<Integer> table = new ArrayList<>();
@@ -48,7 +48,7 @@ public record Fingerprint(Digest table, Optional<Digest> datapath, String troubl
         return new Fingerprint(digest(table), digest(datapath));
     }
 
-    /** Returns true if this switch can do a slot function. */
+    /** Returns true if this switch supports the slot function. */
     public boolean has(SlotFunction function) {
         return switch (function) {
             case MULTIPATH -> true;
@@ -56,14 +56,17 @@ public record Fingerprint(Digest table, Optional<Digest> datapath, String troubl
         };
     }
 
-    /** Returns true if both switches can do a slot function, and give every connection the same slot by it. */
+    /** Returns true if both switches support the slot function and map every connection to the same slot with it. */
     public boolean agrees(Fingerprint other, SlotFunction function) {
         return has(function)
                 && table.equals(other.table)
                 && (function == SlotFunction.MULTIPATH || datapath.equals(other.datapath));
     }
 
-    /** Returns, to be shown, what nodes must agree in under a slot function; empty if this switch cannot do it. */
+    /**
+     * Returns a single digest, for display, that nodes must agree on under a slot function; empty if this switch does
+     * not support the function.
+     */
     public Optional<Digest> of(SlotFunction function) {
         return switch (function) {
             case MULTIPATH -> Optional.of(table);
@@ -78,7 +81,7 @@ public record Fingerprint(Digest table, Optional<Digest> datapath, String troubl
         return new Digest(HexFormat.of().formatHex(sum.digest()));
     }
 
-    /** Returns the digest of slots in the order of the corpus. */
+    /** Returns the digest of a list of slots in corpus order. */
     public static Digest digest(List<Integer> slots) {
         MessageDigest sum = sha256();
         for (int slot : slots) {

@@ -6,11 +6,11 @@ import io.quorumlb.net.Ipv4Address;
 import java.util.Arrays;
 
 /**
- * The slots that Open vSwitch gives to packets, computed here. The recipe is that of builds without hardware CRC
- * ({@code lib/hash.h}: murmur; {@code lib/jhash.c}); a switch built otherwise gives other slots, which is why the
- * fingerprint asks the switch itself.
+ * Computes the slot that Open vSwitch assigns to a packet. The algorithm is that of builds without hardware CRC ({@code
+ * lib/hash.h}: murmur; {@code lib/jhash.c}). Other builds assign different slots, which is why the fingerprint is
+ * measured on the switch itself.
  *
- * <p>Addresses, ports and pairs of them combined by XOR are read as little-endian words of their network byte order.
+ * <p>Addresses, ports and their XOR combinations are read as little-endian words of their network byte order.
  */
 public final class SlotFormula {
     private static final int SLOTS_MAX = 65_536;
@@ -26,14 +26,14 @@ public final class SlotFormula {
      * Returns the slot of a packet.
      *
      * @param function the cluster's slot function
-     * @param fields what the listener's hash reads
+     * @param fields the listener's hash fields
      * @param tuple the packet; not a fragment
-     * @param basis salt, 0..65535: the pool id
-     * @param slots number of slots M, 1..65536; a power of two where the datapath's hash decides
+     * @param basis salt, 0..65535: the pool ID
+     * @param slots number of slots M, 1..65536; a power of two if the datapath hash is used
      */
     public static int slot(SlotFunction function, HashFields fields, Tuple tuple, int basis, int slots) {
         if (slots < 1 || slots > SLOTS_MAX) {
-            throw new IllegalArgumentException("slots must be 1..%d, are %d".formatted(SLOTS_MAX, slots));
+            throw new IllegalArgumentException("slots must be 1..%d, got %d".formatted(SLOTS_MAX, slots));
         }
         if (byDatapath(function, fields, tuple.protocol())) {
             return datapathHash(tuple, basis) & (slots - 1);
@@ -46,14 +46,14 @@ public final class SlotFormula {
         return Integer.remainderUnsigned(hash, slots);
     }
 
-    /** Returns the slot of a fragment, the first one too: the table's hashes leave its ports out. */
+    /** Returns the slot of a fragment. The flow table hashes ignore the ports of all fragments, including the first. */
     public static int slotOfFragment(HashFields fields, Tuple tuple, int basis, int slots) {
         return fields == HashFields.FIVE_TUPLE
                 ? Integer.remainderUnsigned(finish(add(addresses(tuple, basis), tuple.protocol()), basis), slots)
                 : slot(SlotFunction.MULTIPATH, fields, tuple, basis, slots);
     }
 
-    /** Returns true if the datapath's hash decides: it has ports for TCP only, and never goes without them. */
+    /** Returns true if the datapath hash selects the slot. It covers ports for TCP only, and cannot leave them out. */
     public static boolean byDatapath(SlotFunction function, HashFields fields, int protocol) {
         return function == SlotFunction.DP_HASH && fields == HashFields.FIVE_TUPLE && protocol == Tuple.TCP;
     }
@@ -72,7 +72,7 @@ public final class SlotFormula {
         return finish(add(add(addresses(tuple, basis), tuple.protocol()), ports(tuple)), basis);
     }
 
-    /** {@code symmetric_l3}: room for IPv6, the Ethernet type, filled up to whole words. */
+    /** {@code symmetric_l3}: an IPv6-sized address field and the Ethernet type, padded to whole words. */
     private static byte[] bothAddresses(Tuple tuple) {
         byte[] fields = new byte[SYMMETRIC_L3_BYTES];
         byte[] source = tuple.source().bytes();

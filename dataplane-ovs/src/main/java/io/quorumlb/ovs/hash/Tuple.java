@@ -3,10 +3,10 @@ package io.quorumlb.ovs.hash;
 import io.quorumlb.net.IpAddress;
 
 /**
- * What a packet's hash may read of it.
+ * The five-tuple of a packet: the input of the packet hashes.
  *
- * @param source from where
- * @param destination where to, of the same family
+ * @param source source address
+ * @param destination destination address, of the same family
  * @param protocol IP protocol, 0..255
  * @param sourcePort 0..65535; 0 for a protocol without ports
  * @param destinationPort 0..65535; 0 for a protocol without ports
@@ -28,27 +28,27 @@ public record Tuple(IpAddress source, IpAddress destination, int protocol, int s
     public Tuple {
         if (source.family() != destination.family()) {
             throw new IllegalArgumentException(
-                    "source %s and destination %s must be of one family".formatted(source, destination));
+                    "source %s and destination %s must have the same address family".formatted(source, destination));
         }
         if (protocol < 0 || protocol > PROTOCOL_MAX) {
-            throw new IllegalArgumentException("protocol must be 0..%d, is %d".formatted(PROTOCOL_MAX, protocol));
+            throw new IllegalArgumentException("protocol must be 0..%d, got %d".formatted(PROTOCOL_MAX, protocol));
         }
         check("source port", sourcePort);
         check("destination port", destinationPort);
     }
 
-    /** Returns true if the switch reads ports in packets of the IP protocol. */
+    /** Returns true if the switch parses ports for this IP protocol. */
     public static boolean hasPorts(int protocol) {
         return protocol == TCP || protocol == UDP || protocol == SCTP;
     }
 
     private static void check(String what, int port) {
         if (port < 0 || port > PORT_MAX) {
-            throw new IllegalArgumentException("%s must be 0..%d, is %d".formatted(what, PORT_MAX, port));
+            throw new IllegalArgumentException("%s must be 0..%d, got %d".formatted(what, PORT_MAX, port));
         }
     }
 
-    /** Returns the tuple for people, for example {@code tcp 10.40.0.10:4711 > 10.99.0.10:80}. */
+    /** Returns a readable form, for example {@code tcp 10.40.0.10:4711 > 10.99.0.10:80}. */
     @Override
     public String toString() {
         String name = switch (protocol) {

@@ -1,4 +1,7 @@
-/** The packet hashes of Open vSwitch, computed here, and the corpus that proves two switches to be alike. Pure. */
+/**
+ * A reimplementation of the Open vSwitch packet hashes, and the corpus that verifies that two switches hash alike.
+ * Pure.
+ */
 @NullMarked
 package io.quorumlb.ovs.hash;
 

@@ -48,21 +48,21 @@ final class ConnectionTracker {
         this.zones = zones;
     }
 
-    /** Gives the control socket, and connects if need be. */
+    /** Supplies the control socket, connecting if necessary. */
     @FunctionalInterface
     interface Control {
         UnixControl open() throws UnixControlException;
     }
 
     /**
-     * What a flow change does to the zones.
+     * The effect of a flow change on the zones.
      *
      * @param users the zones of each flow after the change
      * @param released zones that no flow uses after the change
      */
     record Change(Map<FlowKey, List<Integer>> users, SortedSet<Integer> released) {}
 
-    /** Takes a complete dump of the node's flows. */
+    /** Records a complete dump of the node's flows. */
     void read(FlowMap<InstalledFlow> flows) {
         dump = Optional.of(flows);
     }
@@ -83,7 +83,7 @@ final class ConnectionTracker {
             clean.add(zone);
         }
         SortedSet<Integer> released = without(before, after);
-        // Already now, because the change may be committed without reaching end().
+        // Cleared here because the change may be committed without reaching end().
         clean.removeAll(released);
         return new Change(next, released);
     }
@@ -187,7 +187,7 @@ final class ConnectionTracker {
         } catch (UnixControlException failed) {
             LOG.warn(
                     "event=conntrack-limit-not-set zones {} keep the switch's default limit; 'ovs-vsctl set-zone-limit'"
-                            + " sets one: {}",
+                            + " sets a limit: {}",
                     acquired,
                     failed.getMessage());
         }

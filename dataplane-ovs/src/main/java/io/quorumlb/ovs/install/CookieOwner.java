@@ -1,8 +1,8 @@
 package io.quorumlb.ovs.install;
 
 /**
- * Which cookies mark a flow as ours. Groups have no cookie: the number of one of ours looks like the upper half of a cookie
- * of ours.
+ * The cookie bits that mark a flow as ours. Groups have no cookie, so our group IDs look like the upper half of our
+ * cookies.
  *
  * @param value bits that our cookies carry under the mask
  * @param mask bits to compare, not zero
@@ -12,11 +12,11 @@ public record CookieOwner(long value, long mask) {
     public CookieOwner {
         if (mask == 0 || (value & ~mask) != 0) {
             throw new IllegalArgumentException("cookie owner value 0x" + Long.toHexString(value)
-                    + " must lie within a mask that is not zero, mask is 0x" + Long.toHexString(mask));
+                    + " must lie within a non-zero mask, got mask 0x" + Long.toHexString(mask));
         }
     }
 
-    /** Returns whether a group with this number is ours. */
+    /** Returns whether a group with this ID is ours. */
     public boolean ownsGroup(int group) {
         return owns((long) group << Integer.SIZE);
     }

@@ -7,74 +7,73 @@ import io.quorumlb.ovs.hash.Fingerprint;
 import java.util.SortedSet;
 
 /**
- * The switch a node forwards with. Calls block and have a deadline; make them from virtual threads. One call works
- * at a time, others wait. A call after a failure starts on a fresh connection; memory of the switch is void then.
+ * The switch that a node forwards with. Calls block and have a deadline; make them from virtual threads. Calls are
+ * serialised. After a failure the next call opens a new connection, and any cached view of the switch is invalid.
  */
 public interface Datapath extends AutoCloseable {
     /**
-     * Returns all flows and ports as the switch holds them now.
+     * Reads all flows and ports from the switch.
      *
      * @throws DatapathException if the switch cannot be read in full
      */
     SwitchSnapshot readBack() throws DatapathException;
 
     /**
-     * Returns the flows of some pools as the switch holds them now, with all ports and groups; foreign flows are left out. It
-     * costs what these pools' flows cost.
+     * Reads the flows of the given pools, with all ports and groups. Foreign flows are left out. The cost is
+     * proportional to these pools' flows.
      *
-     * @param pools pool ids
-     * @throws DatapathException if the switch cannot be read, also because the connection is another than that of the last
-     *     {@link #readBack()}: what is known of the other pools is void then
+     * @param pools pool IDs
+     * @throws DatapathException if the switch cannot be read, or the connection has changed since the last {@link
+     *     #readBack()}, which invalidates the cached flows of the other pools
      */
     SwitchSnapshot readBack(SortedSet<Integer> pools) throws DatapathException;
 
     /**
-     * Makes the changes, all or none, and returns when the switch forwards by them: the bundle is committed, the
-     * barrier answered and cached forwarding decisions are revalidated. An empty delta does nothing.
+     * Applies a delta atomically and returns once it is in effect: the bundle is committed, the barrier reply has
+     * arrived and the cached datapath flows are revalidated. An empty delta does nothing.
      *
-     * @throws DatapathException if the change was refused, or it is not known whether it was made or whether packets follow
-     *     it
+     * @throws DatapathException if the switch rejected the change, or it is unknown whether the change was committed or
+     *     is in effect
      */
     void install(FlowDelta delta) throws DatapathException;
 
     /**
-     * Returns what the switch's hashes give for the corpus. The switch must hold the fingerprint's group and flows. Waits for
-     * no other call and keeps none waiting.
+     * Measures the switch's hashes on the corpus. The switch must hold the fingerprint group and flows. Runs
+     * concurrently with other calls.
      *
      * @param source Ethernet source of the frames
      * @param destination Ethernet destination of the frames
-     * @throws DatapathException if the switch could not be asked; a datapath without a usable hash is no failure
+     * @throws DatapathException if the switch could not be queried; a datapath without a usable hash is not a failure
      */
     Fingerprint fingerprint(MacAddress source, MacAddress destination) throws DatapathException;
 
     /**
-     * Sends a frame out of a port as it is, past all tables. What the port makes of it is not known: a port that is not
-     * there drops it.
+     * Sends a frame out of a port unchanged, bypassing all tables. Delivery is not confirmed: if the port does not
+     * exist, the frame is dropped.
      *
-     * @param port OpenFlow number of the port
+     * @param port OpenFlow port number
      * @param frame Ethernet frame without its check sequence
-     * @throws DatapathException if the switch refused it or did not answer
+     * @throws DatapathException if the switch rejected the request or did not respond
      */
     void packetOut(int port, byte[] frame) throws DatapathException;
 
     /**
-     * Has the switch tell the other nodes once more which VIP each connection has asked, with its client's next packet. Does nothing where
-     * the replies say so themselves.
+     * Makes the switch announce each connection's VIP to the other nodes again, on the client's next packet. Does
+     * nothing unless listeners share a member port.
      *
-     * @throws DatapathException if the switch refused it or did not answer
+     * @throws DatapathException if the switch rejected the request or did not respond
      */
     void tellAgain() throws DatapathException;
 
-    /** Returns whether there is a connection that answered lately. */
+    /** Returns whether the switch is connected and has responded recently. */
     boolean connected();
 
     /**
-     * Returns the number of flow-mods sent to make changes since the start; a restart that changes nothing leaves it
-     * at zero.
+     * Returns the number of flow-mods sent for changes since startup. A restart that changes nothing leaves it at zero.
      */
     long flowModsSent();
 
-    /** Ends the connection; later calls fail. The flows stay. */
+    /** Closes the connection; later calls fail. The flows stay in the switch. */
     @Override
     void close();
 }

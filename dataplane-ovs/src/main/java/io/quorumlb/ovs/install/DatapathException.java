@@ -8,24 +8,27 @@ public final class DatapathException extends Exception {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    /** What is known about the switch after the failure. */
+    /** The known state of the switch after the failure. */
     public enum Outcome {
-        /** There was no connection, or the request was never sent in full: nothing changed. */
+        /** There was no connection, or the request was not sent in full. Nothing changed. */
         UNREACHABLE,
-        /** The switch said no: nothing changed. */
+        /** The switch rejected the request. Nothing changed. */
         REFUSED,
-        /** The change was made. Packets may follow decisions from before it for a moment: the switch did not tell. */
+        /**
+         * The change was committed, but the switch did not confirm revalidation. Packets may briefly follow stale
+         * datapath flows.
+         */
         UNCONFIRMED,
-        /** The answer did not come or was not understood; the change may be active. Read back to know. */
+        /** The response was missing or malformed, so the change may be in effect. Read the flows back to find out. */
         UNKNOWN
     }
 
     private final Outcome outcome;
 
     /**
-     * Describes a failure.
+     * Creates the exception.
      *
-     * @param outcome what is known about the switch now
+     * @param outcome the known state of the switch
      * @param message reason, with names and values, without a full stop
      */
     public DatapathException(Outcome outcome, String message) {
@@ -34,18 +37,18 @@ public final class DatapathException extends Exception {
     }
 
     /**
-     * Describes a failure that has a cause.
+     * Creates the exception with a cause.
      *
-     * @param outcome what is known about the switch now
+     * @param outcome the known state of the switch
      * @param message reason, with names and values, without a full stop
-     * @param cause what was caught
+     * @param cause the underlying failure
      */
     public DatapathException(Outcome outcome, String message, Throwable cause) {
         super(message, cause);
         this.outcome = outcome;
     }
 
-    /** Returns what is known about the switch now. */
+    /** Returns the known state of the switch. */
     public Outcome outcome() {
         return outcome;
     }

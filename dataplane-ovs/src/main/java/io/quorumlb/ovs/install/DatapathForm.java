@@ -13,10 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How a bridge is made, in Open vSwitch's words.
+ * The datapath type of a bridge and the types of its ports, as Open vSwitch names them.
  *
- * @param datapath type of the datapath, such as {@code netdev}; empty if the switch has no such bridge
- * @param ports type of each port, such as {@code system} or {@code afxdp}, by the port's name
+ * @param datapath datapath type, such as {@code netdev}; empty if the switch has no such bridge
+ * @param ports type of each port, such as {@code system} or {@code afxdp}, by port name
  */
 public record DatapathForm(String datapath, SortedMap<String, String> ports) {
     private static final Pattern DATAPATH = Pattern.compile("(\\w+)@\\S+:.*");
@@ -29,9 +29,9 @@ public record DatapathForm(String datapath, SortedMap<String, String> ports) {
     }
 
     /**
-     * Asks the switch.
+     * Queries the switch.
      *
-     * @throws DatapathException if it does not answer
+     * @throws DatapathException if the switch does not respond
      */
     public static DatapathForm read(OvsBridge bridge) throws DatapathException {
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.limit())) {
@@ -39,12 +39,12 @@ public record DatapathForm(String datapath, SortedMap<String, String> ports) {
         } catch (UnixControlException failed) {
             throw new DatapathException(
                     DatapathException.Outcome.UNREACHABLE,
-                    "cannot read how bridge " + bridge.name() + " is made: " + failed.getMessage(),
+                    "cannot read the datapath and port types of bridge " + bridge.name() + ": " + failed.getMessage(),
                     failed);
         }
     }
 
-    /** Reads the answer to {@code dpif/show}. */
+    /** Parses the output of {@code dpif/show}. */
     static DatapathForm parse(String shown, String bridge) {
         String datapath = "";
         String within = "";
@@ -67,28 +67,28 @@ public record DatapathForm(String datapath, SortedMap<String, String> ports) {
     }
 
     /**
-     * Returns a sentence for each difference, with what to do; none if all is as wanted.
+     * Returns a message with a remedy for each difference from the configuration; empty if there is none.
      *
-     * @param networks ports towards networks; others, such as the node's own interfaces, may be of any type
+     * @param networks the network-facing ports; others, such as the node's internal ports, may have any type
      */
     public List<String> differences(DatapathType wanted, PortType type, Collection<String> networks) {
         if (datapath.isEmpty()) {
-            return List.of("the switch has no bridge of that name");
+            return List.of("the bridge does not exist");
         }
         var differences = new ArrayList<String>();
         if (!datapath.equals(wanted.word())) {
             differences.add(
-                    "datapath is %s, configured is %s; set the bridge's datapath_type=%s or change dataplane.datapathType"
+                    "datapath type is %s, expected %s; set the bridge's datapath_type=%s or change dataplane.datapathType"
                             .formatted(datapath, wanted.word(), wanted.word()));
         }
         for (String port : networks) {
             String found = ports.getOrDefault(port, "");
             if (found.isEmpty()) {
-                differences.add("port %s is not in the datapath; 'ovs-vsctl get interface %s error' says why"
+                differences.add("port %s is not in the datapath; 'ovs-vsctl get interface %s error' shows the reason"
                         .formatted(port, port));
             } else if (!found.equals(type.word())) {
                 differences.add(
-                        "port %s has type %s, configured is %s; set the interface's type=%s or change dataplane.portType"
+                        "port %s has type %s, expected %s; set the interface's type=%s or change dataplane.portType"
                                 .formatted(port, found, type.word(), type.word()));
             }
         }

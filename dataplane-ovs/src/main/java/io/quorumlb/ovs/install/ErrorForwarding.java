@@ -19,26 +19,28 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * Hands ICMP errors about packets of VIPs to the members that have sent them, and those about packets of clients to the clients. An error
- * may come to any node: its outer addresses are a router's, so it takes another way than the connection. Every node finds the same member.
+ * Forwards ICMP errors about a VIP's packets to the member that sent them, and errors about a client's packets to the
+ * client. An error can arrive at any node, because its outer source address is a router's and so it hashes differently
+ * from the connection. Every node finds the same member.
  */
 final class ErrorForwarding {
     private ErrorForwarding() {}
 
     /**
-     * Returns the frames that pass an error on; none if it is about nothing that passes this node.
+     * Returns the frames that forward an error; none if it does not concern traffic through this node.
      *
-     * @param port by which it came in
-     * @param frame as it came in
-     * @param intent by which the switch forwards
+     * @param port input port
+     * @param frame the received frame
+     * @param intent the installed intent
      */
     static List<OutgoingFrame> passedOn(int port, byte[] frame, SwitchIntent intent) {
         return port == intent.uplink().number() ? toMembers(frame, intent) : toClient(frame, intent);
     }
 
     /**
-     * A member, or a router on the way to it, knows the client's packet with the member's address. Where several listeners lead there the
-     * client is told in the name of each, and passes over what is about a connection that it does not have.
+     * Translates an error from a member, or from a router in front of it, which quotes the client's packet with the
+     * member's address. If several listeners lead to that member port, the client gets one error per VIP and ignores
+     * those about connections that it does not have.
      */
     private static List<OutgoingFrame> toClient(byte[] frame, SwitchIntent intent) {
         return IcmpError.parse(frame).stream()
@@ -55,14 +57,14 @@ final class ErrorForwarding {
     }
 
     /**
-     * Returns the frames for the members that may have sent the packet: the owner of the connection's slot, and its elder while it changes
-     * hands. A member passes over what is about a connection that it does not have. Empty if the error is about nothing that a member here
-     * has sent.
+     * Returns frames for the members that may have sent the quoted packet: the slot's owner and, during a handover, its
+     * previous owner. A member ignores errors about connections that it does not have. Empty if no member can have sent
+     * the packet.
      */
     private static List<OutgoingFrame> toMembers(byte[] frame, SwitchIntent intent) {
         return IcmpError.parse(frame).stream()
                 .flatMap(error -> {
-                    // The way of the client's packets.
+                    // The path of the client's packets.
                     PacketPath path = PacketPath.predicted(intent, client(error));
                     return members(intent, path).flatMap(member -> told(intent, path, member, error).stream());
                 })

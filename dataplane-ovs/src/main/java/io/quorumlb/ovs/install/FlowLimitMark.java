@@ -11,12 +11,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tells when a datapath has ended a round of revalidation, where {@code revalidator/wait} does not: at its end each round
- * brings the number of flows that may be cached back to at most what is configured ({@code ofproto-dpif-upcall.c},
- * {@code udpif_revalidator}). So a number above that is gone when a round has ended.
+ * Detects the end of a revalidation round where {@code revalidator/wait} is not available. Each round ends by clamping
+ * the datapath flow limit to the configured maximum ({@code ofproto-dpif-upcall.c}, {@code udpif_revalidator}), so a
+ * sentinel value above that maximum disappears when a round has ended.
  */
 final class FlowLimitMark implements AutoCloseable {
-    /** More than anybody configures; twice as much must fit into 32 bits, or the switch forgets all that it has cached. */
+    /**
+     * Higher than any configured limit. Twice this value must fit 32 bits, or the switch flushes all datapath flows.
+     */
     private static final long MARK = 1_999_999_999;
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(2);
@@ -28,21 +30,21 @@ final class FlowLimitMark implements AutoCloseable {
     private final SortedMap<String, Long> before;
 
     /**
-     * Reads the present limits.
+     * Reads the current limits.
      *
-     * @param datapath type of the datapath that is watched, such as {@code netdev}
-     * @throws UnixControlException if the switch does not tell its limit
+     * @param datapath type of the datapath to watch, such as {@code netdev}
+     * @throws UnixControlException if the switch does not report its limit
      */
     FlowLimitMark(UnixControl control, String datapath) throws UnixControlException {
         this.control = control;
         this.datapath = datapath;
         this.before = limits(control.call("upcall/show"));
         if (!before.containsKey(datapath)) {
-            throw new UnixControlException("upcall/show does not tell the flow limit of datapath " + datapath);
+            throw new UnixControlException("upcall/show does not report the flow limit of datapath " + datapath);
         }
     }
 
-    /** Returns how many flows each datapath may cache now, by its type. */
+    /** Parses the flow limit of each datapath, by datapath type. */
     static SortedMap<String, Long> limits(String shown) {
         SortedMap<String, Long> limits = new TreeMap<>();
         String within = "";
@@ -58,35 +60,36 @@ final class FlowLimitMark implements AutoCloseable {
         return limits;
     }
 
-    /** Sets the mark, on all datapaths: the switch knows no other way. */
+    /** Sets the sentinel. The command always applies to all datapaths. */
     void set() throws UnixControlException {
         var _ = control.call("upcall/set-flow-limit", Long.toString(MARK));
     }
 
     /**
-     * Returns when a round has ended since the mark was set.
+     * Waits until a round has ended since the sentinel was set.
      *
-     * @throws UnixControlException if that takes longer than the limit
+     * @throws UnixControlException on timeout
      */
     void awaitGone(Duration limit) throws UnixControlException {
         long start = System.nanoTime();
         while (limits(control.call("upcall/show")).getOrDefault(datapath, 0L) == MARK) {
             if (System.nanoTime() - start > limit.toNanos()) {
-                throw new UnixControlException("no round of revalidation ended within " + limit.toMillis() + " ms");
+                throw new UnixControlException("no revalidation round ended within " + limit.toMillis() + " ms");
             }
             LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
         }
     }
 
     /**
-     * Gives the limit back that the switch had worked out from how fast it is. It takes one for all datapaths: the highest, so
-     * that none has to forget flows; one that is too high for a datapath ends with its next slow round.
+     * Restores the limit that the switch had derived from its revalidation speed. The command takes one value for all
+     * datapaths, so the highest is used and no datapath has to evict flows. A limit that is too high for a datapath
+     * drops again with its next slow round.
      */
     @Override
     public void close() throws UnixControlException {
         if (control.isOpen()) {
             long highest = Collections.max(before.values());
-            // A mark that somebody left goes with the next round.
+            // A sentinel left by an earlier process disappears with the next round.
             var _ = control.call("upcall/set-flow-limit", Long.toString(highest));
         }
     }

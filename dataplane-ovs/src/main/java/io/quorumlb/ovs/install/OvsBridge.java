@@ -6,26 +6,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Where a bridge is found and how long to wait for it.
+ * The location of a bridge and the timeouts for talking to it.
  *
- * @param runDirectory directory of the sockets of ovs-vswitchd, such as {@code /run/openvswitch}
+ * @param runDirectory directory of the ovs-vswitchd sockets, such as {@code /run/openvswitch}
  * @param name bridge name
- * @param limit longest time of one call
- * @param silenceMax a switch that does not answer an echo for so long counts as dead
+ * @param limit timeout of one call
+ * @param silenceMax time without an echo reply after which the switch counts as dead
  */
 public record OvsBridge(Path runDirectory, String name, Duration limit, Duration silenceMax) {
     private static final Duration LIMIT = Duration.ofSeconds(5);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
 
-    /** Checks that times are positive. */
+    /** Checks that the timeouts are positive. */
     public OvsBridge {
         if (!limit.isPositive() || !silenceMax.isPositive()) {
-            throw new IllegalArgumentException(
-                    "bridge " + name + ": limit and silence must be positive, are " + limit + " and " + silenceMax);
+            throw new IllegalArgumentException("bridge " + name + ": call and echo timeouts must be positive, got "
+                    + limit + " and " + silenceMax);
         }
     }
 
-    /** Waits 5 s for a call and 2 s for an echo. */
+    /** Uses a call timeout of 5 s and an echo timeout of 2 s. */
     public OvsBridge(Path runDirectory, String name) {
         this(runDirectory, name, LIMIT, SILENCE_MAX);
     }
@@ -34,7 +34,7 @@ public record OvsBridge(Path runDirectory, String name, Duration limit, Duration
         return runDirectory.resolve(name + ".mgmt");
     }
 
-    /** Returns the control socket of the ovs-vswitchd that runs now. */
+    /** Returns the control socket of the running ovs-vswitchd. */
     Path controlSocket() throws UnixControlException {
         return ControlSocket.of(runDirectory, "ovs-vswitchd");
     }

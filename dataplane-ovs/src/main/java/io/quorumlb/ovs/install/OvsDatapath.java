@@ -43,14 +43,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A bridge of Open vSwitch on this machine. Connects when the first call needs it, and again after a failure or a
- * restart of the switch.
- */
+/** An Open vSwitch bridge on this host. Connects on first use, and reconnects after a failure or a switch restart. */
 public final class OvsDatapath implements Datapath {
     private static final Logger LOG = LoggerFactory.getLogger(OvsDatapath.class);
 
-    /** The last table that a user of Open vSwitch may fill; no flow of ours goes to it. */
+    /** The highest table that Open vSwitch lets a controller use. None of our flows leads to it. */
     private static final int SCRATCH_TABLE = 253;
 
     private final OvsBridge bridge;
@@ -63,21 +60,21 @@ public final class OvsDatapath implements Datapath {
     private final ReentrantLock oneCaller = new ReentrantLock(true);
     private volatile @Nullable OpenFlowConnection connection;
     private volatile @Nullable UnixControl control;
-    /** The connection on which the switch was read whole; guarded by {@link #oneCaller}. */
+    /** The connection that the last full dump came from; guarded by {@link #oneCaller}. */
     private @Nullable OpenFlowConnection readWhole;
-    /** What it held when all of it was read last. */
+    /** Our flows in the last full dump. */
     private FlowMap<InstalledFlow> lastOwn = FlowMap.empty();
 
     private volatile boolean closed;
 
     /**
-     * Prepares the datapath; connects later.
+     * Creates the datapath without connecting.
      *
-     * @param bridge which bridge, and how long to wait for it
-     * @param owner cookies of our flows; a flow of another owner is never deleted
-     * @param watcher hears at once when somebody else has changed flows, at most once between two readings, and when a
-     *     connection has ended
-     * @param intent by which the switch forwards now; asked for each ICMP error, on the connection's thread
+     * @param bridge the bridge and its timeouts
+     * @param owner cookies of our flows; a foreign flow is never deleted
+     * @param watcher notified when another client changes flows (at most once between two dumps) and when a connection
+     *     closes
+     * @param intent supplies the installed intent; called for each ICMP error, on the connection's thread
      */
     public OvsDatapath(
             OvsBridge bridge, CookieOwner owner, SwitchWatcher watcher, Supplier<Optional<SwitchIntent>> intent) {
@@ -85,7 +82,7 @@ public final class OvsDatapath implements Datapath {
     }
 
     /**
-     * Prepares the datapath of a node that may have a zone range.
+     * Creates the datapath with a conntrack zone range.
      *
      * @param zones the only conntrack zones that it configures and flushes
      */
@@ -104,7 +101,7 @@ public final class OvsDatapath implements Datapath {
                 bridge.limit(), bridge.silenceMax(), new SwitchWatcher(this::touched, watcher.lost()));
     }
 
-    /** However much others change: one notice, until somebody has looked. */
+    /** Coalesces external changes into one notification until the next full dump. */
     private void touched() {
         if (touched.compareAndSet(false, true)) {
             watcher.touched().run();
@@ -116,7 +113,7 @@ public final class OvsDatapath implements Datapath {
         lock();
         try {
             OpenFlowConnection open = connect();
-            // Before the question: what changes after the answer is a notice of its own.
+            // Reset before the request, so that a change after the reply causes a new notification.
             touched.set(false);
             SwitchSnapshot whole = snapshot(open.read(List.of(CookieMatch.ANY)), lastOwn);
             readWhole = open;
@@ -138,7 +135,7 @@ public final class OvsDatapath implements Datapath {
             if (open != readWhole) {
                 throw new DatapathException(
                         DatapathException.Outcome.UNREACHABLE,
-                        "bridge " + bridge.name() + ": the connection is new, all of the switch must be read first");
+                        "bridge " + bridge.name() + ": reconnected; a full flow dump is required first");
             }
             return snapshot(open.read(PoolFlows.of(pools)), FlowMap.empty());
         } catch (OpenFlowException failed) {
@@ -171,7 +168,7 @@ public final class OvsDatapath implements Datapath {
         return new SwitchSnapshot(sorted(ours, last), foreign, ports, groups);
     }
 
-    /** Sorts flows; those that were read the last time as well keep their order, sorting a hundred thousand anew is felt. */
+    /** Sorts flows. Those from the previous dump keep their order, because re-sorting 100,000 flows is slow. */
     private static FlowMap<InstalledFlow> sorted(List<InstalledFlow> found, FlowMap<InstalledFlow> last) {
         var left = new IdentityHashMap<Flow, InstalledFlow>(found.size());
         found.forEach(installed -> left.put(installed.flow(), installed));
@@ -190,9 +187,8 @@ public final class OvsDatapath implements Datapath {
         lock();
         try {
             OpenFlowConnection open = connect();
-            // No bundle takes a meter, and a flow is refused without it. Nobody need look for it later: when a meter
-            // goes,
-            // the switch deletes the flows that name it, and those are missed.
+            // A bundle cannot carry meters, and the switch rejects a flow whose meter is missing. Meters need no audit:
+            // deleting a meter deletes the flows that use it, and the audit detects those.
             for (Meter meter : SlotSets.meters()) {
                 if (delta.add().stream().anyMatch(flow -> names(flow, meter))) {
                     open.putMeter(meter);
@@ -246,7 +242,7 @@ public final class OvsDatapath implements Datapath {
             closeControl();
             throw new DatapathException(
                     DatapathException.Outcome.UNCONFIRMED,
-                    "bridge " + bridge.name() + ": the change is committed, but not proven active: "
+                    "bridge " + bridge.name() + ": the change is committed, but revalidation was not confirmed: "
                             + failed.getMessage(),
                     failed);
         }
@@ -316,12 +312,12 @@ public final class OvsDatapath implements Datapath {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new DatapathException(
-                    DatapathException.Outcome.UNREACHABLE, "the call was interrupted while it waited", interrupted);
+                    DatapathException.Outcome.UNREACHABLE, "interrupted while waiting for another call", interrupted);
         }
         if (closed) {
             oneCaller.unlock();
             throw new DatapathException(
-                    DatapathException.Outcome.UNREACHABLE, "bridge " + bridge.name() + ": this datapath was closed");
+                    DatapathException.Outcome.UNREACHABLE, "bridge " + bridge.name() + ": the datapath is closed");
         }
     }
 
@@ -331,10 +327,10 @@ public final class OvsDatapath implements Datapath {
     }
 
     /**
-     * Returns what the switch's hashes give for some more or some less of the corpus.
+     * Measures the switch's hashes on the first tuples of the corpus.
      *
      * @param count number of tuples
-     * @throws DatapathException if the switch could not be asked
+     * @throws DatapathException if the switch could not be queried
      */
     public Fingerprint fingerprint(MacAddress source, MacAddress destination, int count) throws DatapathException {
         return new SlotProbe(bridge, source, destination).fingerprint(count);
@@ -351,27 +347,27 @@ public final class OvsDatapath implements Datapath {
         return client.flowModsSent();
     }
 
-    /** Returns the number of changes by others that the switch spoke of. */
+    /** Returns the number of flow changes by other clients that the switch has reported. */
     public long foreignChanges() {
         return client.foreignChanges();
     }
 
-    /** Returns the number of packets that were answered with a refusal, because no member is left. */
+    /** Returns the number of packets rejected with a TCP reset or ICMP error because their pool is empty. */
     public long rejections() {
         return answers.rejections();
     }
 
-    /** Returns the number of ICMP errors that members and clients were told of. */
+    /** Returns the number of ICMP errors forwarded to members and clients. */
     public long errorsForwarded() {
         return answers.errorsForwarded();
     }
 
-    /** Returns how many connections the switch remembers; asks it, and waits no longer than half a second. */
+    /** Queries the number of conntrack entries, with a timeout of half a second. */
     public TrackedConnections trackedConnections() {
         return tracker.count();
     }
 
-    /** Returns the number of connections given up because of bytes that were no OpenFlow 1.5. */
+    /** Returns the number of connections closed because of malformed OpenFlow 1.5 messages. */
     public long protocolErrors() {
         return client.protocolErrors();
     }

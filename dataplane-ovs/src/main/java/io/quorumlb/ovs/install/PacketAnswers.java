@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/** Answers the packets that the switch asks its node about: clients to be refused, ICMP errors, who has an address. */
+/** Handles packet-ins: rejects clients of empty pools, forwards ICMP errors and responds to neighbour solicitations. */
 final class PacketAnswers {
     private final CookieOwner owner;
     private final Supplier<Optional<SwitchIntent>> intent;
@@ -23,7 +23,7 @@ final class PacketAnswers {
         this.intent = intent;
     }
 
-    /** Returns what a packet is answered with, wherever that goes. */
+    /** Returns the frames to send in response to a packet-in. */
     List<OutgoingFrame> to(IncomingFrame packet) {
         long cookie = packet.cookie();
         if (!owner.owns(cookie)) {

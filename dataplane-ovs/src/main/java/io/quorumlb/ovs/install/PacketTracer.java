@@ -16,33 +16,34 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Asks a switch what it does with a client's packet: by {@code ofproto/trace}; where the datapath's hash decides, which a
- * trace cannot know, by a real packet that comes back with its slot and is forwarded to nobody, and a trace of the rest.
+ * Traces a client's packet through the switch with {@code ofproto/trace}. A trace cannot compute the datapath hash.
+ * Where that hash selects the slot, the tracer sends a real packet, which returns with its slot and is not forwarded,
+ * and then traces the remaining tables.
  */
 public final class PacketTracer {
-    /** The trace ends where the datapath's hash is asked. */
+    /** A trace stops at a group that needs the datapath hash. */
     private static final Pattern GROUP = Pattern.compile("(?m)^ *group:(\\d{1,9}|[1-3]\\d{9})\\s*$");
 
-    /** The slot is the lowest bits of the hash, and a hash of 0 means that there is none yet. */
+    /** Keeps the hash non-zero: the slot is its lowest bits, and 0 means "not computed yet". */
     private static final int HASHED = 1 << 30;
 
     private final OvsBridge bridge;
 
-    /** Asks the switch of a bridge, by connections of its own. */
+    /** Creates a tracer that opens its own connections to the bridge. */
     public PacketTracer(OvsBridge bridge) {
         this.bridge = bridge;
     }
 
     /**
-     * Returns the way of a packet.
+     * Returns the path of a packet.
      *
-     * @param intent what the switch should do: gives the uplink and its addresses
+     * @param intent the desired state; supplies the uplink and its addresses
      * @param tuple the packet
-     * @throws DatapathException if the switch could not be asked
+     * @throws DatapathException if the switch could not be queried
      */
     public PacketPath trace(SwitchIntent intent, Tuple tuple) throws DatapathException {
         MacAddress own = intent.uplink().mac();
-        // Any sender will do: no hash reads it.
+        // Any source MAC address works: no hash reads it.
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(own);
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.limit())) {
             String packet = "in_port=" + intent.uplink().number() + "," + packet(tuple, router, own);
@@ -55,10 +56,10 @@ public final class PacketTracer {
             int id = Integer.parseUnsignedInt(group.group(1));
             List<Integer> slots = new SlotProbe(bridge, router, own).sent(List.of(tuple), id);
             if (slots.isEmpty()) {
-                return traced.lost("a packet sent to group %s did not come back".formatted(group.group(1)));
+                return traced.lost("a probe packet sent to group %s did not return".formatted(group.group(1)));
             }
             int slot = slots.getFirst();
-            // Not as a packet-out from the slot on: the switch does not follow one of those through its tracker.
+            // A packet-out that starts at the slot would not work: the switch does not trace it through conntrack.
             PacketPath rest = TraceReader.read(
                     control.call("ofproto/trace", bridge.name(), "%s,dp_hash=%#x".formatted(packet, HASHED | slot)));
             return new PacketPath(
@@ -78,7 +79,7 @@ public final class PacketTracer {
         }
     }
 
-    /** Returns a packet in the words of {@code ovs-ofctl}. */
+    /** Formats a packet in {@code ovs-ofctl} syntax. */
     private static String packet(Tuple tuple, MacAddress source, MacAddress destination) {
         boolean four = tuple.source().family() == IpFamily.IPV4;
         return "dl_src=%s,dl_dst=%s,%s,%s=%s,%s=%s,nw_proto=%d,nw_ttl=64%s"
@@ -97,7 +98,7 @@ public final class PacketTracer {
     private static Optional<String> ports(Tuple tuple) {
         String form = ",%1$s_src=%2$d,%1$s_dst=%3$d";
         return switch (tuple.protocol()) {
-            // The first of its connection: an older one may be elsewhere while its slot changes hands.
+            // Trace a SYN: during a handover, an established connection may go to another member.
             case Tuple.TCP ->
                 Optional.of(form.formatted("tcp", tuple.sourcePort(), tuple.destinationPort()) + ",tcp_flags=syn");
             case Tuple.UDP -> Optional.of(form.formatted("udp", tuple.sourcePort(), tuple.destinationPort()));

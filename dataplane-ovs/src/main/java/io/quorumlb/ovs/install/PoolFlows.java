@@ -6,11 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 
-/** How a switch is asked for the flows of some pools alone. */
+/** Builds the cookie filters that dump the flows of selected pools. */
 final class PoolFlows {
     private PoolFlows() {}
 
-    /** Returns cookies that only flows of these pools have; each is a walk over all flows, so whole blocks are one. */
+    /**
+     * Returns filters for these pools' flows. Each filter makes the switch scan all flows, so a complete block of pool
+     * IDs becomes one filter.
+     */
     static List<CookieMatch> of(SortedSet<Integer> pools) {
         var choices = new ArrayList<CookieMatch>();
         for (int pool : pools) {

@@ -1,10 +1,10 @@
 package io.quorumlb.ovs.install;
 
-/** How a datapath in user space takes frames from a network interface. */
+/** The way a userspace datapath receives frames from a network interface. */
 public enum PortType {
-    /** By a packet socket: works everywhere, shares the interface with the kernel. */
+    /** A packet socket: works everywhere and shares the interface with the kernel. */
     AF_PACKET("system"),
-    /** By AF_XDP: many times as many packets, for a processor core that is always busy. */
+    /** AF_XDP: a much higher packet rate, at the cost of one busy-polling CPU core. */
     AF_XDP("afxdp");
 
     private final String word;
@@ -13,7 +13,7 @@ public enum PortType {
         this.word = word;
     }
 
-    /** Returns Open vSwitch's word for the interface's type. */
+    /** Returns the value of the interface's {@code type} column. */
     public String word() {
         return word;
     }

@@ -5,27 +5,27 @@ import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
 
 /**
- * Waits until a switch forwards by the flows it holds: until no decision is cached that was made by earlier ones.
+ * Waits until a flow change is in effect, that is, until no datapath flow derived from the old flow tables is left.
  *
- * <p>The switch goes over what it has cached in rounds. The round that ends first may have begun before the change, so only
- * the one after it proves anything; and a round that nobody asks for comes as late as half a second, so each is asked for
- * by a touch of the flow tables.
+ * <p>The switch revalidates its datapath flows in rounds. The first round to end may have started before the change, so
+ * only the second is conclusive. An unprompted round can take half a second to start, so each round is triggered by
+ * touching the flow tables.
  */
 final class Revalidation {
     private static final int ROUNDS = 2;
 
     private Revalidation() {}
 
-    /** Makes the switch begin a round. */
+    /** Makes the switch start a round. */
     @FunctionalInterface
     interface Touch {
         void make() throws OpenFlowException;
     }
 
     /**
-     * Returns when it is over.
+     * Waits for two revalidation rounds.
      *
-     * @throws UnixControlException if the switch does not tell, or not in time
+     * @throws UnixControlException if the switch does not confirm them in time
      */
     static void await(UnixControl control, OvsBridge bridge, Touch touch)
             throws UnixControlException, OpenFlowException {
@@ -38,7 +38,7 @@ final class Revalidation {
                 if (!failed.refused()) {
                     throw failed;
                 }
-                // It has bridges of several types of datapath.
+                // The switch rejects the command if it has bridges of several datapath types.
                 awaitByMark(control, bridge, touch);
                 return;
             }

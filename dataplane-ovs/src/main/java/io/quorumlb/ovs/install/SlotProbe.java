@@ -29,13 +29,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Asks a switch which slots it gives to packets: the flow table's hash by tracing, which changes nothing; the datapath's
- * hash by real packets, because a trace of that would only repeat our own reckoning. Has connections of its own, so that
- * installing never waits for it.
+ * Measures the slots that a switch assigns to packets. The flow table hashes are traced, which has no side effects. The
+ * datapath hash needs real packets, because a trace would only echo a value that we supply. Uses its own connections,
+ * so it never delays an install.
  */
 final class SlotProbe {
     private static final Pattern WRITTEN = Pattern.compile("NXM_NX_REG([123])\\[\\] is now (0x[0-9a-f]+|0)");
-    /** The switch need not wait for us between two calls, and no more than these stand before those of others. */
+    /** Enough pipelining to keep the switch busy, without delaying other clients' calls for long. */
     private static final int TRACES_UNDER_WAY = 20;
 
     private static final List<HashFields> FIELDS = List.of(HashFields.values());
@@ -45,7 +45,7 @@ final class SlotProbe {
     private final MacAddress source;
     private final MacAddress destination;
 
-    /** Asks with frames of these addresses. */
+    /** Creates a probe whose frames use these MAC addresses. */
     SlotProbe(OvsBridge bridge, MacAddress source, MacAddress destination) {
         this.bridge = bridge;
         this.source = source;
@@ -53,10 +53,10 @@ final class SlotProbe {
     }
 
     /**
-     * Returns the fingerprint. The switch must hold the group and the flows of the fingerprint.
+     * Measures the fingerprint. The switch must hold the fingerprint group and flows.
      *
-     * @param count tuples of the corpus to ask about
-     * @throws DatapathException if the switch could not be asked; one that has no slot to tell is no failure
+     * @param count number of corpus tuples to probe
+     * @throws DatapathException if the switch could not be queried; a datapath without a usable hash is not a failure
      */
     Fingerprint fingerprint(int count) throws DatapathException {
         List<Tuple> corpus = Corpus.tuples(count);
@@ -73,11 +73,14 @@ final class SlotProbe {
                         "cannot send packets to bridge " + bridge.name() + ": " + failed.getMessage(),
                         failed);
             }
-            return new Fingerprint(table, Optional.empty(), "no slot by the datapath's hash: " + failed.getMessage());
+            return new Fingerprint(table, Optional.empty(), "cannot measure the datapath hash: " + failed.getMessage());
         }
     }
 
-    /** Returns the slots by the table's hashes: of each tuple one for each choice of fields. The salt changes with the tuple. */
+    /**
+     * Returns the slots from the flow table hashes: one per tuple and choice of hash fields. The salt varies with the
+     * tuple.
+     */
     List<Integer> traced(List<Tuple> tuples) throws DatapathException {
         List<Integer> slots = new ArrayList<>(tuples.size() * FIELDS.size());
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.limit())) {
@@ -126,12 +129,12 @@ final class SlotProbe {
         if (slots.size() != FIELDS.size()) {
             throw new DatapathException(
                     DatapathException.Outcome.UNKNOWN,
-                    "a trace must tell %d slots, tells %d: %s".formatted(FIELDS.size(), slots.size(), trace.strip()));
+                    "expected %d slots in a trace, got %d: %s".formatted(FIELDS.size(), slots.size(), trace.strip()));
         }
         return slots;
     }
 
-    /** Returns a packet in the words of {@code ovs-ofctl}. */
+    /** Formats a packet in {@code ovs-ofctl} syntax. */
     String flow(Tuple tuple) {
         String protocol = tuple.protocol() == Tuple.TCP ? "tcp" : "udp";
         boolean four = tuple.source().family() == IpFamily.IPV4;
@@ -152,10 +155,10 @@ final class SlotProbe {
     }
 
     /**
-     * Returns the slots that real packets get in a group.
+     * Returns the slots that a group assigns to real packets.
      *
-     * @param tuples TCP
-     * @param group group of the fingerprint or of a pool
+     * @param tuples TCP tuples
+     * @param group the fingerprint group or a pool's group
      */
     List<Integer> sent(List<Tuple> tuples, int group) throws OpenFlowException {
         List<Action> actions = List.of(new Action.SetField(Field.REG4, SlotFunctions.MARK), new Action.ToGroup(group));
@@ -180,7 +183,7 @@ final class SlotProbe {
         }
     }
 
-    /** A register that is zero is left out. */
+    /** A packet-in omits registers that are zero. */
     private static int slot(Match fields) {
         return fields.term(Field.REG1).map(term -> (int) term.value()).orElse(0);
     }

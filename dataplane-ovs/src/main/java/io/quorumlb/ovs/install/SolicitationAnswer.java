@@ -7,16 +7,16 @@ import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import java.util.Optional;
 
-/** Answers for VIPs and gateway addresses where the datapath cannot: who has this IPv6 address? */
+/** Responds to neighbour solicitations for VIPs and gateway addresses where the datapath cannot. */
 final class SolicitationAnswer {
     private static final Ipv6Address UNSPECIFIED = new Ipv6Address(0, 0);
 
     private SolicitationAnswer() {}
 
     /**
-     * Returns the answer; empty if the node does not answer for the address on that port.
+     * Returns the advertisement, or empty if the node does not own the target address on that port.
      *
-     * @param port by which the question came in
+     * @param port input port of the solicitation
      */
     static Optional<byte[]> to(int port, byte[] frame, SwitchIntent intent) {
         return NeighbourFrame.parse(frame)
@@ -40,7 +40,10 @@ final class SolicitationAnswer {
                 .map(segment -> advertised(asked, segment.port().mac(), true));
     }
 
-    /** Somebody without an address is about to take this one: all are told that it is taken (RFC 4861, 7.2.4). */
+    /**
+     * A solicitation without a source address is duplicate address detection, so its advertisement goes to all nodes
+     * (RFC 4861, 7.2.4).
+     */
     private static byte[] advertised(NeighbourFrame.Solicitation asked, MacAddress own, boolean router) {
         boolean known = !asked.sender().equals(UNSPECIFIED);
         return new NeighbourFrame.Advertisement(

@@ -1,4 +1,7 @@
-/** The port to the switch and its Open vSwitch form: read back, install a difference, prove it is active. */
+/**
+ * The datapath interface and its Open vSwitch implementation: reads flows back, installs a delta and verifies that it
+ * is in effect.
+ */
 @NullMarked
 package io.quorumlb.ovs.install;
 

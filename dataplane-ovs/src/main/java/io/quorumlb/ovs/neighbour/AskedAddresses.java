@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The addresses that were asked for lately. Safe from any thread. */
+/** The addresses that the node has recently tried to resolve. Thread-safe. */
 final class AskedAddresses {
-    /** Longer than any address goes without being asked for. */
+    /** Longer than the longest interval between two requests for an address. */
     private static final Duration REMEMBERED = Duration.ofMinutes(5);
 
     private record Address(String interfaceName, IpAddress address) {}

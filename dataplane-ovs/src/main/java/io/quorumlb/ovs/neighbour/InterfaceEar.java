@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The sockets on one interface. One thread opens, reads and closes; any may send. */
+/** The ARP and ND packet sockets of one interface. One thread opens, reads and closes them; any thread may send. */
 final class InterfaceEar {
     private static final int FRAMES_PER_ROUND_MAX = 64;
     private static final int NO_INDEX = -1;
@@ -35,7 +35,7 @@ final class InterfaceEar {
         return name;
     }
 
-    /** Returns the kernel's number of the interface; of none while it is closed. */
+    /** Returns the interface index, or -1 while the sockets are closed. */
     int index() {
         return index;
     }
@@ -47,7 +47,7 @@ final class InterfaceEar {
                 .toList();
     }
 
-    /** Opens what is closed, anew if the interface was made anew; returns what is in the way. */
+    /** Opens the sockets, or reopens them if the interface was recreated. Returns an error message on failure. */
     synchronized Optional<String> open() {
         try {
             int now = NetworkInterfaces.index(name);
@@ -62,15 +62,15 @@ final class InterfaceEar {
             return Optional.empty();
         } catch (LinuxException e) {
             if (!e.noInterface() && advertisements.isPresent()) {
-                // The process has no free file to ask with: what is open goes on hearing.
+                // The process has no free file descriptor for the lookup. The open sockets keep working.
                 return Optional.empty();
             }
             close();
-            return Optional.of("neighbours on %s cannot be asked: %s".formatted(name, e.getMessage()));
+            return Optional.of("cannot resolve neighbours on %s: %s".formatted(name, e.getMessage()));
         }
     }
 
-    /** Returns true if the question is on its way. */
+    /** Sends a request and returns true on success. */
     synchronized boolean send(NeighbourQuestion question) {
         Optional<PacketSocket> socket = question.target() instanceof Ipv4Address ? arp : advertisements;
         try {
@@ -79,13 +79,13 @@ final class InterfaceEar {
                 return true;
             }
         } catch (LinuxException _) {
-            // A full queue or an interface that is down: asked again soon, and what is in the way shows when it is
-            // opened.
+            // The queue is full or the interface is down. The request is retried soon, and open() reports a lasting
+            // error.
         }
         return false;
     }
 
-    /** Reads what has come in, up to a bound; closes a socket that complains. */
+    /** Reads a bounded number of pending frames. Closes the sockets on an error. */
     void read(Consumer<NeighbourSighting> sightings) {
         try {
             if (arp.isPresent()) {
@@ -99,7 +99,7 @@ final class InterfaceEar {
                         frame -> NeighbourFrame.parse(frame).ifPresent(it -> advertised(it, sightings)));
             }
         } catch (LinuxException _) {
-            // Down or gone: opened again with the next look at what is missing.
+            // The interface is down or gone. The next call of open() reopens the sockets.
             close();
         }
     }
@@ -137,7 +137,7 @@ final class InterfaceEar {
         try {
             socket.close();
         } catch (LinuxException _) {
-            // Nothing more can be done about a socket that does not close.
+            // A failed close cannot be handled.
         }
     }
 }

@@ -26,13 +26,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Asks from the node's own interfaces where addresses are, and hears the answers, announcements, and what the kernel
- * learns. Only addresses that were asked for lately are spoken of: whatever strangers send costs a bounded number of
- * frames read and no memory. Safe from any thread.
+ * Sends ARP requests and neighbour solicitations from the node's internal ports, and receives replies, unsolicited
+ * announcements and kernel neighbour updates. Only recently requested addresses are reported, so unrelated traffic
+ * costs a bounded number of reads and no memory. Thread-safe.
  */
 public final class NeighbourWatch implements AutoCloseable {
     private static final Duration WAIT = Duration.ofMillis(200);
-    /** Between two rounds: with the bound on frames per round it bounds what a flood costs. */
+    /** Pause between rounds. Together with the frame limit per round, it bounds the cost of a flood. */
     private static final Duration PAUSE = Duration.ofMillis(5);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -55,11 +55,11 @@ public final class NeighbourWatch implements AutoCloseable {
     }
 
     /**
-     * Begins to listen, on a thread of its own.
+     * Starts the receiver thread.
      *
-     * @param interfaces names of the node's own interfaces; they need not exist yet
-     * @param heard takes what was heard, without doubles, a few hundred at most at once
-     * @param problems is told once what keeps an interface from being heard, and once with the empty text that nothing does
+     * @param interfaces names of the node's internal ports; they need not exist yet
+     * @param heard receives deduplicated updates, at most a few hundred at a time
+     * @param problems receives each new error message once, and an empty string when the errors have cleared
      */
     public static NeighbourWatch start(
             Collection<String> interfaces, Consumer<List<NeighbourSighting>> heard, Consumer<String> problems) {
@@ -68,7 +68,7 @@ public final class NeighbourWatch implements AutoCloseable {
         return watch;
     }
 
-    /** Asks, and returns the questions that could not be sent: nobody has heard them. */
+    /** Sends the requests and returns those that could not be sent. */
     public List<NeighbourQuestion> ask(List<NeighbourQuestion> questions) {
         asked.add(questions);
         return questions.stream()
@@ -78,7 +78,7 @@ public final class NeighbourWatch implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns how many frames and changes spoke of addresses that were not asked for, since the start. */
+    /** Returns the number of frames and kernel updates about addresses that were not requested, since startup. */
     public long unasked() {
         return unasked.get();
     }
@@ -107,14 +107,14 @@ public final class NeighbourWatch implements AutoCloseable {
         }
     }
 
-    /** Returns what keeps something from being heard, or empty. */
+    /** Opens all sockets and returns the combined error messages, or an empty string. */
     private String openAll(Optional<NeighbourChanges> changes) {
         List<String> failures = new ArrayList<>();
         for (InterfaceEar ear : ears.values()) {
             ear.open().ifPresent(failures::add);
         }
         if (changes.isEmpty()) {
-            failures.add("changes of the kernel's neighbours cannot be heard");
+            failures.add("cannot subscribe to kernel neighbour updates");
         }
         return String.join("; ", failures);
     }
@@ -123,7 +123,7 @@ public final class NeighbourWatch implements AutoCloseable {
         try {
             return Optional.of(NeighbourChanges.open());
         } catch (LinuxException _) {
-            // Named as a problem by the caller; tried again with the interfaces.
+            // The caller reports the failure and retries along with the interfaces.
             return Optional.empty();
         }
     }
@@ -139,7 +139,7 @@ public final class NeighbourWatch implements AutoCloseable {
                 read(changes.get(), sightings);
             }
         } catch (LinuxException _) {
-            // Opened again with the next look at what is missing.
+            // Reopened at the next retry.
             changes.ifPresent(NeighbourWatch::quietly);
             still = Optional.empty();
         }
@@ -157,7 +157,7 @@ public final class NeighbourWatch implements AutoCloseable {
         try {
             Channels.await(List.of(), PAUSE);
         } catch (LinuxException e) {
-            throw new IllegalStateException("waiting for nothing failed", e);
+            throw new IllegalStateException("poll without sockets failed", e);
         }
     }
 
@@ -196,11 +196,11 @@ public final class NeighbourWatch implements AutoCloseable {
         try {
             changes.close();
         } catch (LinuxException _) {
-            // Nothing more can be done about a socket that does not close.
+            // A failed close cannot be handled.
         }
     }
 
-    /** Stops listening and returns when the thread has ended. */
+    /** Stops the receiver and waits for its thread to end. */
     @Override
     public void close() {
         closed = true;

@@ -12,16 +12,16 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The MAC addresses of a network, as the kernel knows them. */
+/** Reads and writes MAC addresses in the kernel's neighbour table. */
 public final class Neighbours {
     private Neighbours() {}
 
     /**
-     * Returns the MAC addresses that the kernel would send to now. Entries that failed or are not resolved yet are left
-     * out, as are groups.
+     * Returns the MAC addresses that the kernel currently uses on an interface. Failed, unresolved and multicast
+     * entries are left out.
      *
-     * @param interfaceName the node's own interface in the network
-     * @throws LinuxException if there is no such interface or its neighbours cannot be read
+     * @param interfaceName the node's internal port in the network
+     * @throws LinuxException if there is no such interface or the neighbour table cannot be read
      */
     public static SortedMap<IpAddress, MacAddress> read(String interfaceName) throws LinuxException {
         int index = NetworkInterfaces.index(interfaceName);
@@ -36,9 +36,9 @@ public final class Neighbours {
     }
 
     /**
-     * Returns true if the kernel has a MAC address for the address now, on any interface.
+     * Returns true if the kernel has a usable MAC address for the address on any interface.
      *
-     * @throws LinuxException if its neighbours cannot be read
+     * @throws LinuxException if the neighbour table cannot be read
      */
     public static boolean has(IpAddress address) throws LinuxException {
         return NeighbourTable.read().stream()
@@ -47,9 +47,9 @@ public final class Neighbours {
     }
 
     /**
-     * Makes the kernel send to this MAC address from now on.
+     * Writes an entry to the kernel's neighbour table.
      *
-     * @throws LinuxException if there is no such interface or the kernel refuses
+     * @throws LinuxException if there is no such interface or the kernel rejects the request
      */
     public static void write(NeighbourEntry entry) throws LinuxException {
         NeighbourState state = switch (entry.hold()) {

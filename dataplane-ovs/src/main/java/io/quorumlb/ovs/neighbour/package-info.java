@@ -1,4 +1,4 @@
-/** Where addresses are: questions to the network, its answers, and what the kernel knows. */
+/** Address resolution: ARP and ND requests, their replies, and the kernel's neighbour table. */
 @NullMarked
 package io.quorumlb.ovs.neighbour;
 

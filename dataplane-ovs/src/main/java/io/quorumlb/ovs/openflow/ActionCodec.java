@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Actions as bytes (OpenFlow 1.5.1, 7.2.6; Nicira extensions for multipath and resubmit). */
+/**
+ * Encodes and decodes actions (OpenFlow 1.5.1, 7.2.6, and the Nicira extensions for multipath, resubmit and conntrack).
+ */
 final class ActionCodec {
     static final int OFPAT_OUTPUT = 0;
     static final int OFPAT_GROUP = 22;
@@ -90,7 +92,7 @@ final class ActionCodec {
         out.writeInt(Wire.NX_VENDOR_ID)
                 .writeShort(NXAST_CT)
                 .writeShort((track.commit() ? NX_CT_F_COMMIT : 0) | (track.anew() ? NX_CT_F_FORCE : 0));
-        // No field holds the zone; no helper of a protocol.
+        // The zone is an immediate value, and there is no ALG.
         out.writeInt(0)
                 .writeShort(track.zone())
                 .writeByte(track.next())
@@ -117,7 +119,7 @@ final class ActionCodec {
     }
 
     /**
-     * Reads actions until the end of the part. Actions this program never writes are kept as they are.
+     * Reads actions until the end of the buffer. Unknown actions are preserved as bytes.
      *
      * @throws MalformedMessageException if a length is wrong
      */

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Requests that are answered only if they are refused, and the barrier that ends them, which is the last transaction. */
+/** A sequence of requests that get a reply only on error, followed by a barrier with the last xid. */
 final class BarrierExchange implements Exchange {
     private final int firstXid;
     private final int requests;
@@ -14,12 +14,13 @@ final class BarrierExchange implements Exchange {
     private @Nullable OpenFlowException dispensed;
 
     /**
-     * Describes the requests.
+     * Creates the exchange.
      *
-     * @param firstXid transaction of the first one
-     * @param requests how many there are before the barrier
-     * @param what what they are about, for people
-     * @param dispensable tells of which ones, from 0, a refusal is none as long as no other is refused
+     * @param firstXid xid of the first request
+     * @param requests number of requests before the barrier
+     * @param what describes the requests in error messages
+     * @param dispensable selects, by index from 0, the requests whose rejection is ignored unless another request is
+     *     rejected too
      */
     BarrierExchange(int firstXid, int requests, String what, IntPredicate dispensable) {
         this.firstXid = firstXid;
@@ -28,7 +29,7 @@ final class BarrierExchange implements Exchange {
         this.dispensable = dispensable;
     }
 
-    /** Describes requests none of which may be refused. */
+    /** Creates an exchange in which every request must succeed. */
     BarrierExchange(int firstXid, int requests, String what) {
         this(firstXid, requests, what, _ -> false);
     }
@@ -41,7 +42,7 @@ final class BarrierExchange implements Exchange {
         return firstXid + requests;
     }
 
-    /** Completes when the barrier is answered; fails on a refusal. */
+    /** Completes on the barrier reply; fails if a request is rejected. */
     CompletableFuture<Boolean> settled() {
         return settled;
     }
@@ -58,7 +59,7 @@ final class BarrierExchange implements Exchange {
             case Message.Failure failure
             when dispensable.test(failure.xid() - firstXid) -> dispensed = Exchange.refused(what, failure);
             case Message.Failure failure -> {
-                // The first refusal says why the other one followed.
+                // The first error explains the one that followed.
                 OpenFlowException first = dispensed;
                 settled.completeExceptionally(first == null ? Exchange.refused(what, failure) : first);
             }

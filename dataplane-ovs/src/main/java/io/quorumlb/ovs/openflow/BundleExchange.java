@@ -4,10 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Fills and commits a bundle. Its transactions are, in this order: open, one per flow-mod, close, commit, discard,
- * barrier.
- */
+/** Fills and commits a bundle. Its xids are, in order: open, one per flow-mod, close, commit, discard, barrier. */
 final class BundleExchange implements Exchange {
     private final int firstXid;
     private final int bundle;
@@ -19,12 +16,12 @@ final class BundleExchange implements Exchange {
     private boolean committed;
 
     /**
-     * Describes a bundle.
+     * Creates the exchange.
      *
-     * @param firstXid transaction of the open request
-     * @param bundle number of the bundle
+     * @param firstXid xid of the open request
+     * @param bundle bundle ID
      * @param mods number of flow-mods
-     * @param modName says for people what the flow-mod of an index does
+     * @param modName describes the flow-mod at an index in error messages
      */
     BundleExchange(int firstXid, int bundle, int mods, IntFunction<String> modName) {
         this.firstXid = firstXid;
@@ -57,17 +54,17 @@ final class BundleExchange implements Exchange {
         return firstXid + mods + 4;
     }
 
-    /** Completes with true when the switch has accepted all flow-mods; fails on the first refusal. */
+    /** Completes with true when the switch has accepted all flow-mods; fails on the first rejection. */
     CompletableFuture<Boolean> filled() {
         return filled;
     }
 
-    /** Completes when the barrier is answered: with whether the bundle was committed. */
+    /** Completes on the barrier reply, with whether the bundle was committed. */
     CompletableFuture<Boolean> settled() {
         return settled;
     }
 
-    /** Returns the first refusal, null if there was none. */
+    /** Returns the first rejection, or null if there was none. */
     @Nullable
     OpenFlowException refusal() {
         return refusal;
@@ -100,7 +97,7 @@ final class BundleExchange implements Exchange {
     }
 
     private void refuse(Message.Failure failure) {
-        // The first refusal is the cause; those after it, such as that of the commit, only follow from it.
+        // The first error is the cause. Later ones, such as the failed commit, are its consequences.
         if (refusal == null) {
             int index = failure.xid() - firstXid - 1;
             String what = index >= 0 && index < mods ? modName.apply(index) : "the bundle";

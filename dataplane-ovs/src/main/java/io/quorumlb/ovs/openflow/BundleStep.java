@@ -1,6 +1,6 @@
 package io.quorumlb.ovs.openflow;
 
-/** What a bundle control message asks for or answers (OpenFlow 1.5.1, 7.3.9.2). */
+/** The type of a bundle control message (OpenFlow 1.5.1, 7.3.9.2). */
 enum BundleStep {
     OPEN_REQUEST(0),
     OPEN_REPLY(1),
@@ -23,9 +23,9 @@ enum BundleStep {
     }
 
     /**
-     * Returns the step of a number on the wire.
+     * Returns the step for a wire value.
      *
-     * @throws MalformedMessageException if there is none
+     * @throws MalformedMessageException if the value is unknown
      */
     static BundleStep of(int number) {
         for (BundleStep step : values()) {
@@ -33,6 +33,6 @@ enum BundleStep {
                 return step;
             }
         }
-        throw new MalformedMessageException("bundle control type must be 0..7, is " + number);
+        throw new MalformedMessageException("bundle control type must be 0..7, got " + number);
     }
 }

@@ -6,8 +6,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends messages in large pieces, and waits while too many pieces are on their way, so that memory stays bounded
- * whatever the number of messages. For one thread, not that of the channel.
+ * Sends messages in large chunks and blocks while too many chunks are in flight, which bounds memory for any number of
+ * messages. For use by one thread, which must not be the channel's event loop.
  */
 final class ChunkWriter implements AutoCloseable {
     private static final int CHUNK_BYTES = 1 << 16;
@@ -31,9 +31,9 @@ final class ChunkWriter implements AutoCloseable {
     }
 
     /**
-     * Sends what was appended if it is a whole piece.
+     * Sends the buffered messages if they fill a chunk.
      *
-     * @throws OpenFlowException if the switch does not take it before the deadline
+     * @throws OpenFlowException if the switch does not accept them before the deadline
      */
     void flushIfFull() throws OpenFlowException, InterruptedException {
         if (chunk.readableBytes() >= FULL_BYTES) {
@@ -42,9 +42,9 @@ final class ChunkWriter implements AutoCloseable {
     }
 
     /**
-     * Sends what was appended.
+     * Sends the buffered messages.
      *
-     * @throws OpenFlowException if the switch does not take it before the deadline
+     * @throws OpenFlowException if the switch does not accept them before the deadline
      */
     void flush() throws OpenFlowException, InterruptedException {
         if (!free.tryAcquire(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
@@ -52,11 +52,11 @@ final class ChunkWriter implements AutoCloseable {
         }
         ByteBuf full = chunk;
         chunk = channel.alloc().buffer(CHUNK_BYTES);
-        // A failed write ends the channel, and the handler tells the waiting call why.
+        // A failed write closes the channel, and the handler reports the cause to the waiting call.
         var _ = channel.writeAndFlush(full).addListener(_ -> free.release());
     }
 
-    /** Gives back the buffer. */
+    /** Releases the buffer. */
     @Override
     public void close() {
         chunk.release();

@@ -1,12 +1,12 @@
 package io.quorumlb.ovs.openflow;
 
 /**
- * Flows by some bits of their cookies.
+ * A filter on flow cookies.
  *
- * @param value bits that the cookie has under the mask
- * @param mask bits to compare; 0 is every flow
+ * @param value required bits under the mask
+ * @param mask bits to compare; 0 matches every flow
  */
 public record CookieMatch(long value, long mask) {
-    /** Every flow, whoever owns it. */
+    /** Matches every flow, ours or foreign. */
     public static final CookieMatch ANY = new CookieMatch(0, 0);
 }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
 
-/** The moment by which a call must have ended, on the monotonic clock. Used by one thread. */
+/** The deadline of a call, on the monotonic clock. Used by one thread. */
 final class Deadline {
     private final Duration limit;
     private long end;
@@ -28,14 +28,14 @@ final class Deadline {
 
     OpenFlowException missedBy(String what) {
         return new OpenFlowException(
-                OpenFlowException.Kind.TIMEOUT, what + " was not done within " + limit.toMillis() + " ms");
+                OpenFlowException.Kind.TIMEOUT, what + " timed out after " + limit.toMillis() + " ms");
     }
 
     /**
-     * Waits for an answer; one that does not come ends the connection.
+     * Waits for a response. A timeout closes the connection.
      *
-     * @param what says for people what is waited for
-     * @throws OpenFlowException if it failed, or this deadline passed first
+     * @param what describes the operation in error messages
+     * @throws OpenFlowException if the operation failed, or the deadline passed
      */
     <T> T await(Future<T> answer, String what, SwitchHandler handler) throws OpenFlowException {
         try {
@@ -59,9 +59,9 @@ final class Deadline {
     }
 
     /**
-     * Waits for an answer that comes in parts; only a switch that says nothing of it for as long as the limit is given up.
+     * Waits for a multipart response. The timeout applies to the gap between parts, not to the whole response.
      *
-     * @param parts how many have come
+     * @param parts supplies the number of parts received
      */
     <T> T await(Future<T> answer, IntSupplier parts, String what, SwitchHandler handler) throws OpenFlowException {
         int known = -1;
@@ -71,7 +71,7 @@ final class Deadline {
             try {
                 return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException _) {
-                // Unless a part has come meanwhile, the last wait ends it.
+                // Unless a part has arrived meanwhile, the final wait reports the timeout.
             } catch (InterruptedException interrupted) {
                 throw interrupted(interrupted, handler);
             } catch (ExecutionException _) {
@@ -81,7 +81,7 @@ final class Deadline {
         return await(answer, what, handler);
     }
 
-    /** Ends the connection, whose state nobody will know, and returns the failure to throw. */
+    /** Closes the connection, whose state is now unknown, and returns the exception to throw. */
     static OpenFlowException interrupted(InterruptedException cause, SwitchHandler handler) {
         Thread.currentThread().interrupt();
         var failure = new OpenFlowException(

@@ -3,7 +3,7 @@ package io.quorumlb.ovs.openflow;
 import java.util.List;
 import java.util.Map;
 
-/** Names of the errors of OpenFlow 1.5.1, 7.5.4, for people. */
+/** Readable names of the errors in OpenFlow 1.5.1, 7.5.4. */
 final class ErrorNames {
     private static final int OFPET_EXPERIMENTER = 0xffff;
 
@@ -134,7 +134,10 @@ final class ErrorNames {
 
     private ErrorNames() {}
 
-    /** Returns type and code by name, by number where they have none, for example {@code BAD_MATCH/OFPBMC_BAD_PREREQ}. */
+    /**
+     * Returns the error's type and code by name, or by number if unknown, for example {@code
+     * BAD_MATCH/OFPBMC_BAD_PREREQ}.
+     */
     static String of(Message.Failure failure) {
         if (failure.type() == OFPET_EXPERIMENTER) {
             String vendor = failure.data().length() >= 8 ? failure.data().substring(0, 8) : "unknown";

@@ -1,28 +1,27 @@
 package io.quorumlb.ovs.openflow;
 
-/** Requests whose answers are awaited together, and what has come of them. Fed by the connection's one thread. */
+/** A group of requests whose replies are awaited together. The connection's event loop delivers the replies. */
 sealed interface Exchange permits ReadExchange, BarrierExchange, BundleExchange, PacketExchange {
-    /** Returns whether an answer with this transaction id belongs here. */
+    /** Returns whether a reply with this xid belongs to the exchange. */
     boolean owns(int xid);
 
     /**
-     * Takes an answer.
+     * Handles a reply.
      *
-     * @throws MalformedMessageException if the answer is not one to these requests
+     * @throws MalformedMessageException if it is not a valid reply to these requests
      */
     void receive(Message message);
 
-    /** Ends the exchange because the connection is of no use any more. */
+    /** Fails the exchange because the connection is broken. */
     void fail(OpenFlowException cause);
 
     static MalformedMessageException unexpected(Message message) {
-        return new MalformedMessageException(
-                "not an answer to the request of transaction " + Integer.toUnsignedString(message.xid()) + ": "
-                        + message.getClass().getSimpleName());
+        return new MalformedMessageException("unexpected reply to xid " + Integer.toUnsignedString(message.xid()) + ": "
+                + message.getClass().getSimpleName());
     }
 
     static OpenFlowException refused(String what, Message.Failure failure) {
         return new OpenFlowException(
-                OpenFlowException.Kind.REFUSED, "the switch refused " + what + ": " + ErrorNames.of(failure));
+                OpenFlowException.Kind.REFUSED, "the switch rejected " + what + ": " + ErrorNames.of(failure));
     }
 }

@@ -2,7 +2,7 @@ package io.quorumlb.ovs.openflow;
 
 import io.quorumlb.ovs.flow.FlowKey;
 
-/** What somebody else did to the flows of a switch. */
+/** A flow change made by another client, as reported by the flow monitor. */
 sealed interface FlowChange {
     /** A flow was added, or replaced by one of the same key. */
     record Added(FlowKey key, long cookie) implements FlowChange {}
@@ -10,9 +10,9 @@ sealed interface FlowChange {
     /** A flow was deleted or has expired. */
     record Removed(FlowKey key, long cookie) implements FlowChange {}
 
-    /** The actions of a flow were changed, or written anew as they were. */
+    /** A flow's actions were modified, or rewritten unchanged. */
     record Modified(FlowKey key, long cookie) implements FlowChange {}
 
-    /** So much changed at once that the switch stopped listing it, or goes on listing it. */
+    /** The switch paused or resumed the monitor because of too many changes, so updates may be missing. */
     record Gap() implements FlowChange {}
 }

@@ -8,7 +8,7 @@ import io.quorumlb.ovs.flow.Match;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Flows as the switch lists them: flow description with OXS statistics (OpenFlow 1.5.1, 7.3.5.2 and 7.2.4). */
+/** Decodes flow dumps: flow descriptions with OXS statistics (OpenFlow 1.5.1, 7.3.5.2 and 7.2.4). */
 final class FlowDescriptionDecoder {
     private static final int FIXED_LENGTH = 24;
     private static final int SIZE_LENGTH = 4;
@@ -22,9 +22,9 @@ final class FlowDescriptionDecoder {
     private FlowDescriptionDecoder() {}
 
     /**
-     * Reads entries until the end of the part.
+     * Reads entries until the end of the buffer.
      *
-     * @param known flows of earlier parts and lists
+     * @param known cache of flows from earlier messages
      */
     static List<InstalledFlow> decodeAll(ByteBuf in, KnownFlows known) {
         var flows = new ArrayList<InstalledFlow>();
@@ -32,7 +32,7 @@ final class FlowDescriptionDecoder {
             int length = in.readableBytes() < 2 ? 0 : in.getUnsignedShort(in.readerIndex());
             if (length < FIXED_LENGTH) {
                 throw new MalformedMessageException(
-                        "flow description length must be at least " + FIXED_LENGTH + ", is " + length);
+                        "flow description length must be at least " + FIXED_LENGTH + ", got " + length);
             }
             flows.add(decode(Wire.part(in, length, "flow description"), known));
         }
@@ -44,7 +44,7 @@ final class FlowDescriptionDecoder {
         int statsAt = matchAt + paddedLength(in, matchAt);
         int restAt = statsAt + paddedLength(in, statsAt);
         if (restAt > in.writerIndex()) {
-            // Something is cut off: what it is decoding tells.
+            // The entry is truncated. The full decoder reports where.
             return decode(in);
         }
         int descriptionAt = in.readerIndex() + SIZE_LENGTH;
@@ -56,7 +56,9 @@ final class FlowDescriptionDecoder {
         return new InstalledFlow(flow, stats.packets, stats.bytes);
     }
 
-    /** Returns the length of a part that begins with its type and its length, or more than there is. */
+    /**
+     * Returns the padded length of a type-length structure, or an impossibly large value if its header is truncated.
+     */
     private static int paddedLength(ByteBuf in, int at) {
         return at + TYPED_LENGTH > in.writerIndex()
                 ? Wire.MESSAGE_LENGTH_MAX

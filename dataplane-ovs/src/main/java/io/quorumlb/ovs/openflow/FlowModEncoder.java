@@ -6,20 +6,20 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import java.util.List;
 
-/** Flow-mods as bytes (OpenFlow 1.5.1, 7.3.4.2). */
+/** Encodes flow-mods (OpenFlow 1.5.1, 7.3.4.2). */
 final class FlowModEncoder {
     private static final int OFPFC_ADD = 0;
     private static final int OFPFC_DELETE_STRICT = 4;
 
     private FlowModEncoder() {}
 
-    /** Writes a flow-mod that adds a flow or replaces the one of the same key. */
+    /** Writes a flow-mod that adds a flow or replaces the flow with the same key. */
     static void add(Flow flow, int xid, ByteBuf out) {
         encode(OFPFC_ADD, flow.key(), flow.cookie(), 0, flow.lifetime(), flow.instructions(), xid, out);
     }
 
     /**
-     * Writes a flow-mod that deletes the flow of a key if its cookie is the owner's, else nothing.
+     * Writes a flow-mod that deletes the flow with a key, but only if its cookie matches.
      *
      * @param ownerCookie bits the cookie must have
      * @param ownerMask bits of the cookie to compare

@@ -5,7 +5,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Changes of flows as a flow monitor lists them (OpenFlow 1.5.1, 7.3.5.19). */
+/** Decodes flow monitor updates (OpenFlow 1.5.1, 7.3.5.19). */
 final class FlowUpdateDecoder {
     private static final int SHORT_LENGTH = 8;
     private static final int FULL_LENGTH = 24;
@@ -18,14 +18,14 @@ final class FlowUpdateDecoder {
 
     private FlowUpdateDecoder() {}
 
-    /** Reads updates until the end of the message; our own changes, which the switch abbreviates, are left out. */
+    /** Reads updates until the end of the message. Skips our own changes, which the switch abbreviates. */
     static List<FlowChange> decodeAll(ByteBuf in) {
         var changes = new ArrayList<FlowChange>();
         while (in.isReadable()) {
             int length = in.readableBytes() < 2 ? 0 : in.getUnsignedShort(in.readerIndex());
             if (length < SHORT_LENGTH) {
                 throw new MalformedMessageException(
-                        "flow update length must be at least " + SHORT_LENGTH + ", is " + length);
+                        "flow update length must be at least " + SHORT_LENGTH + ", got " + length);
             }
             ByteBuf update = Wire.part(in, length, "flow update");
             int event = update.skipBytes(2).readUnsignedShort();
@@ -33,9 +33,9 @@ final class FlowUpdateDecoder {
                 case OFPFME_ADDED, OFPFME_REMOVED, OFPFME_MODIFIED -> changes.add(full(event, length, update));
                 case OFPFME_PAUSED, OFPFME_RESUMED -> changes.add(new FlowChange.Gap());
                 case OFPFME_ABBREV -> {
-                    // Made by this connection: it knows.
+                    // A change made on this connection.
                 }
-                default -> throw new MalformedMessageException("event of a flow update must be 1..6, is " + event);
+                default -> throw new MalformedMessageException("flow update event must be 1..6, got " + event);
             }
         }
         return changes;
@@ -44,10 +44,10 @@ final class FlowUpdateDecoder {
     private static FlowChange full(int event, int length, ByteBuf in) {
         if (length < FULL_LENGTH) {
             throw new MalformedMessageException(
-                    "length of a full flow update must be at least " + FULL_LENGTH + ", is " + length);
+                    "full flow update length must be at least " + FULL_LENGTH + ", got " + length);
         }
         int table = in.readUnsignedByte();
-        in.skipBytes(5); // reason and timeouts do not matter: the flows are read anew
+        in.skipBytes(5); // reason and timeouts are not needed: the flows are dumped again
         int priority = in.readUnsignedShort();
         in.skipBytes(4);
         long cookie = in.readLong();

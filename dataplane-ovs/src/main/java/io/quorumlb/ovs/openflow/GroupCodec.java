@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Groups as bytes (OpenFlow 1.5.1, 7.3.4.3 and 7.3.5.13; Netronome's extension for the selection method). */
+/** Encodes and decodes groups (OpenFlow 1.5.1, 7.3.4.3 and 7.3.5.13, and Netronome's selection method extension). */
 final class GroupCodec {
     private static final int OFPGC_DELETE = 2;
-    /** Open vSwitch's own: adds a group or replaces it. */
+    /** Open vSwitch extension: adds or replaces a group. */
     private static final int OFPGC_ADD_OR_MOD = 0x8000;
 
     private static final int OFPGT_SELECT = 1;
@@ -29,10 +29,10 @@ final class GroupCodec {
 
     private GroupCodec() {}
 
-    /** Writes a group-mod that adds a group or replaces the one of the same number. */
+    /** Writes a group-mod that adds a group or replaces the group with the same ID. */
     static void put(Group group, int xid, ByteBuf out) {
         if (!(group.selection() instanceof Selection.DatapathHash hash)) {
-            throw new IllegalArgumentException("only groups by the datapath's hash are written, not " + group);
+            throw new IllegalArgumentException("only dp_hash groups can be encoded, got " + group);
         }
         int start = begin(OFPGC_ADD_OR_MOD, OFPGT_SELECT, group.id(), xid, out);
         int bucket = out.writerIndex();
@@ -63,7 +63,7 @@ final class GroupCodec {
     }
 
     /**
-     * Reads descriptions until the end of the part.
+     * Reads group descriptions until the end of the buffer.
      *
      * @throws MalformedMessageException if a length is wrong
      */
@@ -73,7 +73,7 @@ final class GroupCodec {
             int length = in.readableBytes() < 2 ? 0 : in.getUnsignedShort(in.readerIndex());
             if (length < FIXED_LENGTH) {
                 throw new MalformedMessageException(
-                        "group description length must be at least " + FIXED_LENGTH + ", is " + length);
+                        "group description length must be at least " + FIXED_LENGTH + ", got " + length);
             }
             ByteBuf entry = Wire.part(in, length, "group description");
             int id = entry.getInt(entry.readerIndex() + 4);
@@ -83,7 +83,7 @@ final class GroupCodec {
         return groups;
     }
 
-    /** Reads a group of the one form this program writes. */
+    /** Decodes a group if it has the one form that this program writes. */
     private static Optional<Group> decode(ByteBuf in, int id) {
         in.skipBytes(2);
         int type = in.readUnsignedByte();
@@ -100,7 +100,7 @@ final class GroupCodec {
         if (length != bucketsLength) {
             return Optional.empty();
         }
-        var actions = ActionCodec.decodeAll(Wire.part(buckets, actionsLength, "actions of a bucket"));
+        var actions = ActionCodec.decodeAll(Wire.part(buckets, actionsLength, "bucket actions"));
         return method(in).map(hash -> new Group(id, hash, actions));
     }
 

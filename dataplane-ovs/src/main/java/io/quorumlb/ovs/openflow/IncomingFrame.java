@@ -7,11 +7,11 @@ public final class IncomingFrame {
     private final byte[] frame;
 
     /**
-     * Makes the frame.
+     * Creates the frame.
      *
-     * @param cookie of the flow
-     * @param port OpenFlow port that it came in by
-     * @param frame its first bytes; copied
+     * @param cookie cookie of the flow
+     * @param port OpenFlow input port
+     * @param frame the frame, possibly truncated; copied
      */
     public IncomingFrame(long cookie, int port, byte[] frame) {
         this.cookie = cookie;
@@ -24,12 +24,12 @@ public final class IncomingFrame {
         return cookie;
     }
 
-    /** Returns the OpenFlow port that it came in by. */
+    /** Returns the OpenFlow input port. */
     public int port() {
         return port;
     }
 
-    /** Returns its first bytes. */
+    /** Returns the frame, possibly truncated. */
     public byte[] frame() {
         return frame.clone();
     }

@@ -6,7 +6,7 @@ import io.quorumlb.ovs.flow.Instruction;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Instructions as bytes (OpenFlow 1.5.1, 7.2.5). */
+/** Encodes and decodes instructions (OpenFlow 1.5.1, 7.2.5). */
 final class InstructionCodec {
     static final int OFPIT_GOTO_TABLE = 1;
     static final int OFPIT_APPLY_ACTIONS = 4;
@@ -32,7 +32,7 @@ final class InstructionCodec {
     }
 
     /**
-     * Reads instructions until the end of the part. Those this program never writes are kept as they are.
+     * Reads instructions until the end of the buffer. Unknown instructions are preserved as bytes.
      *
      * @throws MalformedMessageException if a length is wrong
      */

@@ -7,24 +7,24 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Flows that a switch has listed before, by the bytes that describe them. Of a list of a hundred thousand nearly all were in
- * the last one: they need not be understood again, nor kept twice. What is no longer listed is forgotten after a few lists.
- * Used by one thread.
+ * A cache of decoded flows, keyed by their wire bytes. Nearly all flows of a large dump were also in the previous one,
+ * so they are neither decoded nor stored twice. A flow that is no longer dumped is evicted after a few dumps. Used by
+ * one thread.
  */
 final class KnownFlows {
     private static final int LISTS = 4;
     private static final int LOOKUPS_MIN = 1024;
 
-    // Text of one byte for each: compared and hashed quickly, and the hash is kept.
+    // Keys are Latin-1 strings: they compare and hash quickly, and cache their hash.
     private Map<String, Flow> recent = new HashMap<>();
     private Map<String, Flow> older = new HashMap<>();
     private long lookups;
 
     /**
-     * Returns the flow of a description.
+     * Returns the flow for a description.
      *
-     * @param description all bytes that describe the flow, and none that count its packets
-     * @param decoded makes the flow of them
+     * @param description the bytes that describe the flow, without its counters
+     * @param decoded decodes the flow on a cache miss
      */
     Flow get(byte[] description, Supplier<Flow> decoded) {
         if (++lookups > LOOKUPS_MIN + (long) LISTS * recent.size()) {

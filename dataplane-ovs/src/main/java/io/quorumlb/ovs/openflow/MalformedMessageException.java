@@ -3,7 +3,7 @@ package io.quorumlb.ovs.openflow;
 import io.netty.handler.codec.DecoderException;
 import java.io.Serial;
 
-/** Bytes that are no OpenFlow 1.5 message. The connection they came by is of no use any more. */
+/** The switch sent bytes that are not a valid OpenFlow 1.5 message. The connection cannot be used any more. */
 final class MalformedMessageException extends DecoderException {
     @Serial
     private static final long serialVersionUID = 1L;

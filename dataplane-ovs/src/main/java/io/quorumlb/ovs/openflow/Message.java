@@ -5,40 +5,40 @@ import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Match;
 import java.util.List;
 
-/** A message from the switch, decoded. */
+/** A decoded OpenFlow message from the switch. */
 sealed interface Message {
-    /** Returns the transaction id: that of the request for a reply. */
+    /** Returns the transaction ID. A reply has the ID of its request. */
     int xid();
 
     /**
-     * The switch's greeting.
+     * The switch's hello message.
      *
-     * @param headerVersion highest version it speaks, if it sent no bitmap
-     * @param versionBitmap one bit per version it speaks, bit 6 is OpenFlow 1.5; zero if it sent none
+     * @param headerVersion highest supported version, if the switch sent no bitmap
+     * @param versionBitmap one bit per supported version, bit 6 is OpenFlow 1.5; zero if the switch sent none
      */
     record Hello(int xid, int headerVersion, int versionBitmap) implements Message {}
 
     /**
-     * The switch refused a request.
+     * An error reply.
      *
-     * @param type class of errors
-     * @param code error within the class
-     * @param data first bytes of the request in hexadecimal, or a text in ASCII when greetings do not fit
+     * @param type error type
+     * @param code error code within the type
+     * @param data start of the request in hexadecimal, or ASCII text for a failed hello
      */
     record Failure(int xid, int type, int code, String data) implements Message {}
 
     /**
-     * A question whether we are alive.
+     * An echo request.
      *
-     * @param payload to be sent back, in hexadecimal
+     * @param payload data to send back, in hexadecimal
      */
     record EchoRequest(int xid, String payload) implements Message {}
 
-    /** The switch is alive. */
+    /** An echo reply. */
     record EchoReply(int xid) implements Message {}
 
     /**
-     * Who the switch is.
+     * A features reply.
      *
      * @param datapathId identity of the bridge
      * @param tables number of tables
@@ -46,7 +46,7 @@ sealed interface Message {
     record Features(int xid, long datapathId, int tables) implements Message {}
 
     /**
-     * Part of the list of ports.
+     * One part of a port dump.
      *
      * @param ports ports of this part
      * @param more whether another part follows
@@ -54,7 +54,7 @@ sealed interface Message {
     record Ports(int xid, List<PortDescription> ports, boolean more) implements Message {}
 
     /**
-     * Part of the list of flows.
+     * One part of a flow dump.
      *
      * @param flows flows of this part
      * @param more whether another part follows
@@ -62,15 +62,15 @@ sealed interface Message {
     record Flows(int xid, List<InstalledFlow> flows, boolean more) implements Message {}
 
     /**
-     * What others did to the flows since the last such message.
+     * A flow monitor update.
      *
-     * @param xid 0, or that of the request in the first one
-     * @param changes changes of others; empty if it only speaks of our own
+     * @param xid 0, except that the first update has the xid of the request
+     * @param changes changes by other clients; empty if the update covers only our own
      */
     record FlowUpdates(int xid, List<FlowChange> changes) implements Message {}
 
     /**
-     * Part of the list of groups.
+     * One part of a group dump.
      *
      * @param groups groups of this part
      * @param more whether another part follows
@@ -80,10 +80,10 @@ sealed interface Message {
     /**
      * A packet that a flow sent to the controllers.
      *
-     * @param table where it was
-     * @param cookie of the flow
-     * @param fields in_port and registers that are not zero
-     * @param frame its first bytes, as many as the flow says, in hexadecimal
+     * @param table table of the flow
+     * @param cookie cookie of the flow
+     * @param fields in_port and the non-zero registers
+     * @param frame the frame in hexadecimal, truncated to the length that the flow specifies
      */
     record PacketIn(int xid, int table, long cookie, Match fields, String frame) implements Message {}
 
@@ -91,15 +91,15 @@ sealed interface Message {
     record BarrierReply(int xid) implements Message {}
 
     /**
-     * Answer to a step of a bundle.
+     * A bundle control reply.
      *
-     * @param bundle number of the bundle, unsigned
-     * @param step the answer
+     * @param bundle bundle ID, unsigned
+     * @param step the reply type
      */
     record BundleControl(int xid, int bundle, BundleStep step) implements Message {}
 
     /**
-     * A notice this program did not ask for and does not need.
+     * An asynchronous message that this program does not use.
      *
      * @param type message type
      */

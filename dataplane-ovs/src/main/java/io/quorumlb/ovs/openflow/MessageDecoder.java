@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts the byte stream into messages and decodes them. The first wrong byte ends it with a
- * {@link MalformedMessageException}; after that nothing more is decoded.
+ * Splits the byte stream into messages and decodes them. The first malformed message raises a {@link
+ * MalformedMessageException}, and all later input is discarded.
  */
 final class MessageDecoder extends ByteToMessageDecoder {
     private static final int HELLO_ELEMENT_VERSION_BITMAP = 1;
@@ -33,7 +33,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
             return;
         }
         try {
-            // The header is checked before its message is waited for: garbage may announce 60 kB that never come.
+            // Validate the header before waiting for the body: garbage may announce 60 kB that never arrive.
             int length = checkHeader(in);
             if (in.readableBytes() >= length) {
                 out.add(decodeMessage(in.readSlice(length), flows));
@@ -53,7 +53,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
         } while (in.readableBytes() < before);
         if (before > 0) {
             broken = true;
-            throw new MalformedMessageException("the stream ended within a message, after " + before + " bytes of it");
+            throw new MalformedMessageException("the stream ended " + before + " bytes into a message");
         }
     }
 
@@ -62,16 +62,16 @@ final class MessageDecoder extends ByteToMessageDecoder {
         int version = in.getUnsignedByte(start);
         int type = in.getUnsignedByte(start + 1);
         int length = in.getUnsignedShort(start + 2);
-        // Greetings and their refusal come in the version of the one who sends them.
+        // Hello and error messages carry the sender's version.
         if (version != Wire.VERSION && type != Wire.OFPT_HELLO && type != Wire.OFPT_ERROR) {
-            throw new MalformedMessageException("OpenFlow version must be " + Wire.VERSION + " (1.5), is " + version
+            throw new MalformedMessageException("OpenFlow version must be " + Wire.VERSION + " (1.5), got " + version
                     + " in a message of type " + type);
         }
         if (length < Wire.HEADER_LENGTH) {
-            throw new MalformedMessageException("message length must be at least 8, is " + length + ", type " + type);
+            throw new MalformedMessageException("message length must be at least 8, got " + length + ", type " + type);
         }
         if (!isKnown(type)) {
-            throw new MalformedMessageException("message type must be one a switch sends, is " + type);
+            throw new MalformedMessageException("unexpected message type " + type);
         }
         return length;
     }
@@ -99,10 +99,10 @@ final class MessageDecoder extends ByteToMessageDecoder {
     }
 
     /**
-     * Decodes one whole message.
+     * Decodes one complete message.
      *
-     * @param flows that earlier messages have listed
-     * @throws MalformedMessageException if its body is wrong
+     * @param flows cache of flows from earlier messages
+     * @throws MalformedMessageException if the body is malformed
      */
     static Message decodeMessage(ByteBuf in, KnownFlows flows) {
         int version = in.readUnsignedByte();
@@ -125,7 +125,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
             };
         } catch (IndexOutOfBoundsException | IllegalArgumentException wrongBody) {
             throw new MalformedMessageException(
-                    "message of type " + type + " has a wrong body: " + wrongBody.getMessage(), wrongBody);
+                    "message of type " + type + " has a malformed body: " + wrongBody.getMessage(), wrongBody);
         }
     }
 
@@ -173,7 +173,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
             case Wire.OFPMP_GROUP_DESC -> new Message.Groups(xid, GroupCodec.decodeAll(in), more);
             case Wire.OFPMP_PORT_DESC -> new Message.Ports(xid, ports(in), more);
             case Wire.OFPMP_FLOW_MONITOR -> new Message.FlowUpdates(xid, FlowUpdateDecoder.decodeAll(in));
-            default -> throw new MalformedMessageException("multipart type must be 1, 7, 13 or 16, is " + type);
+            default -> throw new MalformedMessageException("multipart type must be 1, 7, 13 or 16, got " + type);
         };
     }
 
@@ -182,7 +182,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
         while (in.isReadable()) {
             int length = in.getUnsignedShort(in.readerIndex() + 4);
             if (length < PORT_FIXED_LENGTH) {
-                throw new MalformedMessageException("port length must be at least 40, is " + length);
+                throw new MalformedMessageException("port length must be at least 40, got " + length);
             }
             ByteBuf port = Wire.part(in, length, "port");
             int number = port.readInt();

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Makes connections to one switch, one after the other, and counts what happens on all of them. */
+/** Opens successive connections to one switch and keeps counters across them. */
 public final class OpenFlowClient implements AutoCloseable {
     private final Duration limit;
     private final Duration silenceMax;
@@ -23,11 +23,11 @@ public final class OpenFlowClient implements AutoCloseable {
             1, Thread.ofPlatform().daemon().name("openflow").factory(), NioIoHandler.newFactory());
 
     /**
-     * Makes a client that is not connected.
+     * Creates a client without connecting.
      *
-     * @param limit longest time of one call
-     * @param silenceMax a switch that does not answer an echo for so long is given up
-     * @param watcher hears what a switch says unasked, on any connection
+     * @param limit timeout of one call
+     * @param silenceMax time without an echo reply after which a connection is closed
+     * @param watcher receives asynchronous notifications from every connection
      */
     public OpenFlowClient(Duration limit, Duration silenceMax, SwitchWatcher watcher) {
         this.limit = limit;
@@ -36,10 +36,10 @@ public final class OpenFlowClient implements AutoCloseable {
     }
 
     /**
-     * Connects and greets.
+     * Connects and completes the OpenFlow handshake.
      *
      * @param socket path of the management socket, such as {@code /run/openvswitch/br0.mgmt}
-     * @throws OpenFlowException if nobody listens there, or it speaks no OpenFlow 1.5
+     * @throws OpenFlowException if the connection fails, or the peer does not support OpenFlow 1.5
      */
     public OpenFlowConnection connect(Path socket) throws OpenFlowException {
         var deadline = Deadline.in(limit);
@@ -50,7 +50,7 @@ public final class OpenFlowClient implements AutoCloseable {
                 .handler(pipeline(handler))
                 .connect(UnixDomainSocketAddress.of(socket));
         deadline.await(connect, "connecting to " + socket, handler);
-        var _ = deadline.await(handler.ready(), "the greeting on " + socket, handler);
+        var _ = deadline.await(handler.ready(), "the OpenFlow handshake on " + socket, handler);
         return new OpenFlowConnection(connect.channel(), handler, limit, counters);
     }
 
@@ -58,7 +58,7 @@ public final class OpenFlowClient implements AutoCloseable {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel fresh) {
-                // Four questions before a switch counts as dead.
+                // Four echo requests are sent before a switch counts as dead.
                 long askMillis = Math.max(1, silenceMax.toMillis() / 4);
                 var _ = fresh.pipeline()
                         .addLast(new MessageDecoder())
@@ -68,30 +68,30 @@ public final class OpenFlowClient implements AutoCloseable {
         };
     }
 
-    /** Returns the number of flow-mods sent in bundles; touches are not counted. */
+    /** Returns the number of flow-mods sent in bundles. Scratch flows are not counted. */
     public long flowModsSent() {
         return counters.flowModsSent();
     }
 
-    /** Returns the number of connections given up because of bytes that were no OpenFlow 1.5. */
+    /** Returns the number of connections closed because of malformed OpenFlow 1.5 messages. */
     public long protocolErrors() {
         return counters.protocolErrors();
     }
 
-    /** Returns the number of errors from the switch that belong to no request of ours. */
+    /** Returns the number of error messages that matched no request. */
     public long strayErrors() {
         return counters.strayErrors();
     }
 
-    /** Returns the number of changes by others that the switch spoke of. */
+    /** Returns the number of flow changes by other clients that the switch has reported. */
     public long foreignChanges() {
         return counters.foreignChanges();
     }
 
-    /** Ends all connections. */
+    /** Closes all connections. */
     @Override
     public void close() {
-        // The quiet second lets a call that is on its way meet a closed connection, not a loop that is gone.
+        // During the quiet period a call in flight sees a closed connection instead of a terminated event loop.
         var _ = loop.shutdownGracefully(1, 5, TimeUnit.SECONDS);
     }
 }

@@ -15,19 +15,19 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
- * A connection to a bridge's management socket that speaks OpenFlow 1.5. It never recovers: once a call has failed
- * for another reason than a refusal, or the switch has fallen silent, a new connection is needed. Calls are for one
- * thread at a time; they block and have a deadline.
+ * An OpenFlow 1.5 connection to a bridge's management socket. It does not recover: after any failure other than a
+ * rejected request, or after an echo timeout, a new connection is needed. Calls block, have a deadline and must not
+ * overlap.
  */
 public final class OpenFlowConnection implements AutoCloseable {
-    /** Few enough that forwarding does not wait for them. */
+    /** Small enough not to delay forwarding. */
     private static final int FRAMES_AT_ONCE = 32;
 
     private final Channel channel;
     private final SwitchHandler handler;
     private final Duration limit;
     private final OpenFlowCounters counters;
-    /** Many flow-mods take their time: more than these have the limit once more, and so on. */
+    /** A bundle gets one additional timeout period for each of this many flow-mods. */
     private static final int FLOW_MODS_A_LIMIT = 16_384;
 
     private int lastBundle;
@@ -40,10 +40,10 @@ public final class OpenFlowConnection implements AutoCloseable {
     }
 
     /**
-     * Returns all ports and groups, and flows.
+     * Dumps all ports and groups, and the selected flows.
      *
-     * @param which choices of flows; a flow is listed once for each that it belongs to
-     * @throws OpenFlowException if not all could be read
+     * @param which cookie filters; a flow is listed once for each filter that it matches
+     * @throws OpenFlowException if the dump is incomplete
      */
     public SwitchDescription read(List<CookieMatch> which) throws OpenFlowException {
         var deadline = Deadline.in(limit);
@@ -57,7 +57,7 @@ public final class OpenFlowConnection implements AutoCloseable {
             }
             RequestEncoder.groupsRequest(read.groupsXid(), writer.buffer());
             writer.flush();
-            return deadline.await(read.answer(), read::parts, "reading ports, flows and groups back", handler);
+            return deadline.await(read.answer(), read::parts, "dumping ports, flows and groups", handler);
         } catch (InterruptedException interrupted) {
             throw Deadline.interrupted(interrupted, handler);
         } catch (OpenFlowException failed) {
@@ -68,13 +68,13 @@ public final class OpenFlowConnection implements AutoCloseable {
     }
 
     /**
-     * Makes changes in one atomic bundle and returns when the barrier after it is answered. A refusal leaves the
-     * switch as it was and names the flow.
+     * Applies a delta in one atomic bundle and waits for the barrier reply. A rejection leaves the switch unchanged and
+     * names the offending flow.
      *
-     * @param delta changes: groups to put, flows to delete, flows to add, groups to delete
+     * @param delta changes, sent in this order: groups to put, flows to delete, flows to add, groups to delete
      * @param ownerCookie bits a flow's cookie must have to be deleted
      * @param ownerMask bits of the cookie to compare
-     * @throws OpenFlowException if the switch refused it or did not answer
+     * @throws OpenFlowException if the switch rejected the bundle or did not respond
      */
     public void commit(FlowDelta delta, long ownerCookie, long ownerMask) throws OpenFlowException {
         var deadline = Deadline.in(limit.multipliedBy(1 + delta.size() / FLOW_MODS_A_LIMIT));
@@ -86,7 +86,8 @@ public final class OpenFlowConnection implements AutoCloseable {
         try (var writer = new ChunkWriter(channel, deadline)) {
             RequestEncoder.bundleControl(bundle, BundleStep.OPEN_REQUEST, firstXid, writer.buffer());
             fill(writer, exchange, bundle, delta, ownerCookie, ownerMask);
-            // The reply to the close says that every flow-mod was accepted; a commit before would commit the rest.
+            // The close reply confirms that every flow-mod was accepted. An earlier commit would apply a partial
+            // bundle.
             RequestEncoder.bundleControl(bundle, BundleStep.CLOSE_REQUEST, exchange.closeXid(), writer.buffer());
             writer.flush();
             try {
@@ -110,7 +111,7 @@ public final class OpenFlowConnection implements AutoCloseable {
             }
             if (!committed) {
                 throw new OpenFlowException(
-                        OpenFlowException.Kind.PROTOCOL, "the switch passed the barrier without answering the commit");
+                        OpenFlowException.Kind.PROTOCOL, "the switch replied to the barrier but not to the commit");
             }
         } catch (InterruptedException interrupted) {
             OpenFlowException failed = Deadline.interrupted(interrupted, handler);
@@ -123,48 +124,47 @@ public final class OpenFlowConnection implements AutoCloseable {
     }
 
     /**
-     * Makes a meter, or gives the one of its number its bound.
+     * Creates a meter, or updates the rate of an existing one.
      *
-     * @throws OpenFlowException if the switch refused it or did not answer
+     * @throws OpenFlowException if the switch rejected the request or did not respond
      */
     public void putMeter(Meter meter) throws OpenFlowException {
         int firstXid = handler.takeXids(BarrierExchange.xids(2));
-        // The first is refused if the meter is there, which is as good.
-        settle("putting a meter", new BarrierExchange(firstXid, 2, meter.toString(), index -> index == 0), writer -> {
+        // The add fails if the meter exists, which is harmless.
+        settle("writing a meter", new BarrierExchange(firstXid, 2, meter.toString(), index -> index == 0), writer -> {
             RequestEncoder.addMeter(meter, firstXid, writer.buffer());
             RequestEncoder.changeMeter(meter, firstXid + 1, writer.buffer());
         });
     }
 
     /**
-     * Has the connection tracker forget the connections of a zone.
+     * Flushes a conntrack zone.
      *
-     * @throws OpenFlowException if the switch refused it or did not answer
+     * @throws OpenFlowException if the switch rejected the request or did not respond
      */
     public void forgetZone(int zone) throws OpenFlowException {
         int firstXid = handler.takeXids(BarrierExchange.xids(1));
         settle(
-                "forgetting connections",
+                "flushing conntrack",
                 new BarrierExchange(firstXid, 1, "zone " + zone),
                 writer -> RequestEncoder.forgetZone(zone, firstXid, writer.buffer()));
     }
 
     /**
-     * From now on the connection gets what flows send to the controllers, and answers it so.
+     * Subscribes the connection to packet-ins.
      *
-     * @param how gets the cookie of the flow and the first bytes of the packet, from the Ethernet destination on; returns the
-     *     frames to send, none if there is no answer. Called by the
-     *     connection's one thread: it must return at once, and throw nothing whatever the packet is
+     * @param how receives the flow's cookie and the start of the frame, and returns the frames to send in response. It
+     *     runs on the event loop, so it must not block or throw for any input
      */
     public void answerPackets(Function<IncomingFrame, List<OutgoingFrame>> how) {
         handler.answerPackets(how);
     }
 
     /**
-     * Adds a flow and deletes it again, which makes the switch revalidate its cached decisions at once.
+     * Adds a flow and deletes it again, which makes the switch revalidate its datapath flows at once.
      *
-     * @param scratch a flow that no packet meets
-     * @throws OpenFlowException if the switch refused it or did not answer
+     * @param scratch a flow that no packet matches
+     * @throws OpenFlowException if the switch rejected the request or did not respond
      */
     public void touch(Flow scratch) throws OpenFlowException {
         int firstXid = handler.takeXids(BarrierExchange.xids(2));
@@ -175,12 +175,12 @@ public final class OpenFlowConnection implements AutoCloseable {
     }
 
     /**
-     * Gives frames to the switch, a few at a time, and returns the registers of those that came back, in their order. From
-     * now on the connection gets what flows send to the controllers.
+     * Sends frames as packet-outs, in small batches, and returns the registers of the resulting packet-ins in the same
+     * order. Subscribes the connection to packet-ins.
      *
-     * @param frames one frame and what to do with it each
-     * @param table where they come back from
-     * @throws OpenFlowException if the switch refused one, or not all came back in time
+     * @param frames the frames with their actions
+     * @param table the table that sends them back
+     * @throws OpenFlowException if the switch rejected a frame, or not all frames returned in time
      */
     public List<Match> send(List<OutgoingFrame> frames, int table) throws OpenFlowException {
         var deadline = Deadline.in(limit);
@@ -197,7 +197,7 @@ public final class OpenFlowConnection implements AutoCloseable {
                     RequestEncoder.packetOut(frame.bytes(), actions, exchange.firstXid() + 1 + index, writer.buffer());
                 }
                 writer.flush();
-                var _ = deadline.await(exchange.after(end), "the return of " + frames.size() + " packets", handler);
+                var _ = deadline.await(exchange.after(end), "waiting for " + frames.size() + " probe packets", handler);
             }
             return exchange.fields();
         } catch (InterruptedException interrupted) {
@@ -210,17 +210,17 @@ public final class OpenFlowConnection implements AutoCloseable {
     }
 
     /**
-     * Sends a frame out of a port and returns when the barrier after it is answered.
+     * Sends a frame out of a port and waits for the barrier reply.
      *
-     * @param port number of the port
+     * @param port port number
      * @param frame Ethernet frame
-     * @throws OpenFlowException if the switch refused it or did not answer
+     * @throws OpenFlowException if the switch rejected the request or did not respond
      */
     public void packetOut(int port, byte[] frame) throws OpenFlowException {
         int firstXid = handler.takeXids(BarrierExchange.xids(1));
         settle(
                 "sending a frame",
-                new BarrierExchange(firstXid, 1, "a frame out of port " + port),
+                new BarrierExchange(firstXid, 1, "a packet-out on port " + port),
                 writer -> RequestEncoder.packetOut(port, frame, firstXid, writer.buffer()));
     }
 
@@ -230,7 +230,7 @@ public final class OpenFlowConnection implements AutoCloseable {
         void write(ChunkWriter writer) throws OpenFlowException, InterruptedException;
     }
 
-    /** Sends requests and the barrier after them, and waits for that. */
+    /** Sends requests followed by a barrier, and waits for the barrier reply. */
     private void settle(String doing, BarrierExchange exchange, Requests requests) throws OpenFlowException {
         var deadline = Deadline.in(limit);
         handler.begin(exchange);
@@ -301,12 +301,12 @@ public final class OpenFlowConnection implements AutoCloseable {
         }
         at -= delta.putGroups().size();
         if (at < delta.delete().size()) {
-            return "to delete flow " + delta.delete().get(at);
+            return "the deletion of flow " + delta.delete().get(at);
         }
         at -= delta.delete().size();
         return at < delta.add().size()
                 ? "flow " + delta.add().get(at)
-                : "to delete group "
+                : "the deletion of group "
                         + Integer.toUnsignedString(
                                 delta.deleteGroups().get(at - delta.add().size()));
     }
@@ -316,15 +316,18 @@ public final class OpenFlowConnection implements AutoCloseable {
         return handler.failure() == null && channel.isActive();
     }
 
-    /** Returns whether the switch was heard lately; false before {@link #isOpen} while a call waits for it. */
+    /**
+     * Returns whether the switch has responded recently. While a call is waiting, this turns false before {@link
+     * #isOpen} does.
+     */
     public boolean isAlive() {
         return isOpen() && handler.hearsSwitch();
     }
 
-    /** Ends the connection; a call that waits fails. */
+    /** Closes the connection; a waiting call fails. */
     @Override
     public void close() {
-        handler.fail(new OpenFlowException(OpenFlowException.Kind.UNREACHABLE, "the connection was closed here"));
+        handler.fail(new OpenFlowException(OpenFlowException.Kind.UNREACHABLE, "the connection was closed locally"));
     }
 
     private OpenFlowException broken(OpenFlowException failed) {

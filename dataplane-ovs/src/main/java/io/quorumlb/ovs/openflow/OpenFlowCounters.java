@@ -2,7 +2,7 @@ package io.quorumlb.ovs.openflow;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What happened on all connections to one switch, one after the other. Safe for any number of threads. */
+/** Counters across all connections to one switch. Thread-safe. */
 final class OpenFlowCounters {
     private final LongAdder flowModsSent = new LongAdder();
     private final LongAdder protocolErrors = new LongAdder();

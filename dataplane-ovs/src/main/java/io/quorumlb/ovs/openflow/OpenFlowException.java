@@ -3,20 +3,20 @@ package io.quorumlb.ovs.openflow;
 import java.io.Serial;
 import java.util.Objects;
 
-/** A call to the switch failed. The message names what was asked and what came back. */
+/** An OpenFlow call failed. The message names the request and the cause. */
 public final class OpenFlowException extends Exception {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    /** Why a call failed. */
+    /** The kind of failure. */
     public enum Kind {
-        /** No connection could be made, or it ended. */
+        /** The connection could not be opened, or was closed. */
         UNREACHABLE,
-        /** The peer sent bytes that are no OpenFlow 1.5, or not what was due. */
+        /** The peer sent a malformed or unexpected message. */
         PROTOCOL,
-        /** No answer within the deadline. */
+        /** The response did not arrive before the deadline. */
         TIMEOUT,
-        /** The switch refused the request; nothing changed. */
+        /** The switch rejected the request; nothing changed. */
         REFUSED
     }
 
@@ -36,22 +36,22 @@ public final class OpenFlowException extends Exception {
     }
 
     private OpenFlowException(OpenFlowException failure) {
-        super(failure.getMessage() + "; the commit was sent, the change may be active", failure);
+        super(failure.getMessage() + "; the commit was sent, so the change may be in effect", failure);
         this.kind = failure.kind;
         this.maybeApplied = true;
     }
 
-    /** Returns the same failure, marked as one after the commit was sent; a refusal stays a refusal. */
+    /** Marks the failure as having occurred after the commit was sent. A rejection is returned unchanged. */
     OpenFlowException afterCommit() {
         return kind == Kind.REFUSED ? this : new OpenFlowException(this);
     }
 
-    /** Returns why the call failed. */
+    /** Returns the kind of failure. */
     public Kind kind() {
         return kind;
     }
 
-    /** Returns whether the change may be active although the call failed. */
+    /** Returns whether the change may be in effect although the call failed. */
     public boolean maybeApplied() {
         return maybeApplied;
     }

@@ -3,16 +3,16 @@ package io.quorumlb.ovs.openflow;
 import io.quorumlb.ovs.flow.Action;
 import java.util.List;
 
-/** A frame to give to the switch, and what the switch is to do with it. */
+/** The frame and actions of a packet-out. */
 public final class OutgoingFrame {
     private final byte[] bytes;
     private final List<Action> actions;
 
     /**
-     * Makes a frame.
+     * Creates the frame.
      *
-     * @param bytes from the Ethernet destination on
-     * @param actions first one first
+     * @param bytes the frame, starting at the Ethernet destination
+     * @param actions the actions, in order
      */
     public OutgoingFrame(byte[] bytes, List<Action> actions) {
         this.bytes = bytes.clone();

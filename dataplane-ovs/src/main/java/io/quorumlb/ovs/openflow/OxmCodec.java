@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Match fields as bytes: OXM headers, values and masks (OpenFlow 1.5.1, 7.2.3). */
+/** Encodes and decodes match fields: OXM headers, values and masks (OpenFlow 1.5.1, 7.2.3). */
 final class OxmCodec {
     private static final int MATCH_HEADER_LENGTH = 4;
     private static final int OXM_HEADER_LENGTH = 4;
@@ -18,7 +18,7 @@ final class OxmCodec {
     private static final int OFPXMC_PACKET_REGS = 0x8001;
     private static final int REGISTERS_CLASS = Field.REG0.oxmClass();
     private static final int REGISTER_BYTES = 4;
-    /** Registers a switch has; what follows in the same class are other fields. */
+    /** Number of registers. Higher numbers in the same OXM class are other fields. */
     private static final int REGISTERS = 16;
 
     private static final Map<Integer, Field> FIELDS = new HashMap<>();
@@ -36,7 +36,7 @@ final class OxmCodec {
         return (field.oxmClass() << 16) | (field.number() << 9) | field.bytes();
     }
 
-    /** Returns the field an unmasked header names, empty for one this program never writes. */
+    /** Returns the field for an unmasked header, or empty if this program does not use the field. */
     static Optional<Field> field(int header) {
         return Optional.ofNullable(FIELDS.get(header));
     }
@@ -73,17 +73,17 @@ final class OxmCodec {
     }
 
     /**
-     * Reads a match with its header and padding. Fields this program never writes are kept as they are.
+     * Reads a match with its header and padding. Unknown fields are preserved as bytes.
      *
-     * @throws MalformedMessageException if it is not of that form
+     * @throws MalformedMessageException if the match is malformed
      */
     static Match decodeMatch(ByteBuf in) {
         int type = in.getUnsignedShort(in.readerIndex());
         if (type != Wire.OFPMT_OXM) {
-            throw new MalformedMessageException("match type must be 1 (OXM), is " + type);
+            throw new MalformedMessageException("match type must be 1 (OXM), got " + type);
         }
         ByteBuf oxms = Wire.typed(in, MATCH_HEADER_LENGTH, "match");
-        Wire.part(in, Wire.padded(oxms.readableBytes()) - oxms.readableBytes(), "padding of a match");
+        Wire.part(in, Wire.padded(oxms.readableBytes()) - oxms.readableBytes(), "match padding");
         oxms.skipBytes(MATCH_HEADER_LENGTH);
         var terms = new ArrayList<Match.Term>();
         var unrecognised = new StringBuilder();
@@ -102,10 +102,10 @@ final class OxmCodec {
     }
 
     /**
-     * Reads a pair of registers: in OpenFlow 1.5, Open vSwitch lists two registers as one of 64 bits, whatever way
-     * they were written.
+     * Reads a register pair. In OpenFlow 1.5, Open vSwitch dumps two registers as one 64-bit field, however they were
+     * written.
      *
-     * @return whether it was a pair, and each half that is compared a register this program knows
+     * @return true if the field was a pair and each matched half is a register that this program knows
      */
     private static boolean decodeRegisterPair(ByteBuf oxm, List<Match.Term> terms) {
         int header = oxm.readInt();
@@ -135,7 +135,7 @@ final class OxmCodec {
         return true;
     }
 
-    /** Reads one field with value and mask, empty for one this program never writes. */
+    /** Reads one field with its value and mask; empty if this program does not use the field. */
     static Optional<Match.Term> decode(ByteBuf oxm) {
         int header = oxm.readInt();
         boolean masked = (header & HAS_MASK) != 0;
@@ -159,11 +159,10 @@ final class OxmCodec {
         return Optional.of(new Match.Term(field, high, value, maskHigh, mask));
     }
 
-    /** Takes the next field, header and payload. */
+    /** Slices the next field, header and payload. */
     static ByteBuf oxm(ByteBuf in) {
         if (in.readableBytes() < OXM_HEADER_LENGTH) {
-            throw new MalformedMessageException(
-                    "a match field needs 4 bytes, there are " + in.readableBytes() + " left");
+            throw new MalformedMessageException("a match field needs 4 bytes, only " + in.readableBytes() + " left");
         }
         int payload = in.getUnsignedByte(in.readerIndex() + 3);
         return Wire.part(in, OXM_HEADER_LENGTH + payload, "match field");

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Gives packets to the switch and waits until they come back; a register says which is which. */
+/** Sends packets to the switch and waits for them to return as packet-ins. A register identifies each packet. */
 final class PacketExchange implements Exchange {
-    /** Where the number of a packet is, from 1. */
+    /** Holds the packet's sequence number, starting at 1. */
     static final Field NUMBER = Field.REG2;
 
     private final int firstXid;
@@ -30,7 +30,7 @@ final class PacketExchange implements Exchange {
         return firstXid;
     }
 
-    /** Completes when the packets up to a number, exclusive, have come back. */
+    /** Completes when the first {@code end} packets have returned. */
     synchronized CompletableFuture<Boolean> after(int end) {
         awaited = end;
         complete();
@@ -49,7 +49,7 @@ final class PacketExchange implements Exchange {
         return Arrays.stream(returned).flatMap(Stream::ofNullable).toList();
     }
 
-    /** Takes a packet; one from elsewhere, or one that came back before, is nothing to this exchange. */
+    /** Records a packet-in. Ignores duplicates and packets from other tables. */
     synchronized void returned(Message.PacketIn packet) {
         int index =
                 packet.fields().term(NUMBER).map(term -> (int) term.value() - 1).orElse(-1);

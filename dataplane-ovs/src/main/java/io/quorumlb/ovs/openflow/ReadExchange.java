@@ -7,12 +7,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads all ports (first transaction), flows (one for each choice of them) and all groups (last). */
+/** Dumps all ports (first xid), flows (one xid per cookie filter) and all groups (last xid). */
 final class ReadExchange implements Exchange {
     private static final int FLOWS_MAX = 1 << 20;
     private static final int GROUPS_MAX = 1 << 17;
     private static final int PORTS_MAX = 1 << 16;
-    /** Of 64 KiB at most each; a full list of the shortest flows that are ours takes a third of them. */
+    /** A part has at most 64 KiB. The largest allowed dump of our shortest flows needs a third of this limit. */
     private static final int PARTS_MAX = 1 << 13;
 
     private final int firstXid;
@@ -26,17 +26,17 @@ final class ReadExchange implements Exchange {
     private volatile int parts;
 
     /**
-     * Waits for the answers.
+     * Creates the exchange.
      *
-     * @param firstXid of the ports
-     * @param choices number of choices of flows that are asked for
+     * @param firstXid xid of the port dump
+     * @param choices number of cookie filters
      */
     ReadExchange(int firstXid, int choices) {
         this.firstXid = firstXid;
         this.choices = choices;
     }
 
-    /** Returns how many transactions it takes. */
+    /** Returns the number of xids that the exchange needs. */
     static int xids(int choices) {
         return choices + 2;
     }
@@ -53,7 +53,7 @@ final class ReadExchange implements Exchange {
         return answer;
     }
 
-    /** Returns how many parts of the answer have come. */
+    /** Returns the number of reply parts received. */
     int parts() {
         return parts;
     }
@@ -66,10 +66,10 @@ final class ReadExchange implements Exchange {
     @Override
     public void receive(Message message) {
         int count = parts + 1;
-        // Written by the connection's thread only, and read by the one who waits.
+        // Only the event loop writes this field; the waiting thread reads it.
         parts = count;
         if (count > PARTS_MAX) {
-            throw new MalformedMessageException("the switch lists in more than " + PARTS_MAX + " parts");
+            throw new MalformedMessageException("the dump has more than " + PARTS_MAX + " parts");
         }
         switch (message) {
             case Message.Ports(int xid, var part, boolean more)
@@ -108,9 +108,9 @@ final class ReadExchange implements Exchange {
 
     private String listOf(Message.Failure failure) {
         if (failure.xid() == firstXid) {
-            return "the list of ports";
+            return "the port dump";
         }
-        return failure.xid() == groupsXid() ? "the list of groups" : "the list of flows";
+        return failure.xid() == groupsXid() ? "the group dump" : "the flow dump";
     }
 
     @Override

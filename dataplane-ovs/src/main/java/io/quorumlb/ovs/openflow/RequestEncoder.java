@@ -8,14 +8,14 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import java.util.List;
 
-/** Requests as bytes, each appended to a buffer; flow-mods are in {@link FlowModEncoder}. */
+/** Encodes requests, appending each to a buffer. Flow-mods are in {@link FlowModEncoder}. */
 final class RequestEncoder {
     private static final Match FROM_CONTROLLER =
             Match.of().with(Field.IN_PORT, Integer.toUnsignedLong(Wire.OFPP_CONTROLLER));
     private static final int OFPBF_ATOMIC = 1;
     private static final int OFPBF_ORDERED = 2;
     private static final int BUNDLE_FLAGS = OFPBF_ATOMIC | OFPBF_ORDERED;
-    /** One monitor per connection: any number does. */
+    /** There is one monitor per connection, so any ID works. */
     private static final int MONITOR_ID = 1;
 
     private static final int NXT_CT_FLUSH_ZONE = 29;
@@ -34,7 +34,7 @@ final class RequestEncoder {
 
     private RequestEncoder() {}
 
-    /** Greets with version 1.5 and no other. */
+    /** Writes a hello that offers only version 1.5. */
     static void hello(int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_HELLO, xid);
         out.writeShort(1).writeShort(8).writeInt(1 << Wire.VERSION);
@@ -59,12 +59,12 @@ final class RequestEncoder {
         Wire.finish(out, Wire.begin(out, Wire.OFPT_BARRIER_REQUEST, xid));
     }
 
-    /** Sends a frame out of a port, past all tables. */
+    /** Writes a packet-out to a port, bypassing all tables. */
     static void packetOut(int port, byte[] frame, int xid, ByteBuf out) {
         packetOut(frame, List.of(new Action.Output(port)), xid, out);
     }
 
-    /** Asks for all ports. */
+    /** Requests all ports. */
     static void portsRequest(int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_MULTIPART_REQUEST, xid);
         out.writeShort(Wire.OFPMP_PORT_DESC).writeShort(0).writeZero(4);
@@ -72,7 +72,7 @@ final class RequestEncoder {
         Wire.finish(out, start);
     }
 
-    /** Asks for flows of all tables with their counters. */
+    /** Requests the flows of all tables, with their counters. */
     static void flowsRequest(int xid, CookieMatch which, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_MULTIPART_REQUEST, xid);
         out.writeShort(Wire.OFPMP_FLOW_DESC).writeShort(0).writeZero(4);
@@ -83,7 +83,7 @@ final class RequestEncoder {
         Wire.finish(out, start);
     }
 
-    /** Asks to be told of what others do to the flows from now on, without what is there already. */
+    /** Subscribes to flow changes, without an initial dump. */
     static void flowMonitorRequest(int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_MULTIPART_REQUEST, xid);
         out.writeShort(Wire.OFPMP_FLOW_MONITOR).writeShort(0).writeZero(4);
@@ -94,7 +94,7 @@ final class RequestEncoder {
         Wire.finish(out, start);
     }
 
-    /** Asks for all groups. */
+    /** Requests all groups. */
     static void groupsRequest(int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_MULTIPART_REQUEST, xid);
         out.writeShort(Wire.OFPMP_GROUP_DESC).writeShort(0).writeZero(4);
@@ -102,19 +102,19 @@ final class RequestEncoder {
         Wire.finish(out, start);
     }
 
-    /** Has packets that flows send to the controllers sent here, whole. */
+    /** Subscribes this connection to untruncated packet-ins. */
     static void wantPackets(int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_SET_CONFIG, xid);
         out.writeShort(0).writeShort(0xffff);
         Wire.finish(out, start);
     }
 
-    /** Makes a meter; refused if there is one of its number. */
+    /** Adds a meter. The switch rejects the request if the ID exists. */
     static void addMeter(Meter meter, int xid, ByteBuf out) {
         meter(OFPMC_ADD, meter, xid, out);
     }
 
-    /** Gives a meter its bound; refused if there is none of its number. */
+    /** Modifies a meter. The switch rejects the request if the ID does not exist. */
     static void changeMeter(Meter meter, int xid, ByteBuf out) {
         meter(OFPMC_MODIFY, meter, xid, out);
     }
@@ -127,7 +127,7 @@ final class RequestEncoder {
         Wire.finish(out, start);
     }
 
-    /** Has the connection tracker of the bridge's datapath forget a zone. */
+    /** Flushes a conntrack zone in the bridge's datapath. */
     static void forgetZone(int zone, int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_EXPERIMENTER, xid);
         out.writeInt(Wire.NX_VENDOR_ID).writeInt(NXT_CT_FLUSH_ZONE);
@@ -135,7 +135,7 @@ final class RequestEncoder {
         Wire.finish(out, start);
     }
 
-    /** Gives a frame to the switch, which does the actions with it. */
+    /** Writes a packet-out with the given actions. */
     static void packetOut(byte[] frame, List<Action> actions, int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_PACKET_OUT, xid);
         out.writeInt(Wire.OFP_NO_BUFFER).writeShort(0).writeZero(2);
@@ -147,14 +147,14 @@ final class RequestEncoder {
         Wire.finish(out, start);
     }
 
-    /** Asks for one step of an atomic, ordered bundle. */
+    /** Writes a control message for an atomic, ordered bundle. */
     static void bundleControl(int bundle, BundleStep step, int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_BUNDLE_CONTROL, xid);
         out.writeInt(bundle).writeShort(step.number()).writeShort(BUNDLE_FLAGS);
         Wire.finish(out, start);
     }
 
-    /** Begins a message that puts the message written next into a bundle; {@link Wire#finish} ends it. */
+    /** Starts a bundle-add message that wraps the next message written; {@link Wire#finish} ends it. */
     static int beginBundleAdd(int bundle, int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_BUNDLE_ADD_MESSAGE, xid);
         out.writeInt(bundle).writeZero(2).writeShort(BUNDLE_FLAGS);

@@ -5,10 +5,10 @@ import io.quorumlb.ovs.flow.InstalledFlow;
 import java.util.List;
 
 /**
- * Everything read back from a switch.
+ * The result of dumping a switch.
  *
- * @param ports all ports, in the order of the switch
- * @param flows all flows of all tables, in the order of the switch
- * @param groups all groups, in the order of the switch
+ * @param ports all ports, in the switch's order
+ * @param flows the flows of all tables, in the switch's order
+ * @param groups all groups, in the switch's order
  */
 public record SwitchDescription(List<PortDescription> ports, List<InstalledFlow> flows, List<Group> groups) {}

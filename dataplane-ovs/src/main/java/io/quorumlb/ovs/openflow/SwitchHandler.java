@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Greets the switch, answers its echoes, sends ours, and hands answers to the exchange that waits for them. */
+/** Performs the handshake, exchanges echoes with the switch and routes replies to the waiting exchange. */
 final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     private static final Logger LOG = LoggerFactory.getLogger(SwitchHandler.class);
-    /** More than the pieces of a bundle that may be on their way: only answers to questions can add up to it. */
+    /**
+     * More than the bundle chunks that can be in flight, so only unread replies to the switch's requests can reach it.
+     */
     private static final long UNSENT_BYTES_MAX = 4 << 20;
 
     private final Duration silenceMax;
@@ -39,11 +41,12 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     private int monitorXid;
 
     /**
-     * Makes the handler of one connection.
+     * Creates the handler for one connection.
      *
-     * @param silenceMax a switch that says nothing for so long, although asked, is dead
-     * @param counters where to count
-     * @param watcher hears of changes by others and of the end; called by the connection's one thread or by who ends it
+     * @param silenceMax time without any message, despite echo requests, after which the switch counts as dead
+     * @param counters counters to update
+     * @param watcher notified of external flow changes and of the disconnect, on the event loop or on the thread that
+     *     closes the connection
      */
     SwitchHandler(Duration silenceMax, OpenFlowCounters counters, SwitchWatcher watcher) {
         this.silenceMax = silenceMax;
@@ -51,28 +54,28 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
         this.watcher = watcher;
     }
 
-    /** Completes when the greetings are done. */
+    /** Completes when the handshake is done. */
     CompletableFuture<Message.Features> ready() {
         return ready;
     }
 
-    /** Returns whether the switch was heard within the longest silence. */
+    /** Returns whether a message has arrived within the echo timeout. */
     boolean hearsSwitch() {
         return failure == null && silenceNanos() < silenceMax.toNanos();
     }
 
-    /** Returns why the connection ended, null while it works. */
+    /** Returns the reason why the connection ended, or null while it is open. */
     @Nullable
     OpenFlowException failure() {
         return failure;
     }
 
-    /** Takes so many transaction ids, of which the first is returned. */
+    /** Reserves consecutive xids and returns the first. */
     int takeXids(int count) {
         return nextXid.getAndAdd(count);
     }
 
-    /** Makes an exchange the one that answers go to; at most one at a time. */
+    /** Routes replies to an exchange. At most one exchange is active at a time. */
     void begin(Exchange waiting) {
         exchange = waiting;
         OpenFlowException ended = failure;
@@ -81,12 +84,12 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
         }
     }
 
-    /** Ends the exchange, whatever came of it. */
+    /** Ends the active exchange, whatever its outcome. */
     void end() {
         exchange = null;
     }
 
-    /** Ends the connection for a reason; the first reason counts. Any thread. */
+    /** Closes the connection; only the first cause is kept. Thread-safe. */
     synchronized void fail(OpenFlowException cause) {
         if (failure != null) {
             return;
@@ -128,11 +131,11 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
         switch (message) {
             case Message.EchoRequest request -> send(from, (_, out) -> RequestEncoder.echoReply(request, out));
             case Message.EchoReply _, Message.Notice _ -> {
-                // Hearing it was all that matters.
+                // Only the time of receipt matters.
             }
             case Message.Features features
             when !ready.isDone() -> {
-                // Before anything is read: no change falls between the first reading and the first notice.
+                // Subscribe before the first dump, so that no change falls between the dump and the first update.
                 send(from, this::monitor);
                 ready.complete(features);
             }
@@ -142,7 +145,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
         }
     }
 
-    /** Has packets that flows send to the controllers sent here, and answered so. Any thread. */
+    /** Subscribes to packet-ins and sets their handler. Thread-safe. */
     void answerPackets(Function<IncomingFrame, List<OutgoingFrame>> how) {
         answers = how;
         ChannelHandlerContext open = context;
@@ -158,7 +161,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
         }
         Function<IncomingFrame, List<OutgoingFrame>> how = answers;
         Optional<Match.Term> port = packet.fields().term(Field.IN_PORT);
-        // A switch that is busy with changes has better to do; whoever gets no answer asks again.
+        // Drop the packet while the channel is busy with flow changes. The sender will retransmit.
         if (how == null || port.isEmpty() || !from.channel().isWritable()) {
             return;
         }
@@ -176,13 +179,13 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
                 send(from, RequestEncoder::featuresRequest);
             }
             case Message.Hello hello ->
-                fail(protocol("the switch does not speak OpenFlow 1.5 (highest version on the wire "
+                fail(protocol("the switch does not support OpenFlow 1.5 (highest wire version "
                         + hello.headerVersion() + ", bitmap 0x" + Integer.toHexString(hello.versionBitmap())
                         + "); allow OpenFlow15 in the bridge's protocols"));
             case Message.Failure refusal ->
-                fail(protocol("the switch refused the greeting: " + ErrorNames.of(refusal) + " " + refusal.data()));
+                fail(protocol("the switch rejected the hello: " + ErrorNames.of(refusal) + " " + refusal.data()));
             default ->
-                fail(protocol("the switch must greet first, it sent "
+                fail(protocol("expected a hello from the switch, got "
                         + message.getClass().getSimpleName()));
         }
     }
@@ -201,10 +204,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     private void changed(List<FlowChange> changes) {
         if (!changes.isEmpty()) {
             counters.countForeignChanges(changes.size());
-            LOG.debug(
-                    "the switch says that somebody else changed {} flows, first {}",
-                    changes.size(),
-                    changes.getFirst());
+            LOG.debug("another client changed {} flows, first {}", changes.size(), changes.getFirst());
             watcher.touched().run();
         }
     }
@@ -214,24 +214,26 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
         if (waiting != null && waiting.owns(message.xid())) {
             waiting.receive(message);
         } else if (message instanceof Message.Failure refusal && refusal.xid() == monitorXid) {
-            LOG.warn("the switch does not say when somebody else changes flows: {}", ErrorNames.of(refusal));
+            LOG.warn(
+                    "the switch rejected the flow monitor; only the audit will detect external flow changes: {}",
+                    ErrorNames.of(refusal));
         } else if (message instanceof Message.Failure) {
             counters.countStrayError();
         } else {
-            throw new MalformedMessageException("no request has transaction "
-                    + Integer.toUnsignedString(message.xid()) + " of a "
-                    + message.getClass().getSimpleName());
+            throw new MalformedMessageException(
+                    "unexpected " + message.getClass().getSimpleName() + ": no request has xid "
+                            + Integer.toUnsignedString(message.xid()));
         }
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext idle, Object event) {
         if (event instanceof IdleStateEvent) {
-            // While a call waits its own deadline counts: a large commit keeps the switch busy.
+            // While a call is waiting, its deadline applies instead: a large commit keeps the switch busy.
             if (exchange == null && silenceNanos() >= silenceMax.toNanos()) {
                 fail(new OpenFlowException(
                         OpenFlowException.Kind.TIMEOUT,
-                        "the switch has not answered an echo for " + silenceMax.toMillis() + " ms"));
+                        "no echo reply from the switch for " + silenceMax.toMillis() + " ms"));
             } else {
                 send(idle, RequestEncoder::echoRequest);
             }
@@ -244,11 +246,11 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
                 cause instanceof DecoderException
                         ? new OpenFlowException(
                                 OpenFlowException.Kind.PROTOCOL,
-                                "not OpenFlow 1.5 on the socket: " + cause.getMessage(),
+                                "invalid OpenFlow 1.5 data on the socket: " + cause.getMessage(),
                                 cause)
                         : new OpenFlowException(
                                 OpenFlowException.Kind.UNREACHABLE,
-                                "the connection to the switch broke: " + cause.getMessage(),
+                                "the connection to the switch failed: " + cause.getMessage(),
                                 cause));
     }
 
@@ -263,8 +265,8 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
 
     private void send(ChannelHandlerContext to, BiConsumer<Integer, ByteBuf> request) {
         if (to.channel().bytesBeforeWritable() > UNSENT_BYTES_MAX) {
-            fail(protocol(
-                    "the switch asks without end and takes no answers: " + UNSENT_BYTES_MAX + " bytes wait for it"));
+            fail(protocol("the switch keeps sending requests but does not read the replies: " + UNSENT_BYTES_MAX
+                    + " bytes are queued"));
             return;
         }
         ByteBuf out = to.alloc().buffer();

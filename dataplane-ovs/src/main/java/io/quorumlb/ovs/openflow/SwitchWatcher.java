@@ -3,13 +3,13 @@ package io.quorumlb.ovs.openflow;
 import java.util.function.Consumer;
 
 /**
- * Who hears what a switch says unasked. Both must return at once.
+ * Callbacks for asynchronous switch events. Neither may block.
  *
- * @param touched somebody else changed flows; called for each message that says so, so it must gather them
- * @param lost a connection that worked has ended, with the reason
+ * @param touched another client changed flows; called for every monitor update, so the callback should coalesce them
+ * @param lost an established connection has closed, with the reason
  */
 public record SwitchWatcher(Runnable touched, Consumer<String> lost) {
-    /** Hears nothing. */
+    /** Returns a watcher that ignores all events. */
     public static SwitchWatcher none() {
         return new SwitchWatcher(() -> {}, _ -> {});
     }

@@ -2,13 +2,13 @@ package io.quorumlb.ovs.openflow;
 
 import io.netty.buffer.ByteBuf;
 
-/** Numbers of the OpenFlow 1.5.1 specification, with their names there, and arithmetic all codecs share. */
+/** Constants of the OpenFlow 1.5.1 specification, under their names there, and helpers that all codecs share. */
 final class Wire {
     static final int VERSION = 6;
     static final int HEADER_LENGTH = 8;
     static final int MESSAGE_LENGTH_MAX = 0xffff;
 
-    /** Marks extensions of Open vSwitch. */
+    /** The Nicira vendor ID, used by Open vSwitch extensions. */
     static final int NX_VENDOR_ID = 0x0000_2320;
 
     static final int OFPT_HELLO = 0;
@@ -56,12 +56,12 @@ final class Wire {
 
     private Wire() {}
 
-    /** Returns the length filled up to whole groups of eight bytes. */
+    /** Rounds a length up to a multiple of eight. */
     static int padded(int length) {
         return (length + 7) & ~7;
     }
 
-    /** Writes zeros until the bytes since a position are whole groups of eight. */
+    /** Pads the bytes written since a position to a multiple of eight. */
     static void pad(ByteBuf out, int start) {
         int length = out.writerIndex() - start;
         out.writeZero(padded(length) - length);
@@ -83,19 +83,19 @@ final class Wire {
         int length = out.writerIndex() - start;
         if (length > MESSAGE_LENGTH_MAX) {
             throw new IllegalArgumentException(
-                    "an OpenFlow message holds at most " + MESSAGE_LENGTH_MAX + " bytes, this one has " + length);
+                    "an OpenFlow message holds at most " + MESSAGE_LENGTH_MAX + " bytes, got " + length);
         }
         out.setShort(start + 2, length);
     }
 
-    /** Writes the low bytes of a value, highest first; none for zero bytes. */
+    /** Writes the low bytes of a value in big-endian order; nothing if the count is zero. */
     static void writeUnsigned(ByteBuf out, long value, int bytes) {
         for (int shift = (bytes - 1) * 8; shift >= 0; shift -= 8) {
             out.writeByte((int) (value >>> shift));
         }
     }
 
-    /** Reads up to eight bytes as one number, highest first. */
+    /** Reads a big-endian number of up to eight bytes. */
     static long readUnsigned(ByteBuf in, int bytes) {
         long value = 0;
         for (int i = 0; i < bytes; i++) {
@@ -105,9 +105,9 @@ final class Wire {
     }
 
     /**
-     * Takes the next bytes as a part of their own.
+     * Slices the next bytes.
      *
-     * @throws MalformedMessageException if there are fewer
+     * @throws MalformedMessageException if fewer are left
      */
     static ByteBuf part(ByteBuf in, int length, String what) {
         if (length < 0 || length > in.readableBytes()) {
@@ -118,9 +118,9 @@ final class Wire {
     }
 
     /**
-     * Takes a part that begins with a two-byte type and a two-byte length that covers both.
+     * Slices a structure that starts with a two-byte type and a two-byte length that includes both.
      *
-     * @throws MalformedMessageException if the length is below the minimum or beyond the message
+     * @throws MalformedMessageException if the length is below the minimum or exceeds the message
      */
     static ByteBuf typed(ByteBuf in, int lengthMin, String what) {
         if (in.readableBytes() < 4) {
@@ -129,7 +129,7 @@ final class Wire {
         }
         int length = in.getUnsignedShort(in.readerIndex() + 2);
         if (length < lengthMin) {
-            throw new MalformedMessageException(what + " length must be at least " + lengthMin + ", is " + length);
+            throw new MalformedMessageException(what + " length must be at least " + lengthMin + ", got " + length);
         }
         return part(in, length, what);
     }

@@ -1,4 +1,4 @@
-/** OpenFlow 1.5 over a unix socket: messages, their bytes, the connection, bundles and read-back. */
+/** OpenFlow 1.5 over a Unix socket: messages, codecs, the connection, bundles and dumps. */
 @NullMarked
 package io.quorumlb.ovs.openflow;
 

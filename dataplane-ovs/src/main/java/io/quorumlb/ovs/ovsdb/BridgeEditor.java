@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 
-/** Reads and changes how a switch and one bridge of it are configured. Calls block; for one thread. */
+/** Reads and changes the OVSDB configuration of a switch and one of its bridges. Calls block. Not thread-safe. */
 public final class BridgeEditor implements AutoCloseable {
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
 
@@ -29,18 +29,18 @@ public final class BridgeEditor implements AutoCloseable {
     }
 
     /**
-     * Connects.
+     * Connects to the database.
      *
-     * @param socket the database's socket, such as {@code /run/openvswitch/db.sock}
+     * @param socket the OVSDB socket, such as {@code /run/openvswitch/db.sock}
      * @param bridge name of the bridge, which need not exist
-     * @param limit longest time of each call
-     * @throws IOException if nobody listens there
+     * @param limit timeout of each call
+     * @throws IOException if the connection fails
      */
     public static BridgeEditor open(Path socket, String bridge, Duration limit) throws IOException {
         return new BridgeEditor(DatabaseCalls.open(socket, limit), bridge, limit);
     }
 
-    /** Returns what is configured now. */
+    /** Returns the current configuration. */
     public SwitchLayout read() throws IOException {
         JsonNode answers = rows();
         JsonNode whole = answers.path(0).path("rows").path(0);
@@ -121,9 +121,9 @@ public final class BridgeEditor implements AutoCloseable {
     }
 
     /**
-     * Makes all changes at once, or none; returns when the switch has carried them out.
+     * Applies the changes in one transaction and waits until ovs-vswitchd has acted on them.
      *
-     * @throws IOException if the database refuses them, or the switch does not carry them out in time
+     * @throws IOException if the database rejects the transaction, or ovs-vswitchd does not apply it in time
      */
     public void change(List<DatabaseChange> changes) throws IOException {
         SortedMap<String, String> ids = ids();
@@ -139,14 +139,14 @@ public final class BridgeEditor implements AutoCloseable {
         while (carriedOut() < wanted) {
             if (System.nanoTime() - start > limit.toNanos()) {
                 throw new IOException(
-                        "the switch has not carried out its new configuration within %d s; is ovs-vswitchd running?"
+                        "the switch did not apply its new configuration within %d s; is ovs-vswitchd running?"
                                 .formatted(limit.toSeconds()));
             }
             LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
         }
     }
 
-    /** Returns the identities of all ports by name, and that of the bridge by no name. */
+    /** Returns the UUIDs of all ports by name, and the bridge's UUID under the empty name. */
     private SortedMap<String, String> ids() throws IOException {
         JsonNode answers = rows();
         SortedMap<String, String> ids = new TreeMap<>();

@@ -19,9 +19,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Transactions with the switch's database, one after the other, each with a deadline (RFC 7047, 4.1.3). For one thread. */
+/** Runs OVSDB transactions one at a time, each with a deadline (RFC 7047, 4.1.3). Not thread-safe. */
 final class DatabaseCalls implements AutoCloseable {
-    /** One answer follows the other, and the next is not there yet. */
+    /** Responses follow each other on one stream, so the parser must not read ahead for trailing tokens. */
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
@@ -39,7 +39,7 @@ final class DatabaseCalls implements AutoCloseable {
         this.socket = socket;
         this.limit = limit;
         this.channel = channel;
-        // Given bytes, it would wait for the first answer here.
+        // A parser on a byte stream would block here, reading ahead to detect the encoding.
         this.answers =
                 JSON.createParser(new InputStreamReader(Channels.newInputStream(channel), StandardCharsets.UTF_8));
         this.questions = Channels.newOutputStream(channel);
@@ -53,16 +53,16 @@ final class DatabaseCalls implements AutoCloseable {
         } catch (IOException e) {
             channel.close();
             throw new IOException(
-                    "the switch's database cannot be reached at %s (%s); is ovsdb-server running, and are you root?"
+                    "cannot connect to OVSDB at %s (%s); is ovsdb-server running, and are you root?"
                             .formatted(socket, e.getMessage()),
                     e);
         }
     }
 
     /**
-     * Returns the result of each operation.
+     * Runs a transaction and returns the result of each operation.
      *
-     * @throws IOException if one is refused, and then none is carried out, or no answer comes in time
+     * @throws IOException if an operation is rejected, which aborts all of them, or on timeout
      */
     JsonNode transact(ArrayNode operations) throws IOException {
         int id = ++lastId;
@@ -72,20 +72,19 @@ final class DatabaseCalls implements AutoCloseable {
         try {
             questions.write(JSON.writeValueAsBytes(request));
             JsonNode answer = JSON.readTree(answers);
-            // The database may ask whether we are still there.
+            // Skip other messages, such as echo requests.
             while (answer != null && answer.path("id").asInt(0) != id) {
                 answer = JSON.readTree(answers);
             }
             if (answer == null) {
-                throw new IOException("the switch's database at %s closed the connection".formatted(socket));
+                throw new IOException("OVSDB at %s closed the connection".formatted(socket));
             }
             return checked(answer);
         } catch (JacksonException | IOException e) {
             if (channel.isOpen()) {
                 throw new IOException(String.valueOf(e.getMessage()), e);
             }
-            throw new IOException(
-                    "the switch's database at %s does not answer within %d s".formatted(socket, limit.toSeconds()), e);
+            throw new IOException("OVSDB at %s did not respond within %d s".formatted(socket, limit.toSeconds()), e);
         } finally {
             alarm.interrupt();
         }
@@ -112,7 +111,7 @@ final class DatabaseCalls implements AutoCloseable {
             }
         }
         if (!refused.isNull() && !refused.isMissingNode()) {
-            throw new IOException("the switch's database refuses the change: %s"
+            throw new IOException("OVSDB rejected the change: %s"
                     .formatted(refused.path("details").asString(refused.toString())));
         }
         return results;
@@ -123,7 +122,7 @@ final class DatabaseCalls implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException _) {
-            // Nothing is buffered in it.
+            // No data is buffered, so nothing is lost.
         }
     }
 }

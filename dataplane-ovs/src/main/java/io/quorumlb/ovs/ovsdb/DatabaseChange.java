@@ -8,13 +8,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A change of the switch's database, for the bridge that a {@link BridgeEditor} edits. */
+/** An OVSDB change for the bridge that a {@link BridgeEditor} edits. */
 public sealed interface DatabaseChange {
     /**
-     * Make the bridge, with fail mode secure, OpenFlow 1.5 only, and no flows of its own for controllers.
+     * Creates the bridge with fail mode secure, OpenFlow 1.5 only and in-band control disabled.
      *
      * @param datapathType such as {@code netdev}
-     * @param notes its {@code external_ids}
+     * @param notes the bridge's {@code external_ids}
      */
     record AddBridge(String datapathType, SortedMap<String, String> notes) implements DatabaseChange {
         /** Copies the map. */
@@ -23,16 +23,16 @@ public sealed interface DatabaseChange {
         }
     }
 
-    /** Remove the bridge with all its ports. */
+    /** Removes the bridge with all its ports. */
     record RemoveBridge() implements DatabaseChange {}
 
     /**
-     * Add a port of one interface.
+     * Adds a port with one interface.
      *
-     * @param name of the port and the interface
-     * @param type of the interface, such as {@code internal}; empty for one of the machine
-     * @param mac address of an internal one
-     * @param options of the interface
+     * @param name name of the port and the interface
+     * @param type interface type, such as {@code internal}; empty for a host interface
+     * @param mac MAC address of an internal interface
+     * @param options interface options
      * @param notes the port's {@code external_ids}
      */
     record AddPort(
@@ -49,13 +49,13 @@ public sealed interface DatabaseChange {
         }
     }
 
-    /** Remove a port of the bridge. */
+    /** Removes a port from the bridge. */
     record RemovePort(String name) implements DatabaseChange {}
 
-    /** Give a port's interface another address. */
+    /** Sets the MAC address of a port's interface. */
     record Readdress(String name, MacAddress mac) implements DatabaseChange {}
 
-    /** Set entries of a port's {@code external_ids}; others stay. */
+    /** Sets entries of a port's {@code external_ids} and keeps the others. */
     record NotePort(String name, SortedMap<String, String> notes) implements DatabaseChange {
         /** Copies the map. */
         public NotePort {
@@ -63,7 +63,7 @@ public sealed interface DatabaseChange {
         }
     }
 
-    /** Remove entries of a port's {@code external_ids}. */
+    /** Removes entries from a port's {@code external_ids}. */
     record ForgetPort(String name, SortedSet<String> notes) implements DatabaseChange {
         /** Copies the set. */
         public ForgetPort {
@@ -71,18 +71,18 @@ public sealed interface DatabaseChange {
         }
     }
 
-    /** Set an entry of the whole switch's {@code other_config}. */
+    /** Sets an entry of the global {@code other_config}. */
     record Configure(String name, String value) implements DatabaseChange {}
 
-    /** Remove an entry of the whole switch's {@code other_config}. */
+    /** Removes an entry from the global {@code other_config}. */
     record Unconfigure(String name) implements DatabaseChange {}
 
-    /** Set an entry of the whole switch's {@code external_ids}. */
+    /** Sets an entry of the global {@code external_ids}. */
     record NoteSwitch(String name, String value) implements DatabaseChange {}
 
-    /** Remove an entry of the whole switch's {@code external_ids}. */
+    /** Removes an entry from the global {@code external_ids}. */
     record ForgetSwitch(String name) implements DatabaseChange {}
 
-    /** Say which version of Open vSwitch runs. */
+    /** Records the running Open vSwitch version. */
     record Version(String version) implements DatabaseChange {}
 }

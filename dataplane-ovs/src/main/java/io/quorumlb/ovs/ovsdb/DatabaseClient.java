@@ -16,8 +16,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches one bridge in a switch's database for as long as it is open. Connects again after each failure, at first soon,
- * then every {@link #PAUSE_MAX}.
+ * Monitors one bridge in OVSDB until it is closed. Reconnects after each failure, with exponential backoff up to {@link
+ * #PAUSE_MAX}.
  */
 public final class DatabaseClient implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 4 << 20;
@@ -40,12 +40,12 @@ public final class DatabaseClient implements AutoCloseable {
     }
 
     /**
-     * Begins to watch.
+     * Starts monitoring.
      *
-     * @param socket the database's socket, such as {@code /run/openvswitch/db.sock}
+     * @param socket the OVSDB socket, such as {@code /run/openvswitch/db.sock}
      * @param bridge name of the bridge
-     * @param silenceMax a database that does not answer an echo for so long is given up
-     * @param watcher hears what it says, on one thread
+     * @param silenceMax time without an echo reply after which the connection is closed
+     * @param watcher receives updates and errors, on one thread
      */
     public static DatabaseClient open(Path socket, String bridge, Duration silenceMax, DatabaseWatcher watcher) {
         var client = new DatabaseClient(socket, bridge, silenceMax, watcher);
@@ -66,7 +66,9 @@ public final class DatabaseClient implements AutoCloseable {
                 .addListener((ChannelFuture connected) -> {
                     if (connected.isSuccess()) {
                         var _ = connected.channel().closeFuture().addListener(_ -> {
-                            String why = handler.failure().isEmpty() ? "it closed the connection" : handler.failure();
+                            String why = handler.failure().isEmpty()
+                                    ? "the database closed the connection"
+                                    : handler.failure();
                             again(why, handler.watching() ? PAUSE_MIN : pause);
                         });
                     } else {
@@ -79,7 +81,7 @@ public final class DatabaseClient implements AutoCloseable {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel fresh) {
-                // Four questions before a database counts as dead.
+                // Four echo requests are sent before the database counts as dead.
                 long askMillis = Math.max(1, silenceMax.toMillis() / 4);
                 var _ = fresh.pipeline()
                         .addLast(new IdleStateHandler(askMillis, 0, 0, TimeUnit.MILLISECONDS))
@@ -99,7 +101,7 @@ public final class DatabaseClient implements AutoCloseable {
         var _ = loop.schedule(() -> connect(next), pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Ends it; nothing more is told. */
+    /** Stops monitoring; the watcher gets no further calls. */
     @Override
     public void close() {
         closed = true;

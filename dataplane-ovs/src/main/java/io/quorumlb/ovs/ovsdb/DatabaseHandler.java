@@ -17,8 +17,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One connection to the database: asks to watch, keeps the rows, answers and asks echoes (RFC 7047, 4.1). Tells the
- * watcher what the rows say, not more often than every {@link #GATHER}, however often they change.
+ * Handles one OVSDB connection: requests a monitor, caches the rows and exchanges echoes (RFC 7047, 4.1). Notifies the
+ * watcher at most once per {@link #GATHER}, however often the rows change.
  */
 final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -38,11 +38,11 @@ final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private boolean telling;
 
     /**
-     * Makes the handler of one connection.
+     * Creates the handler for one connection.
      *
-     * @param bridge name of the bridge to watch
-     * @param silenceMax a database that says nothing for so long, although asked, is given up
-     * @param watcher hears what the database says
+     * @param bridge name of the bridge to monitor
+     * @param silenceMax time without any message, despite echo requests, after which the connection is closed
+     * @param watcher receives the updates
      */
     DatabaseHandler(String bridge, Duration silenceMax, DatabaseWatcher watcher) {
         this.bridge = bridge;
@@ -50,12 +50,12 @@ final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
         this.watcher = watcher;
     }
 
-    /** Returns why the connection had to be ended, empty if it works or the database ended it. */
+    /** Returns the reason why this side closed the connection; empty if it is open or the database closed it. */
     String failure() {
         return failure;
     }
 
-    /** Returns whether the database has said what it holds. */
+    /** Returns whether the initial rows have arrived. */
     boolean watching() {
         return watching;
     }
@@ -88,14 +88,14 @@ final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
         } else if (method.isEmpty() && message.path("id").asString("").equals(MONITOR) && !watching) {
             begin(from, message);
         } else if (method.isEmpty() && !message.path("id").asString("").equals(ECHO)) {
-            throw new MalformedDatabaseException("an answer that nobody waits for");
+            throw new MalformedDatabaseException("unexpected response from the database");
         }
     }
 
     private void begin(ChannelHandlerContext from, JsonNode reply) {
         JsonNode error = reply.path("error");
         if (!error.isNull() && !error.isMissingNode()) {
-            throw new MalformedDatabaseException("it refused to be watched: " + error);
+            throw new MalformedDatabaseException("the database rejected the monitor request: " + error);
         }
         rows.update(reply.path("result"));
         watching = true;
@@ -129,7 +129,7 @@ final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
     public void userEventTriggered(ChannelHandlerContext idle, Object event) {
         if (event instanceof IdleStateEvent) {
             if (System.nanoTime() - lastHeardNanos >= silenceMax.toNanos()) {
-                end(idle, "it has not answered for " + silenceMax.toMillis() + " ms");
+                end(idle, "no response from the database for " + silenceMax.toMillis() + " ms");
             } else {
                 ObjectNode request = JSON.createObjectNode();
                 request.put("id", ECHO).put("method", ECHO);
@@ -146,7 +146,7 @@ final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
                 failed,
                 reason instanceof MalformedDatabaseException
                         ? String.valueOf(reason.getMessage())
-                        : "not JSON-RPC on the socket: " + reason.getMessage());
+                        : "invalid JSON-RPC on the socket: " + reason.getMessage());
     }
 
     private void end(ChannelHandlerContext context, String reason) {
@@ -158,14 +158,14 @@ final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void send(ChannelHandlerContext to, ObjectNode message) {
         if (!to.channel().isWritable()) {
-            end(to, "it does not take answers");
+            end(to, "the database does not read its socket");
             return;
         }
         ByteBuf out = to.alloc().buffer();
         try (OutputStream stream = new ByteBufOutputStream(out)) {
             JSON.writeValue(stream, message);
         } catch (IOException impossible) {
-            throw new MalformedDatabaseException("cannot write to memory: " + impossible.getMessage());
+            throw new MalformedDatabaseException("cannot serialise a message: " + impossible.getMessage());
         }
         var _ = to.writeAndFlush(out);
     }

@@ -11,7 +11,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The operations of one transaction (RFC 7047, 5.2). They are carried out in order: each sees what those before it did. */
+/**
+ * A builder for the operations of one OVSDB transaction (RFC 7047, 5.2). Operations run in order, and each sees the
+ * effects of the earlier ones.
+ */
 final class DatabaseOrders {
     static final String SWITCH = "Open_vSwitch";
 
@@ -27,19 +30,22 @@ final class DatabaseOrders {
     private final ArrayNode operations = JSON.createArrayNode();
     private int names;
 
-    /** Adds the order to read all rows of a table. */
+    /** Adds a select of all rows of a table. */
     DatabaseOrders select(String table) {
         var _ = onAll("select", table);
         return this;
     }
 
-    /** Adds the order to read the row of a name. */
+    /** Adds a select of the row with a name. */
     DatabaseOrders select(String table, String name) {
         var _ = on("select", table, name);
         return this;
     }
 
-    /** Adds the question to the switch to say when it has carried out all this, and to read what it will say then. */
+    /**
+     * Increments and reads {@code next_cfg}. ovs-vswitchd copies that value to {@code cur_cfg} once it has applied the
+     * transaction.
+     */
     DatabaseOrders bump() {
         mutate(onAll("mutate", SWITCH), "next_cfg", "+=", JSON.getNodeFactory().numberNode(1));
         return select(SWITCH);
@@ -53,12 +59,12 @@ final class DatabaseOrders {
      * Adds a change.
      *
      * @param bridge the name of the bridge
-     * @param ids identities of the bridge and its ports, by name
+     * @param ids UUIDs of the bridge and its ports, by name
      */
     void add(String bridge, SortedMap<String, String> ids, DatabaseChange change) {
         switch (change) {
             case DatabaseChange.AddBridge added -> addBridge(bridge, added);
-            case DatabaseChange.RemoveBridge() -> // a row that nothing refers to goes by itself
+            case DatabaseChange.RemoveBridge() -> // OVSDB garbage-collects unreferenced rows
                 mutate(onAll("mutate", SWITCH), "bridges", DELETE, reference("uuid", ids.getOrDefault("", "")));
             case DatabaseChange.AddPort added -> {
                 JsonNode port = insertPort(added);
@@ -111,7 +117,7 @@ final class DatabaseOrders {
         return insert(PORT, row);
     }
 
-    /** Adds the order to insert a row and returns the reference to it. */
+    /** Adds an insert and returns a reference to the new row. */
     private JsonNode insert(String table, ObjectNode row) {
         String name = "row" + ++names;
         ObjectNode operation =

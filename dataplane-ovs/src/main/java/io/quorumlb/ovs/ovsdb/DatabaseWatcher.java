@@ -4,9 +4,9 @@ import io.quorumlb.ovs.flow.SwitchDatabase;
 import java.util.function.Consumer;
 
 /**
- * Who hears what a switch's database says. Both must return at once.
+ * Callbacks for an OVSDB monitor. Neither may block.
  *
- * @param read what it says now; called when that has changed and after each connect
- * @param failed why it cannot be read; called for each attempt that fails
+ * @param read receives the current configuration after each change and each connect
+ * @param failed receives the reason for each failed attempt to read the database
  */
 public record DatabaseWatcher(Consumer<SwitchDatabase> read, Consumer<String> failed) {}

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The watched rows of one connection, by table and identity. For the connection's one thread. */
+/** The monitored OVSDB rows of one connection, by table and UUID. Confined to the connection's event loop. */
 final class Rows {
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final int ROWS_MAX = 1 << 14;
@@ -22,7 +22,7 @@ final class Rows {
     private static final String INTERFACE = "Interface";
     private static final String CONTROLLER = "Controller";
 
-    /** What is asked for: columns by table. */
+    /** The monitored columns, by table. */
     private static final SortedMap<String, List<String>> WANTED = new TreeMap<>(Map.of(
             SWITCH, List.of("ovs_version", "other_config"),
             BRIDGE, List.of("name", "datapath_type", "fail_mode", "controller", "ports", "protocols", "other_config"),
@@ -32,10 +32,10 @@ final class Rows {
 
     private final SortedMap<String, SortedMap<String, Row>> tables = new TreeMap<>();
 
-    /** A row and the length of its text: what it holds is not kept twice, its length is an upper bound of it. */
+    /** A row and the length of its JSON text, which is an upper bound on the data that it holds. */
     private record Row(JsonNode columns, int characters) {}
 
-    /** Returns what to ask for: tables with their columns (RFC 7047, 4.1.5). */
+    /** Returns the tables and columns of the monitor request (RFC 7047, 4.1.5). */
     static ObjectNode wanted() {
         ObjectNode wanted = JSON.createObjectNode();
         WANTED.forEach((table, columns) -> {
@@ -46,18 +46,19 @@ final class Rows {
     }
 
     /**
-     * Takes in changes of rows (RFC 7047, 4.1.6).
+     * Applies row updates (RFC 7047, 4.1.6).
      *
-     * @throws MalformedDatabaseException if they are none, or too many rows would be kept
+     * @throws MalformedDatabaseException if the updates are malformed, or the cache would exceed its limits
      */
     void update(JsonNode updates) {
         if (!updates.isObject()) {
-            throw new MalformedDatabaseException("changes must come by table, are a " + updates.getNodeType());
+            throw new MalformedDatabaseException(
+                    "updates must be an object keyed by table, got " + updates.getNodeType());
         }
         for (Map.Entry<String, JsonNode> table : updates.properties()) {
             if (!WANTED.containsKey(table.getKey())) {
                 throw new MalformedDatabaseException(
-                        "changes of table %s, which was not asked for".formatted(Values.shortened(table.getKey())));
+                        "update for table %s, which is not monitored".formatted(Values.shortened(table.getKey())));
             }
             SortedMap<String, Row> rows = tables.computeIfAbsent(table.getKey(), _ -> new TreeMap<>());
             for (Map.Entry<String, JsonNode> change : table.getValue().properties()) {
@@ -80,17 +81,17 @@ final class Rows {
             characters += rows.values().stream().mapToLong(Row::characters).sum();
         }
         if (kept > ROWS_MAX) {
-            throw new MalformedDatabaseException("the database has more than " + ROWS_MAX + " rows to watch");
+            throw new MalformedDatabaseException("the database has more than " + ROWS_MAX + " rows to monitor");
         }
         if (characters > CHARACTERS_MAX) {
-            throw new MalformedDatabaseException("the rows to watch hold more than " + CHARACTERS_MAX + " characters");
+            throw new MalformedDatabaseException("the monitored rows hold more than " + CHARACTERS_MAX + " characters");
         }
     }
 
     /**
-     * Returns what the rows say of one bridge.
+     * Returns the configuration of one bridge.
      *
-     * @throws MalformedDatabaseException if a column has no value of its type
+     * @throws MalformedDatabaseException if a column has a value of the wrong type
      */
     SwitchDatabase view(String bridgeName) {
         Optional<JsonNode> whole =
@@ -109,7 +110,9 @@ final class Rows {
                 whole.map(row -> Values.map(row, "other_config")).orElseGet(TreeMap::new));
     }
 
-    /** An interface belongs to one port and a port to one bridge: more references than rows mean that they repeat. */
+    /**
+     * An interface belongs to one port and a port to one bridge, so more references than rows means that they repeat.
+     */
     private List<JsonNode> interfaces(String bridgeName, JsonNode bridge) {
         List<JsonNode> found = new ArrayList<>();
         for (JsonNode port : referred(bridge, "ports", PORT)) {
@@ -143,7 +146,7 @@ final class Rows {
                 Values.text(row, "mac_in_use"));
     }
 
-    /** A row that is referred to and not there comes with the next message, or goes with it. */
+    /** Skips dangling references: the next message adds the row or removes the reference. */
     private List<JsonNode> referred(JsonNode row, String column, String table) {
         SortedMap<String, Row> rows = rows(table);
         List<JsonNode> found = new ArrayList<>();

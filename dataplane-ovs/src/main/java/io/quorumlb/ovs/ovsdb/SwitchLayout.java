@@ -6,12 +6,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How a switch and one bridge of it are configured, with the notes that whoever did it has left there.
+ * The OVSDB configuration of a switch and one of its bridges, including the {@code external_ids} that its creator
+ * recorded.
  *
- * @param version of Open vSwitch, by who started it; empty if nobody said
- * @param settings of the whole switch ({@code other_config})
- * @param notes of the whole switch ({@code external_ids})
- * @param bridge empty if there is none of the name
+ * @param version Open vSwitch version as recorded at startup; empty if it is not set
+ * @param settings global {@code other_config}
+ * @param notes global {@code external_ids}
+ * @param bridge empty if the bridge does not exist
  */
 public record SwitchLayout(
         String version, SortedMap<String, String> settings, SortedMap<String, String> notes, Optional<Bridge> bridge) {
@@ -26,8 +27,8 @@ public record SwitchLayout(
      *
      * @param datapathType such as {@code netdev}
      * @param failMode such as {@code secure}; empty if it is not set
-     * @param notes its {@code external_ids}
-     * @param ports by name, with the one that has the bridge's own name
+     * @param notes the bridge's {@code external_ids}
+     * @param ports ports by name, including the bridge's local port
      */
     public record Bridge(
             String datapathType, String failMode, SortedMap<String, String> notes, SortedMap<String, Port> ports) {
@@ -39,11 +40,11 @@ public record SwitchLayout(
     }
 
     /**
-     * A port of one interface.
+     * A port with one interface.
      *
-     * @param error why the switch could not take the interface; empty if it could, or has not tried yet
-     * @param taken true if the switch forwards by it
-     * @param mac what the interface is to have; empty if nobody said
+     * @param error the reason why the switch could not attach the interface; empty if it succeeded or has not tried yet
+     * @param taken true if the interface has an OpenFlow port
+     * @param mac the configured MAC address; empty if it is not set
      * @param notes the port's {@code external_ids}
      */
     public record Port(String error, boolean taken, String mac, SortedMap<String, String> notes) {
@@ -53,7 +54,7 @@ public record SwitchLayout(
         }
     }
 
-    /** Returns a port of the bridge, if there is one of the name. */
+    /** Returns the bridge's port with this name, if any. */
     public Optional<Port> port(String name) {
         return bridge.flatMap(found -> Optional.ofNullable(found.ports().get(name)));
     }

@@ -9,11 +9,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 
-/** Values of columns (RFC 7047, 5.1): an atom stands for a set of one. */
+/** Decodes OVSDB column values (RFC 7047, 5.1). A bare atom is a set with one element. */
 final class Values {
     private Values() {}
 
-    /** Returns the atoms of a set, in the order of the database. */
+    /** Returns the atoms of a set, in the database's order. */
     static List<JsonNode> set(JsonNode value, String column) {
         if (!isTagged(value, "set")) {
             return List.of(value);
@@ -23,41 +23,41 @@ final class Values {
         return atoms;
     }
 
-    /** Returns the text of a column, empty if it is an empty set. */
+    /** Returns a string column; the empty string for an empty set. */
     static String text(JsonNode row, String column) {
         return first(row, column).map(atom -> string(atom, column)).orElse("");
     }
 
-    /** Returns the texts of a column. */
+    /** Returns a column that is a set of strings. */
     static SortedSet<String> texts(JsonNode row, String column) {
         SortedSet<String> texts = new TreeSet<>();
         set(row.path(column), column).forEach(atom -> texts.add(string(atom, column)));
         return texts;
     }
 
-    /** Returns the number of a column, empty if it is an empty set. */
+    /** Returns an integer column; empty for an empty set. */
     static Optional<Integer> number(JsonNode row, String column) {
         return first(row, column).map(atom -> {
             if (!atom.canConvertToInt()) {
-                throw wrong(column, "a number of 32 bits", atom);
+                throw wrong(column, "a 32-bit integer", atom);
             }
             return atom.intValue();
         });
     }
 
-    /** Returns the rows that a column refers to. */
+    /** Returns the UUIDs that a column refers to. */
     static List<String> references(JsonNode row, String column) {
         List<String> found = new ArrayList<>();
         for (JsonNode atom : set(row.path(column), column)) {
             if (!isTagged(atom, "uuid")) {
-                throw wrong(column, "a reference to a row", atom);
+                throw wrong(column, "a row reference", atom);
             }
             found.add(string(atom.path(1), column));
         }
         return found;
     }
 
-    /** Returns the pairs of a column. */
+    /** Returns a map column. */
     static SortedMap<String, String> map(JsonNode row, String column) {
         JsonNode value = row.path(column);
         if (!isTagged(value, "map")) {
@@ -91,7 +91,7 @@ final class Values {
 
     private static String string(JsonNode atom, String column) {
         if (!atom.isString()) {
-            throw wrong(column, "a text", atom);
+            throw wrong(column, "a string", atom);
         }
         return atom.stringValue();
     }
@@ -99,10 +99,10 @@ final class Values {
     private static MalformedDatabaseException wrong(String column, String expected, JsonNode found) {
         String text = found.isMissingNode() ? "absent" : found.toString();
         return new MalformedDatabaseException(
-                "column %s must hold %s, is %s".formatted(column, expected, shortened(text)));
+                "column %s must hold %s, got %s".formatted(column, expected, shortened(text)));
     }
 
-    /** Returns the beginning of a text, for people. */
+    /** Truncates a text for an error message. */
     static String shortened(String text) {
         return text.length() <= 100 ? text : text.substring(0, 100) + "...";
     }

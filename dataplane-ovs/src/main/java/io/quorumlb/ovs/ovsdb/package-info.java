@@ -1,4 +1,4 @@
-/** The switch's database (RFC 7047): how the bridge and its ports are configured, watched, never changed. */
+/** OVSDB clients (RFC 7047): a monitor for the bridge and its ports, and an editor for host setup. */
 @NullMarked
 package io.quorumlb.ovs.ovsdb;
 

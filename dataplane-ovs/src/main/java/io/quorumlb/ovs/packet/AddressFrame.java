@@ -6,12 +6,12 @@ import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import java.util.List;
 
-/** An Ethernet frame that asks or tells which MAC address an IP address has. */
+/** An ARP or neighbour discovery frame. */
 public sealed interface AddressFrame permits ArpFrame, NeighbourFrame {
     /** Returns the frame without its check sequence. */
     byte[] bytes();
 
-    /** Returns the frames that tell everybody that {@code mac} has {@code address} now, in each form that stations take. */
+    /** Returns the frames that announce that {@code mac} now has {@code address}, in every form that hosts accept. */
     static List<AddressFrame> announcements(MacAddress mac, IpAddress address) {
         return switch (address) {
             case Ipv4Address ipv4 -> List.of(ArpFrame.announcement(mac, ipv4), ArpFrame.unsolicitedReply(mac, ipv4));

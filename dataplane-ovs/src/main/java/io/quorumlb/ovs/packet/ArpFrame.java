@@ -5,14 +5,14 @@ import io.quorumlb.net.MacAddress;
 import java.util.Optional;
 
 /**
- * An Ethernet frame with an ARP packet for IPv4 (RFC 826), untagged.
+ * An untagged Ethernet frame with an ARP packet for IPv4 (RFC 826).
  *
  * @param destination Ethernet destination
  * @param source Ethernet source
  * @param operation request or reply
  * @param senderMac sender hardware address
  * @param sender sender protocol address
- * @param targetMac target hardware address; zero where it is asked for
+ * @param targetMac target hardware address; zero in a request
  * @param target target protocol address
  */
 public record ArpFrame(
@@ -24,7 +24,7 @@ public record ArpFrame(
         MacAddress targetMac,
         Ipv4Address target)
         implements AddressFrame {
-    /** Every station. */
+    /** The Ethernet broadcast address. */
     public static final MacAddress BROADCAST = new MacAddress(0xffff_ffff_ffffL);
 
     /** Shortest Ethernet frame without its check sequence, in bytes. */
@@ -38,11 +38,11 @@ public record ArpFrame(
     private static final int IPV4_BYTES = 4;
     private static final MacAddress UNKNOWN = new MacAddress(0);
 
-    /** What an ARP packet is. */
+    /** The ARP operation. */
     public enum Operation {
-        /** Who has the target address? */
+        /** Requests the MAC address of the target. */
         REQUEST(1),
-        /** The sender has the sender address. */
+        /** Reports the MAC address of the sender. */
         REPLY(2);
 
         private final int code;
@@ -52,22 +52,22 @@ public record ArpFrame(
         }
     }
 
-    /** Returns the question, to everybody, who has the target address. */
+    /** Returns a broadcast request for the target address. */
     public static ArpFrame request(MacAddress from, Ipv4Address sender, Ipv4Address target) {
         return request(BROADCAST, from, sender, target);
     }
 
-    /** Returns the question, to one station, whether it still has the target address. */
+    /** Returns a unicast request, which checks that a host still has the target address. */
     public static ArpFrame request(MacAddress to, MacAddress from, Ipv4Address sender, Ipv4Address target) {
         return new ArpFrame(to, from, Operation.REQUEST, from, sender, UNKNOWN, target);
     }
 
-    /** Returns the announcement in the form of a request (RFC 5227, section 3): {@code mac} has {@code address}. */
+    /** Returns a gratuitous ARP request (RFC 5227, section 3) that announces that {@code mac} has {@code address}. */
     public static ArpFrame announcement(MacAddress mac, Ipv4Address address) {
         return request(mac, address, address);
     }
 
-    /** Returns the announcement in the form of a reply to everybody: some stations take this one only. */
+    /** Returns a gratuitous ARP reply. Some hosts accept only this form. */
     public static ArpFrame unsolicitedReply(MacAddress mac, Ipv4Address address) {
         return new ArpFrame(BROADCAST, mac, Operation.REPLY, mac, address, BROADCAST, address);
     }
@@ -91,7 +91,7 @@ public record ArpFrame(
                 .frame();
     }
 
-    /** Reads a frame; empty if it is not an untagged ARP request or reply for IPv4 over Ethernet. */
+    /** Parses a frame; empty if it is not an untagged ARP request or reply for IPv4 over Ethernet. */
     public static Optional<ArpFrame> parse(byte[] frame) {
         if (frame.length < ARP_BYTES) {
             return Optional.empty();

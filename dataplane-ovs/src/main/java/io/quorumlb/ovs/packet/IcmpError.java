@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * An ICMP error: too big, unreachable, time exceeded. It quotes the packet that it is about. Where a load balancer has changed that packet on
- * its way, its sender knows it only as it was before.
+ * An ICMP error (too big, unreachable, time exceeded) with the packet that it quotes. If the load balancer translated
+ * that packet, the quoted headers must be translated back before the sender can recognise them.
  */
 public final class IcmpError {
     private static final int ICMP = 1;
@@ -16,7 +16,7 @@ public final class IcmpError {
     private static final int TCP = 6;
     private static final int UDP = 17;
 
-    /** Behind them comes the quoted packet. */
+    /** Size of the ICMP header; the quoted packet follows it. */
     private static final int ICMP_BYTES = 8;
 
     private static final int IPV4_BYTES = 20;
@@ -38,7 +38,10 @@ public final class IcmpError {
         this.protocol = protocol;
     }
 
-    /** Reads a frame; empty if it is no whole ICMP error that quotes a packet from the address that it is sent to. */
+    /**
+     * Parses a frame; empty unless it is a complete ICMP error that quotes a packet from the error's destination
+     * address.
+     */
     public static Optional<IcmpError> parse(byte[] frame) {
         return ReceivedPacket.parse(frame)
                 .filter(packet -> packet.end() <= frame.length && isError(packet))
@@ -52,7 +55,7 @@ public final class IcmpError {
         }
         int type = packet.octet(packet.transportAt());
         return switch (packet.protocol()) {
-            // Unreachable (too big is one of them), time exceeded, parameter problem.
+            // Unreachable (including fragmentation needed), time exceeded, parameter problem.
             case ICMP -> packet.family() == IpFamily.IPV4 && (type == 3 || type == 11 || type == 12);
             // Unreachable, too big, time exceeded, parameter problem.
             case ICMPV6 -> packet.family() == IpFamily.IPV6 && type >= 1 && type <= 4;
@@ -79,7 +82,7 @@ public final class IcmpError {
                 : Optional.empty();
     }
 
-    /** What was damaged on its way must not get a right checksum. */
+    /** A corrupted packet must not get a valid checksum from the translation. */
     private boolean isSound() {
         return checksum(
                         Arrays.copyOfRange(frame, packet.transportAt(), packet.end()),
@@ -102,39 +105,39 @@ public final class IcmpError {
         return quotedAt + (packet.family() == IpFamily.IPV4 ? 12 : 8);
     }
 
-    /** Returns the protocol of the packet that it is about. */
+    /** Returns the protocol of the quoted packet. */
     public int protocol() {
         return protocol;
     }
 
-    /** Returns who has sent that packet, and is to be told. */
+    /** Returns the source address of the quoted packet, which is the error's destination. */
     public IpAddress sender() {
         return IpAddress.ofBytes(quotedSource());
     }
 
-    /** Returns whom that packet was for. */
+    /** Returns the destination address of the quoted packet. */
     public IpAddress receiver() {
         int at = sourceAt() + packet.source().length;
         return IpAddress.ofBytes(Arrays.copyOfRange(frame, at, at + packet.source().length));
     }
 
-    /** Returns the port that the packet came from; means nothing for a protocol without ports. */
+    /** Returns the source port of the quoted packet; meaningless for a protocol without ports. */
     public int senderPort() {
         return packet.uint16(transportAt);
     }
 
-    /** Returns the port that the packet was for; means nothing for a protocol without ports. */
+    /** Returns the destination port of the quoted packet; meaningless for a protocol without ports. */
     public int receiverPort() {
         return packet.uint16(transportAt + 2);
     }
 
     /**
-     * Returns the frame that tells the true sender; empty if its time to live is over.
+     * Translates the error for the real sender of the quoted packet; empty if the TTL has expired.
      *
-     * @param from MAC address
-     * @param to MAC address
-     * @param sender its address, of the same family
-     * @param port that it has sent the packet from
+     * @param from Ethernet source
+     * @param to Ethernet destination
+     * @param sender the real sender's address, of the same family
+     * @param port the real source port
      */
     public Optional<byte[]> toSender(MacAddress from, MacAddress to, IpAddress sender, int port) {
         int ip = ReceivedPacket.ETHERNET_BYTES;
@@ -142,12 +145,13 @@ public final class IcmpError {
     }
 
     /**
-     * Returns the frame that tells the sender in the name of whom it has sent to; empty if its time to live is over.
+     * Translates the error so that it appears to come from the address that the sender used; empty if the TTL has
+     * expired.
      *
-     * @param from MAC address
-     * @param to MAC address
-     * @param receiver the address that the sender knows, of the same family
-     * @param port that it has sent the packet to
+     * @param from Ethernet source
+     * @param to Ethernet destination
+     * @param receiver the original destination address, of the same family
+     * @param port the original destination port
      */
     public Optional<byte[]> inNameOf(MacAddress from, MacAddress to, IpAddress receiver, int port) {
         int ip = ReceivedPacket.ETHERNET_BYTES;
@@ -165,7 +169,10 @@ public final class IcmpError {
         return packet.family() == IpFamily.IPV4;
     }
 
-    /** Puts an address into the outer and the quoted header, and a port into the quotation, as if nobody had translated the packet. */
+    /**
+     * Undoes the translation: writes an address into the outer and the quoted header, and a port into the quoted
+     * header.
+     */
     private Optional<byte[]> translated(
             MacAddress from, MacAddress to, int outerAt, int addressAt, int portAt, IpAddress wanted, int port) {
         byte[] out = Arrays.copyOf(frame, packet.end());
@@ -204,14 +211,14 @@ public final class IcmpError {
         if (protocol == TCP || protocol == UDP) {
             set(out, portAt, port);
             int checksumAt = transportAt + (protocol == TCP ? 16 : 6);
-            // A router may quote no more than eight bytes of it, and UDP of IPv4 may have none.
+            // A router may quote only eight bytes of the transport header, and UDP over IPv4 may have no checksum.
             if (checksumAt + 2 <= packet.end() && packet.uint16(checksumAt) != 0) {
                 adjust(out, checksumAt, change + (~packet.uint16(portAt) & PORT_MASK) + port);
             }
         }
     }
 
-    /** Returns what a checksum's sum grows by when the words of one address are replaced (RFC 1624). */
+    /** Returns the change in the checksum's sum when one address replaces another (RFC 1624). */
     private static int difference(byte[] before, byte[] after) {
         int sum = 0;
         for (int at = 0; at < before.length; at += 2) {

@@ -4,7 +4,7 @@ package io.quorumlb.ovs.packet;
 final class InternetChecksum {
     private InternetChecksum() {}
 
-    /** Returns the checksum of at most 128 KiB, 0..65535; of bytes that hold their right checksum it is 0. */
+    /** Returns the checksum, 0..65535, of at most 128 KiB. It is 0 for data that contains its correct checksum. */
     static int of(byte[] bytes) {
         long sum = 0;
         for (int at = 0; at < bytes.length; at += 2) {
@@ -16,11 +16,11 @@ final class InternetChecksum {
     }
 
     /**
-     * Returns what the checksum of a transport goes over: a header of addresses, length and protocol, then the message.
+     * Returns the input of a transport checksum: the pseudo-header followed by the message.
      *
-     * @param from address that the packet comes from, 4 or 16 bytes
-     * @param to address that it goes to, of the same length
-     * @param protocol number of the transport
+     * @param from source address, 4 or 16 bytes
+     * @param to destination address, of the same length
+     * @param protocol IP protocol number
      */
     static byte[] pseudo(byte[] from, byte[] to, int protocol, byte[] message) {
         return new FrameWriter(from.length + to.length + 8 + message.length)

@@ -5,7 +5,7 @@ import io.quorumlb.net.MacAddress;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Bytes of neighbour discovery messages (RFC 4861, sections 4.3, 4.4 and 4.6.1). */
+/** Encodes and decodes neighbour discovery messages (RFC 4861, sections 4.3, 4.4 and 4.6.1). */
 final class NeighbourCodec {
     private static final int ETHERNET_BYTES = 14;
     private static final int IPV6_BYTES = 40;
@@ -16,7 +16,7 @@ final class NeighbourCodec {
     private static final int IPV6_VERSION = 6;
     private static final int NEXT_HEADER_ICMPV6 = 58;
 
-    /** Proof that no router forwarded the packet. */
+    /** This hop limit shows that no router forwarded the packet. */
     private static final int HOP_LIMIT = 255;
 
     private static final int ND_NEIGHBOR_SOLICIT = 135;
@@ -124,7 +124,7 @@ final class NeighbourCodec {
                 default -> Optional.empty();
             };
         } catch (IllegalArgumentException e) {
-            // An IPv4-mapped address: no neighbour has one.
+            // An IPv4-mapped address, which no neighbour has.
             return Optional.empty();
         }
     }

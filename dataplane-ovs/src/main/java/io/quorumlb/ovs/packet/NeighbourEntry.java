@@ -4,19 +4,19 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 
 /**
- * What the kernel is to have of a neighbour.
+ * An entry to write to the kernel's neighbour table.
  *
- * @param interfaceName the node's own interface in the network
+ * @param interfaceName the node's internal port in the network
  * @param address IP address
- * @param mac where the kernel is to send to
- * @param hold how long
+ * @param mac MAC address
+ * @param hold lifetime of the entry
  */
 public record NeighbourEntry(String interfaceName, IpAddress address, MacAddress mac, Hold hold) {
-    /** How long the kernel holds on to what it is told. */
+    /** The lifetime of an entry. */
     public enum Hold {
-        /** Until it learns otherwise. */
+        /** The kernel may replace the entry with one that it learns. */
         UNTIL_LEARNED,
-        /** Until it is told otherwise. */
+        /** The entry stays until it is overwritten. */
         UNTIL_TOLD
     }
 }

@@ -9,18 +9,18 @@ public sealed interface NeighbourFrame extends AddressFrame {
     /** All nodes on the link. */
     Ipv6Address ALL_NODES = new Ipv6Address(0xff02_0000_0000_0000L, 1);
 
-    /** Where frames for {@link #ALL_NODES} go. */
+    /** The multicast MAC address of {@link #ALL_NODES}. */
     MacAddress ALL_NODES_MAC = new MacAddress(0x3333_0000_0001L);
 
     /**
-     * Who has the target address?
+     * A neighbour solicitation.
      *
      * @param destination Ethernet destination
      * @param source Ethernet source
      * @param sender IPv6 source
      * @param receiver IPv6 destination
-     * @param target the address asked for
-     * @param senderMac the sender's own link-layer address; empty if the option is missing
+     * @param target the address to resolve
+     * @param senderMac the sender's link-layer address; empty if the option is missing
      */
     record Solicitation(
             MacAddress destination,
@@ -32,14 +32,14 @@ public sealed interface NeighbourFrame extends AddressFrame {
             implements NeighbourFrame {}
 
     /**
-     * The target address is at that link-layer address.
+     * A neighbour advertisement.
      *
      * @param destination Ethernet destination
      * @param source Ethernet source
      * @param sender IPv6 source
      * @param receiver IPv6 destination
-     * @param target the address spoken of
-     * @param targetMac where it is; empty if the option is missing
+     * @param target the advertised address
+     * @param targetMac the target's link-layer address; empty if the option is missing
      * @param flags router, solicited, override
      */
     record Advertisement(
@@ -55,9 +55,9 @@ public sealed interface NeighbourFrame extends AddressFrame {
     /**
      * Flags of an advertisement.
      *
-     * @param router the sender forwards packets
-     * @param solicited it answers a question
-     * @param override what is remembered of the target is to be replaced
+     * @param router the sender is a router
+     * @param solicited the advertisement responds to a solicitation
+     * @param override the advertisement replaces a cached link-layer address
      */
     record Flags(boolean router, boolean solicited, boolean override) {}
 
@@ -73,27 +73,27 @@ public sealed interface NeighbourFrame extends AddressFrame {
     /** IPv6 destination. */
     Ipv6Address receiver();
 
-    /** The address asked for or spoken of. */
+    /** The target address. */
     Ipv6Address target();
 
-    /** Returns the question, to all stations that may have the target address, who has it. */
+    /** Returns a solicitation for the target, sent to its solicited-node multicast group. */
     static NeighbourFrame solicitation(MacAddress from, Ipv6Address sender, Ipv6Address target) {
         Ipv6Address group = solicitedNode(target);
         return new Solicitation(multicastMac(group), from, sender, group, target, Optional.of(from));
     }
 
-    /** Returns the unsolicited advertisement, to everybody: the router at {@code mac} has {@code address} now. */
+    /** Returns an unsolicited advertisement to all nodes: the router at {@code mac} now has {@code address}. */
     static NeighbourFrame announcement(MacAddress mac, Ipv6Address address) {
         return new Advertisement(
                 ALL_NODES_MAC, mac, address, ALL_NODES, address, Optional.of(mac), new Flags(true, false, true));
     }
 
-    /** Returns the multicast group of all stations that may have the address (RFC 4291, section 2.7.1). */
+    /** Returns the solicited-node multicast group of an address (RFC 4291, section 2.7.1). */
     static Ipv6Address solicitedNode(Ipv6Address target) {
         return new Ipv6Address(0xff02_0000_0000_0000L, 0x0000_0001_ff00_0000L | (target.low() & 0xff_ffffL));
     }
 
-    /** Returns where frames for a multicast group go (RFC 2464, section 7). */
+    /** Returns the MAC address of a multicast group (RFC 2464, section 7). */
     static MacAddress multicastMac(Ipv6Address group) {
         return new MacAddress(0x3333_0000_0000L | (group.low() & 0xffff_ffffL));
     }
@@ -105,7 +105,7 @@ public sealed interface NeighbourFrame extends AddressFrame {
     }
 
     /**
-     * Reads a frame; empty if it is not a solicitation or advertisement directly in an untagged IPv6 packet, or breaks
+     * Parses a frame; empty if it is not a solicitation or advertisement directly in an untagged IPv6 packet, or breaks
      * a rule of RFC 4861, section 7.1: hop limit 255, code 0, checksum, lengths, no multicast target.
      */
     static Optional<NeighbourFrame> parse(byte[] frame) {

@@ -6,15 +6,15 @@ import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 
 /**
- * Who has an address?
+ * An ARP request or neighbour solicitation to send.
  *
- * @param interfaceName the node's own interface in the network
- * @param mac the node's own MAC address there
- * @param own the node's own address there, of the same version as the target
- * @param target the address asked for
+ * @param interfaceName the node's internal port in the network
+ * @param mac the node's MAC address on that port
+ * @param own the node's local address on that port, of the same family as the target
+ * @param target the address to resolve
  */
 public record NeighbourQuestion(String interfaceName, MacAddress mac, IpAddress own, IpAddress target) {
-    /** Returns the frame that asks everybody who may have the target. */
+    /** Returns the request as a broadcast or multicast frame. */
     public byte[] frame() {
         return switch (target) {
             case Ipv4Address ipv4
@@ -23,15 +23,15 @@ public record NeighbourQuestion(String interfaceName, MacAddress mac, IpAddress 
             case Ipv6Address ipv6
             when own instanceof Ipv6Address sender ->
                 NeighbourFrame.solicitation(mac, sender, ipv6).bytes();
-            default -> throw new IllegalStateException("%s cannot ask for %s".formatted(own, target));
+            default -> throw new IllegalStateException("cannot resolve from %s to %s".formatted(own, target));
         };
     }
 
-    /** Checks that own address and target are of the same version. */
+    /** Checks that both addresses have the same family. */
     public NeighbourQuestion {
         if (own instanceof Ipv4Address != target instanceof Ipv4Address) {
             throw new IllegalArgumentException(
-                    "address %s and target %s are of different versions".formatted(own, target));
+                    "source %s and target %s have different address families".formatted(own, target));
         }
     }
 }

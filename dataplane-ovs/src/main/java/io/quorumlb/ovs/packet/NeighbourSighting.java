@@ -4,19 +4,19 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 
 /**
- * Somebody said where an address is.
+ * An ARP or ND update: a reported MAC address for an IP address.
  *
- * @param interfaceName the node's own interface in the network
- * @param address the address spoken of
- * @param mac where it is said to be
- * @param origin who said it
+ * @param interfaceName the node's internal port in the network
+ * @param address the IP address
+ * @param mac the reported MAC address
+ * @param origin the source of the update
  */
 public record NeighbourSighting(String interfaceName, IpAddress address, MacAddress mac, Origin origin) {
-    /** Who says where an address is. */
+    /** The source of an update. */
     public enum Origin {
-        /** A station on the network: an answer to a question of this node, or an announcement. */
+        /** A host on the network: a reply to this node's request, or an unsolicited announcement. */
         NETWORK,
-        /** The kernel, of what it has heard itself. */
+        /** The kernel's neighbour table. */
         KERNEL
     }
 }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A whole IP packet to one host from one host, as it came in; only its first bytes may be there. Addresses that no host
- * has for its own are no source.
+ * A received unicast IP packet that is not a fragment. The frame may be truncated. Addresses that cannot belong to a
+ * single host are not accepted.
  */
 final class ReceivedPacket {
     static final int ETHERNET_BYTES = 14;
@@ -41,7 +41,7 @@ final class ReceivedPacket {
         this.end = end;
     }
 
-    /** Reads a frame; empty if it holds no such packet. */
+    /** Parses a frame; empty if it holds no such packet. */
     static Optional<ReceivedPacket> parse(byte[] frame) {
         if (frame.length < ETHERNET_BYTES || isGroup(frame, 0) || isGroup(frame, 6)) {
             return Optional.empty();
@@ -108,7 +108,7 @@ final class ReceivedPacket {
         if (address.length == 4) {
             return first != 0 && first != LOOPBACK_IPV4 && first < MULTICAST_IPV4;
         }
-        // Nor the unspecified address, nor that of the loopback.
+        // Also exclude the unspecified and the loopback address.
         boolean high = false;
         for (int at = 0; at < address.length - 1; at++) {
             high |= address[at] != 0;
@@ -120,7 +120,7 @@ final class ReceivedPacket {
         return family;
     }
 
-    /** Returns the number of the protocol above IP; that of a header in between which this program does not read. */
+    /** Returns the IP protocol number, or the type of the first extension header that is not parsed. */
     int protocol() {
         return protocol;
     }
@@ -151,12 +151,12 @@ final class ReceivedPacket {
         };
     }
 
-    /** Returns where in the frame the transport begins. */
+    /** Returns the offset of the transport header in the frame. */
     int transportAt() {
         return transportAt;
     }
 
-    /** Returns where the packet ends; that may be behind what is there of the frame. */
+    /** Returns the offset of the packet's end, which may lie beyond a truncated frame. */
     int end() {
         return end;
     }
@@ -171,12 +171,12 @@ final class ReceivedPacket {
         return uint16(frame, at);
     }
 
-    /** Returns how many bytes the packet has behind the IP headers, whether they are all there or not. */
+    /** Returns the payload length according to the IP header, even if the frame is truncated. */
     int transportLength() {
         return end - transportAt;
     }
 
-    /** Returns the first bytes of the transport; empty if not so many are there. */
+    /** Returns the first bytes of the payload; empty if the frame has fewer. */
     Optional<FrameReader> transport(int bytes) {
         int to = transportAt + bytes;
         return to > Math.min(end, frame.length)
@@ -184,7 +184,7 @@ final class ReceivedPacket {
                 : Optional.of(new FrameReader(Arrays.copyOfRange(frame, transportAt, to)));
     }
 
-    /** Returns the packet from its IP header on, as far as it is there, and no more than so many bytes. */
+    /** Returns the available bytes from the IP header on, up to a maximum. */
     byte[] quoted(int bytesMax) {
         int there = Math.min(end, frame.length) - ETHERNET_BYTES;
         return Arrays.copyOfRange(frame, ETHERNET_BYTES, ETHERNET_BYTES + Math.min(there, bytesMax));

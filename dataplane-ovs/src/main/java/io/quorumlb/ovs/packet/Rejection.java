@@ -3,7 +3,7 @@ package io.quorumlb.ovs.packet;
 import io.quorumlb.net.IpFamily;
 import java.util.Optional;
 
-/** What a host says to a packet for a port that nobody serves: a reset of TCP, else an ICMP port unreachable. */
+/** Builds the response to a packet for a closed port: a TCP reset, or otherwise an ICMP port unreachable. */
 public final class Rejection {
     private static final int ICMP = 1;
     private static final int IGMP = 2;
@@ -43,10 +43,10 @@ public final class Rejection {
     }
 
     /**
-     * Returns the frame to send back, from the packet's destination, with its checksums. Empty if a packet must not be
-     * answered: a reset, any ICMP, a fragment, one from or to a group, one that is damaged or too short.
+     * Returns the response frame, from the packet's destination, with its checksums. Empty for packets that must not
+     * get a response: resets, any ICMP, fragments, multicast, and corrupt or truncated packets.
      *
-     * @param frame any bytes; of a long packet the first ones do
+     * @param frame any bytes; the start of a long packet is enough
      */
     public static Optional<byte[]> of(byte[] frame) {
         return ReceivedPacket.parse(frame).flatMap(packet -> new Rejection(packet).answer());
@@ -100,9 +100,9 @@ public final class Rejection {
         return framed(four ? ICMP : ICMPV6, 2, message);
     }
 
-    /** Returns the frame with a message whose checksum, still zero, is so many bytes from its beginning. */
+    /** Wraps a message in a frame and fills in its checksum at the given offset. */
     private byte[] framed(int protocol, int checksumAt, byte[] message) {
-        // Of all these only ICMP of IPv4 has no part in the addresses.
+        // Only ICMPv4 has no pseudo-header.
         int checksum = InternetChecksum.of(
                 protocol == ICMP
                         ? message

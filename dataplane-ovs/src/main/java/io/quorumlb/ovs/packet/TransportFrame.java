@@ -39,7 +39,7 @@ public record TransportFrame(
     /** Checks the protocol. */
     public TransportFrame {
         if (protocol != TCP && protocol != UDP) {
-            throw new IllegalArgumentException("protocol must be 6 or 17, is " + protocol);
+            throw new IllegalArgumentException("protocol must be 6 or 17, got " + protocol);
         }
     }
 
@@ -47,7 +47,7 @@ public record TransportFrame(
     public byte[] bytes() {
         byte[] transport = transport(0);
         int checksum = InternetChecksum.of(InternetChecksum.pseudo(from.bytes(), to.bytes(), protocol, transport));
-        // A datagram whose checksum is zero says so by all ones.
+        // UDP transmits a checksum of zero as all ones.
         transport = transport(protocol == UDP && checksum == 0 ? 0xffff : checksum);
         byte[] header = from.family() == IpFamily.IPV4
                 ? ipv4(transport.length, InternetChecksum.of(ipv4(transport.length, 0)))

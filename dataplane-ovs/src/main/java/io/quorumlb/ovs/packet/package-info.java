@@ -1,4 +1,7 @@
-/** Frames of address resolution as values: ARP and neighbour discovery, to bytes and back. Pure. */
+/**
+ * Parsers and builders for the frames that the controller handles: ARP, neighbour discovery, ICMP errors and TCP
+ * resets. Pure.
+ */
 @NullMarked
 package io.quorumlb.ovs.packet;
 

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Table 0: announcements by which a member or a router says to everybody where it is now. Only theirs: what strangers
- * announce does not reach the node.
+ * Table 0: passes gratuitous ARP and neighbour advertisements from members and routers to the node's kernel.
+ * Announcements for other addresses are dropped.
  */
 final class Announcements {
     private static final int HEARD = 980;
@@ -52,7 +52,7 @@ final class Announcements {
 
     private static Match announced(Port port, IpAddress address) {
         return switch (address) {
-            // An announcement asks for, or answers for, the address that it comes from (RFC 5227, section 3).
+            // In a gratuitous ARP packet the target address equals the sender address (RFC 5227, section 3).
             case Ipv4Address _ ->
                 Headers.arp()
                         .with(Field.IN_PORT, port.number())

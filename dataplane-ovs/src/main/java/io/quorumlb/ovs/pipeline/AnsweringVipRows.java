@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Table 16, and the way there from table 15: finds the VIP of a reply where several listeners lead to one port of the member. What the
- * tracker does not know belongs to the first.
+ * Table 16, and its entry from table 15: finds the VIP of a reply when several listeners share a member port. A
+ * connection that conntrack does not know belongs to the first listener.
  */
 final class AnsweringVipRows {
     private static final int SYN_ACK = AskedVipRows.SYN | AskedVipRows.ACK;

@@ -14,8 +14,8 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import java.util.List;
 
 /**
- * What the switch answers itself, for VIPs and gateway addresses: who has the address (ARP, neighbour discovery), asked
- * of everybody or of the node alone, and echo requests. The question becomes the answer and leaves where it came from.
+ * Flows that respond to ARP requests, neighbour solicitations (multicast or unicast) and echo requests for VIPs and
+ * gateway addresses. Each rewrites the request into the reply and sends it back out of the input port.
  */
 final class Answers {
     private static final int NEIGHBOUR_UNKNOWN_ASKER = 991;
@@ -24,13 +24,13 @@ final class Answers {
     private static final int ALWAYS = 100;
     private static final int OTHERS = 10;
 
-    /** An error quotes as much as fits into the smallest packet that every link takes (RFC 4443, 2.4). */
+    /** An ICMP error quotes as much as fits into the minimum MTU (RFC 4443, 2.4). */
     private static final int ERROR_BYTES = 1500;
 
-    /** A client behind a narrow link causes one for each connection, or for each path that it takes. */
+    /** A client behind a link with a small MTU causes one error per connection, or per path. */
     private static final Meter ERROR_METER = new Meter(0x5156, 500, 200);
 
-    /** With link-layer header and option; a router asks every half minute. */
+    /** Includes the Ethernet header and the link-layer option. A router solicits every half minute. */
     private static final int SOLICITATION_BYTES = 128;
 
     private static final Meter SOLICITATION_METER = new Meter(0x5157, 100, 100);
@@ -42,7 +42,7 @@ final class Answers {
     private static final int MULTICAST_LISTENER_QUERY = 130;
     private static final int HOP_LIMIT_OF_GROUP_QUERIES = 1;
     private static final int ND_OPT_TARGET_LINKADDR = 2;
-    /** A question that came through a router is forged (RFC 4861, 7.1.1). */
+    /** A solicitation that has passed a router is forged (RFC 4861, 7.1.1). */
     private static final int HOP_LIMIT_OF_NEIGHBOURS = 255;
 
     private static final long SOLICITED = 0x4000_0000L;
@@ -58,10 +58,13 @@ final class Answers {
 
     private Answers() {}
 
-    /** What is at an address, as neighbour discovery tells it. */
+    /** The router flag in a neighbour advertisement. */
     enum Station {
         HOST(0),
-        /** A host drops the default route by a neighbour that says it is none any more (RFC 4861, 7.2.5). */
+        /**
+         * A host removes its default route through a neighbour that advertises without the router flag (RFC 4861,
+         * 7.2.5).
+         */
         ROUTER(0x8000_0000L);
 
         private final long flag;
@@ -71,7 +74,7 @@ final class Answers {
         }
     }
 
-    /** Adds what table 0 does with questions that come in by a port and are about an address. */
+    /** Adds the table 0 flows for requests about an address that arrive on a port. */
     static void ofAddress(Port port, IpAddress address, Station station, DatapathType datapath, FlowList flows) {
         switch (address) {
             case Ipv4Address ipv4 -> arp(port, ipv4, flows);
@@ -93,7 +96,7 @@ final class Answers {
                 Pipeline.goTo(PipelineTable.ECHO));
     }
 
-    /** Adds the answer to ARP requests for an address that come in by a port. */
+    /** Adds the ARP responder for an address on a port. */
     static void arp(Port port, Ipv4Address address, FlowList flows) {
         long mac = port.mac().value();
         flows.add(
@@ -115,12 +118,12 @@ final class Answers {
                         new Action.InPort()));
     }
 
-    /** Returns: an ARP reply came in by the port. */
+    /** Matches ARP replies on the port. */
     static Match arpReply(Port port) {
         return Headers.arp().with(Field.IN_PORT, port.number()).with(Field.ARP_OP, ARP_REPLY);
     }
 
-    /** Returns: a host of the network says by neighbour discovery that it has the address. */
+    /** Matches neighbour advertisements for the address on the port. */
     static Match advertisement(Port port, Ipv6Address address) {
         return Headers.icmp(IpFamily.IPV6)
                 .with(Field.IN_PORT, port.number())
@@ -130,7 +133,7 @@ final class Answers {
                 .with(Headers.term(Field.ND_TARGET, address));
     }
 
-    /** Returns: a router or switch of the network asks who is in which multicast group (RFC 3810, 5.1). */
+    /** Matches multicast listener queries on the port (RFC 3810, 5.1). */
     static Match groupQuery(Port port) {
         return Headers.icmp(IpFamily.IPV6)
                 .with(Field.IN_PORT, port.number())
@@ -138,7 +141,7 @@ final class Answers {
                 .with(Field.ICMPV6_TYPE, MULTICAST_LISTENER_QUERY);
     }
 
-    /** Returns: a host of the network asks by neighbour discovery who has the address. */
+    /** Matches neighbour solicitations for the address on the port. */
     static Match solicitation(Port port, Ipv6Address address) {
         return Headers.icmp(IpFamily.IPV6)
                 .with(Field.IN_PORT, port.number())
@@ -165,7 +168,7 @@ final class Answers {
                         new Action.SetField(Field.ND_OPTIONS_TYPE, ND_OPT_TARGET_LINKADDR),
                         new Action.SetField(Field.ND_RESERVED, station.flag | SOLICITED | OVERRIDE)),
                 Pipeline.goTo(PipelineTable.ADVERTISEMENT));
-        // Somebody is about to take the address: all are told that it is taken (RFC 4862, 5.4.4).
+        // Duplicate address detection: the advertisement goes to all nodes (RFC 4862, 5.4.4).
         flows.add(
                 PipelineTable.INGRESS,
                 NEIGHBOUR_UNKNOWN_ASKER,
@@ -181,7 +184,7 @@ final class Answers {
                 Pipeline.goTo(PipelineTable.ADVERTISEMENT));
     }
 
-    /** Linux cannot write the flags of an advertisement. */
+    /** The kernel datapath cannot write the flags of an advertisement. */
     private static void neighbourByController(Port port, Ipv6Address address, FlowList flows) {
         flows.add(
                 PipelineTable.INGRESS,
@@ -192,12 +195,12 @@ final class Answers {
                         new Action.ToMeter(SOLICITATION_METER.id()), new Action.Controller(SOLICITATION_BYTES)));
     }
 
-    /** Returns the meters of packets that the controller is asked about. */
+    /** Returns the meters on the packet-in flows. */
     static List<Meter> meters() {
         return List.of(ERROR_METER, SOLICITATION_METER);
     }
 
-    /** Adds what the tables behind do with the questions. */
+    /** Adds the flows in later tables that all addresses share. */
     static void shared(FlowList flows) {
         for (IpFamily family : IpFamily.values()) {
             echo(family, flows);
@@ -205,7 +208,7 @@ final class Answers {
             errors(PipelineTable.UN_DNAT, TrafficPriority.ERROR, family, flows);
             flows.add(PipelineTable.ECHO, OTHERS, Headers.icmp(family), Cookie.of(Cookie.Kind.ICMP, 0, 0));
         }
-        // A table of its own: the link-layer address of the target is a field of advertisements only.
+        // Needs its own table: only a flow that matches advertisements may set the target link-layer address.
         flows.add(
                 PipelineTable.ADVERTISEMENT,
                 ALWAYS,
@@ -214,10 +217,10 @@ final class Answers {
                 Instruction.ApplyActions.of(new Action.Move(Field.ETH_SRC, Field.ND_TLL), new Action.InPort()));
     }
 
-    /** What they are about is in their payload, which a switch cannot read. */
+    /** Errors go to the controller because the switch cannot parse the quoted packet. */
     private static void errors(PipelineTable table, int priority, IpFamily family, FlowList flows) {
         int[] types = switch (family) {
-            // Unreachable (too big is one of them), time exceeded, parameter problem.
+            // Unreachable (including fragmentation needed), time exceeded, parameter problem.
             case IPV4 -> new int[] {3, 11, 12};
             // Unreachable, too big, time exceeded, parameter problem.
             case IPV6 -> new int[] {1, 2, 3, 4};

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Table 14, and what table 0 hears of other nodes: remembers which connections of a member have asked a listener that is not the first at its
- * port.
+ * Table 14, and the table 0 flows for other nodes' announcements: records the connections to a listener that is not the
+ * first on its member port.
  */
 final class AskedVipRows {
     static final int FIN = 0x01;

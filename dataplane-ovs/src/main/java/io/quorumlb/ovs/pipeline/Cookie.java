@@ -6,7 +6,7 @@ import java.util.Optional;
  * The layout of our cookies: owner (16 bits), kind (8), pool (16, 0 for none), object (24: slot, member or listener).
  */
 public final class Cookie {
-    /** The owner bits of every flow of ours. */
+    /** The owner bits of all our flows. */
     public static final long OWNER = 0x5155L << 48;
 
     /** The bits that hold the owner. */
@@ -15,16 +15,16 @@ public final class Cookie {
     /** The bits that hold the owner and the pool. */
     public static final long POOL_MASK = OWNER_MASK | 0xffffL << 24;
 
-    /** Pools whose ids differ in the last bits only are a block, which a switch finds in one go. */
+    /** Number of consecutive pool IDs in a block, which one cookie filter can dump. */
     public static final int POOL_BLOCK = 32;
 
-    /** Bits of a cookie that say whose flow it is and of which block's pools. */
+    /** The bits that hold the owner and the block of pools. */
     public static final long BLOCK_MASK = POOL_MASK & ~((POOL_BLOCK - 1L) << 24);
 
-    /** The bits that begin the number of every group of ours, whose rest is a pool id. */
+    /** The high bits of all our group IDs; the low bits are a pool ID. */
     static final int GROUP_OWNER = (int) (OWNER >>> 32);
 
-    /** The bits of a group's number that hold the owner. */
+    /** The bits of a group ID that hold the owner. */
     static final int GROUP_OWNER_MASK = (int) (OWNER_MASK >>> 32);
 
     private static final int OBJECT_BITS = 24;
@@ -32,9 +32,9 @@ public final class Cookie {
     private static final int OBJECT_MAX = (1 << OBJECT_BITS) - 1;
     private static final int POOL_MAX = (1 << POOL_BITS) - 1;
 
-    /** What a flow is for. */
+    /** The purpose of a flow. */
     public enum Kind {
-        /** Ingress, answers of ARP and neighbour discovery. */
+        /** Ingress, including the ARP and neighbour discovery responders. */
         INGRESS(0x00),
         /** Listener and slot function. */
         LISTENER(0x01),
@@ -44,43 +44,43 @@ public final class Cookie {
         MEMBER(0x03),
         /** Address translation of a member's replies. */
         UN_DNAT(0x04),
-        /** Time to live, MAC addresses, output. */
+        /** TTL, MAC addresses, output. */
         EGRESS(0x05),
-        /** Answers to echo requests. */
+        /** The echo responder. */
         ECHO(0x06),
         /** A counted drop: fragments. */
         FRAGMENT(0x07),
         /** A counted drop: the pool has no owner for the slot. */
         FAIL_CLOSE(0x08),
-        /** A table's own miss. */
+        /** A table miss. */
         MISS(0x0d),
-        /** The slot of a packet, told to the controller. */
+        /** Reports the slot of a probe packet to the controller. */
         FINGERPRINT(0x0e),
         /** The generation marker. */
         MARKER(0x0f),
-        /** A counted drop: no listener of the VIP takes it. */
+        /** A counted drop: no listener on the VIP matches. */
         UNKNOWN_PORT(0x10),
-        /** A counted drop: it lacks the ports of its protocol. */
+        /** A counted drop: the packet lacks the ports of its protocol. */
         MALFORMED(0x11),
-        /** A counted drop: its time to live is over. */
+        /** A counted drop: the TTL has expired. */
         TTL(0x12),
-        /** A counted drop: the MAC address of the member or of the router is not known. */
+        /** A counted drop: the MAC address of the member or the router is unresolved. */
         NO_MAC(0x13),
-        /** A counted drop: neither for this node nor for a VIP. */
+        /** A counted drop: addressed neither to this node nor to a VIP. */
         NOT_OURS(0x14),
-        /** A counted drop: ICMP to a VIP that is no echo request. */
+        /** A counted drop: ICMP to a VIP that is not an echo request. */
         ICMP(0x15),
-        /** An ICMP error about a packet of a VIP, which the controller hands to the member that has sent it. */
+        /** An ICMP error, which the controller forwards to the member or client that sent the quoted packet. */
         ICMP_ERROR(0x16),
-        /** A connection's member while slots change hands. */
+        /** Keeps a connection on its member while slots move. */
         HANDOVER(0x17),
-        /** A slot of all enabled members. */
+        /** A slot in the fail-open table. */
         FAIL_OPEN(0x18),
-        /** A counted drop that the client is told of: its pool has no member left. */
+        /** A counted drop with a reset or ICMP error to the client: the pool is empty. */
         REJECT(0x19),
-        /** A question for an IPv6 address, which the controller answers. */
+        /** A neighbour solicitation, which the controller responds to. */
         SOLICITATION(0x1a),
-        /** Which VIP a connection has asked, where the replies of its member do not tell. */
+        /** Tracks a connection's VIP when listeners share a member port. */
         ASKED_VIP(0x1b);
 
         private final int code;
@@ -100,9 +100,9 @@ public final class Cookie {
     /**
      * Returns a cookie.
      *
-     * @param kind what the flow is for
-     * @param pool pool id, 0..65535, 0 for none
-     * @param object slot, member or listener id, 0..16777215
+     * @param kind purpose of the flow
+     * @param pool pool ID, 0..65535, 0 for none
+     * @param object slot, member or listener ID, 0..16777215
      */
     static long of(Kind kind, int pool, int object) {
         if (pool < 0 || pool > POOL_MAX || object < 0 || object > OBJECT_MAX) {
@@ -113,20 +113,20 @@ public final class Cookie {
     }
 
     /**
-     * Returns the bits that a cookie of ours has under {@link #POOL_MASK} if its flow is for the pool.
+     * Returns the bits that a pool's cookies have under {@link #POOL_MASK}.
      *
-     * @param pool pool id, 1..65535
+     * @param pool pool ID, 1..65535
      */
     public static long ofPool(int pool) {
         return OWNER | (long) pool << OBJECT_BITS;
     }
 
-    /** Returns true if a flow with this cookie is for the given purpose. */
+    /** Returns true if the cookie has the given kind. */
     public static boolean isKind(long cookie, Kind kind) {
         return (int) (cookie >>> (POOL_BITS + OBJECT_BITS) & 0xff) == kind.code;
     }
 
-    /** Returns what a flow with this cookie is for; empty for a kind that this program does not know. */
+    /** Returns the kind of a cookie; empty if this version does not know it. */
     static Optional<Kind> kind(long cookie) {
         for (Kind kind : Kind.values()) {
             if (isKind(cookie, kind)) {
@@ -136,12 +136,12 @@ public final class Cookie {
         return Optional.empty();
     }
 
-    /** Returns the pool a flow with this cookie is for, 0 for none. */
+    /** Returns the pool ID in a cookie, 0 for none. */
     public static int pool(long cookie) {
         return (int) (cookie >>> OBJECT_BITS) & POOL_MAX;
     }
 
-    /** Returns the slot, member or listener a flow with this cookie is for. */
+    /** Returns the slot, member or listener ID in a cookie. */
     static int object(long cookie) {
         return (int) cookie & OBJECT_MAX;
     }

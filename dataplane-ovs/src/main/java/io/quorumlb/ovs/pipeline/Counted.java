@@ -12,55 +12,57 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** What packets of a row of the pipeline are counted as. A function of the row alone, whoever put it there. */
+/**
+ * Identifies a total that a flow's packets count towards. It depends only on the flow, whichever process installed it.
+ */
 public sealed interface Counted extends Comparable<Counted> {
-    /** Packets that a listener took. */
+    /** Packets that matched a listener. */
     record Received(int listenerId) implements Counted {
         private static final Comparator<Received> ORDER = Comparator.comparingInt(Received::listenerId);
     }
 
-    /** Packets that went on to a member; dropped yet where its MAC address is unknown or their time to live is over. */
+    /** Packets forwarded to a member, including those dropped later for an unresolved MAC address or an expired TTL. */
     record Forwarded(int listenerId, int memberId) implements Counted {
         private static final Comparator<Forwarded> ORDER =
                 Comparator.comparingInt(Forwarded::listenerId).thenComparingInt(Forwarded::memberId);
     }
 
-    /** Replies that went back to clients, whichever member they are of. */
+    /** Replies sent to clients, from any member. */
     record Answered(Reply reply) implements Counted {
         private static final Comparator<Answered> ORDER = Comparator.comparing(Answered::reply);
     }
 
-    /** Replies of a member. */
+    /** Replies from one member. */
     record Returned(int memberId, Reply reply) implements Counted {
         private static final Comparator<Returned> ORDER =
                 Comparator.comparingInt(Returned::memberId).thenComparing(Returned::reply);
     }
 
-    /** Packets of connections that are older than the handover of their slots. */
+    /** Packets of connections that predate the handover of their slots. */
     record Older(int poolId) implements Counted {
         private static final Comparator<Older> ORDER = Comparator.comparingInt(Older::poolId);
     }
 
-    /** First packets of connections of a member that gets no new ones, as far as they talk. */
+    /** Connections seen on a member that gets no new ones. Idle connections are not counted. */
     record Heard(int memberId) implements Counted {
         private static final Comparator<Heard> ORDER = Comparator.comparingInt(Heard::memberId);
     }
 
-    /** The ends of such connections. */
+    /** The number of those connections that have ended. */
     record Ended(int memberId) implements Counted {
         private static final Comparator<Ended> ORDER = Comparator.comparingInt(Ended::memberId);
     }
 
-    /** Echo requests to VIPs and gateways that the switch answered. */
+    /** Echo requests to VIPs and gateway addresses that the switch replied to. */
     record Echoed() implements Counted {}
 
     /**
-     * Packets that were dropped.
+     * Dropped packets.
      *
-     * @param cause why
-     * @param table number of the table that dropped them
-     * @param poolId their pool, 0 if the row is not for one
-     * @param memberId their member, 0 if the row is not for one
+     * @param cause the reason
+     * @param table the table that dropped them
+     * @param poolId their pool, 0 if the flow is not specific to a pool
+     * @param memberId their member, 0 if the flow is not specific to a member
      */
     record Dropped(DropCause cause, int table, int poolId, int memberId) implements Counted {
         private static final Comparator<Dropped> ORDER = Comparator.comparing(Dropped::cause)
@@ -70,12 +72,12 @@ public sealed interface Counted extends Comparable<Counted> {
     }
 
     /**
-     * What a reply seems to come from. Its row does not know the listener, only what the client sees.
+     * The source of a reply as the client sees it. A reply flow does not identify the listener.
      *
      * @param poolId the member's pool
-     * @param vip the source that it is given
+     * @param vip the source address after translation
      * @param protocol 6 is TCP, 17 is UDP, 0 any
-     * @param port port at the VIP, the first one of a block of a range; 0 is any
+     * @param port the VIP's port, or the first port of a block in a range; 0 is any
      */
     record Reply(int poolId, IpAddress vip, int protocol, int port) implements Comparable<Reply> {
         private static final Comparator<Reply> ORDER = Comparator.comparingInt(Reply::poolId)
@@ -89,7 +91,7 @@ public sealed interface Counted extends Comparable<Counted> {
         }
     }
 
-    /** Returns all that a row counts; empty if nobody asks. */
+    /** Returns the totals that a flow counts towards; empty if there are none. */
     static List<Counted> of(Flow row) {
         long cookie = row.cookie();
         int table = row.key().table();
@@ -172,7 +174,7 @@ public sealed interface Counted extends Comparable<Counted> {
         };
     }
 
-    /** Any fixed order; the words of one kind stand together. */
+    /** An arbitrary fixed order that keeps keys of one kind together. */
     @Override
     default int compareTo(Counted other) {
         int order = Integer.compare(rank(this), rank(other));

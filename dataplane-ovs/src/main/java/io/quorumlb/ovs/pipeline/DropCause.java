@@ -2,41 +2,41 @@ package io.quorumlb.ovs.pipeline;
 
 import java.util.Optional;
 
-/** Why the switch drops a packet. */
+/** The reason why the switch drops a packet. */
 public enum DropCause {
-    /** The pool has no member that takes traffic. */
+    /** The pool has no eligible member. */
     NO_MEMBER,
-    /** The MAC address of the member, or of the router, is not known. */
+    /** The MAC address of the member or the router is unresolved. */
     NO_MAC,
-    /** No listener of the VIP takes it. */
+    /** No listener on the VIP matches the packet. */
     UNKNOWN_PORT,
-    /** It is part of a datagram. */
+    /** The packet is an IP fragment. */
     FRAGMENT,
-    /** Its time to live is over. */
+    /** The TTL has expired. */
     TTL,
-    /** It lacks the ports of its protocol, or has port 0. */
+    /** The packet lacks the ports of its protocol, or has port 0. */
     MALFORMED,
-    /** ICMP to a VIP that is no echo request. */
+    /** The packet is ICMP to a VIP and not an echo request. */
     ICMP,
-    /** It is neither for this node nor for a VIP. */
+    /** The packet is addressed neither to this node nor to a VIP. */
     NOT_OURS,
-    /** It is neither ARP nor IP. */
+    /** The packet is neither ARP nor IP. */
     NOT_IP,
     /** The pool has no generation yet. */
     NO_GENERATION,
-    /** It came from a segment and is no reply of a member. */
+    /** The packet came from a segment and is not a member's reply. */
     NO_REPLY,
-    /** The member is in a segment that this node has no port to. */
+    /** This node has no port in the member's segment. */
     NO_SEGMENT,
-    /** The pool has no member left, and the listener tells its clients so. */
+    /** The pool is empty and the listener rejects clients. */
     REJECTED,
-    /** A table had no row for it that should have one: a defect of ours. */
+    /** A table missed although it should always match. This is a bug. */
     DEFECT;
 
     /**
-     * Returns why a row drops.
+     * Returns the drop cause of a flow; empty if the flow does not drop.
      *
-     * @param cookie of a row of ours; a row that does not drop gives nothing
+     * @param cookie the cookie of one of our flows
      */
     static Optional<DropCause> of(long cookie) {
         return Cookie.kind(cookie).flatMap(kind -> switch (kind) {

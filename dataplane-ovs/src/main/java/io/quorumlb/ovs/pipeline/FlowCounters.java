@@ -14,17 +14,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the rows of a switch have counted, added up over readings; a total never goes back while what it is about exists.
+ * Accumulates flow counters across flow dumps. A total never decreases while its object exists.
  *
- * <p>A switch counts from zero again when it restarts and when a row is deleted and added. What such a row has counted by
- * the next reading is added to the total; what it counted between the last reading and its end is lost. The first
- * reading begins with what the switch says, so totals survive a restart of the controller as far as the rows did.
+ * <p>A flow's counter restarts at zero when the switch restarts or the flow is deleted and added again. The new count
+ * is then added to the total; packets between the last dump and the reset are lost. The first dump takes the switch's
+ * counts as they are, so totals survive a controller restart for as long as the flows do.
  */
 public final class FlowCounters {
-    /** Slots are the many; nobody asks how often each was hit. */
+    /** Priority of the slot flows, which are the vast majority and are not counted. */
     private static final int SLOT_PRIORITY = 100;
 
-    /** Rows before and after the slots, as they were last read. */
+    /** The flows that sort before and after the slot flows, as last dumped. */
     private final FlowMap<InstalledFlow> before;
 
     private final FlowMap<InstalledFlow> after;
@@ -37,28 +37,28 @@ public final class FlowCounters {
         this.totals = Collections.unmodifiableSortedMap(totals);
     }
 
-    /** Returns counters that have read nothing. */
+    /** Returns counters that have seen no dump. */
     public static FlowCounters none() {
         return new FlowCounters(FlowMap.empty(), FlowMap.empty(), new TreeMap<>());
     }
 
-    /** Returns all totals; what has no row now but exists keeps its last one. */
+    /** Returns all totals. An existing object that currently has no flow keeps its last total. */
     public SortedMap<Counted, Count> totals() {
         return totals;
     }
 
     /**
-     * Returns the counters after one reading more.
+     * Returns the counters after another dump.
      *
-     * @param rows all rows of ours that the switch holds
-     * @param exists whether what is counted is still there; a total is forgotten when it neither exists nor has a row
+     * @param rows all our flows in the switch
+     * @param exists whether the counted object still exists; a total is removed when its object is gone and it has no
+     *     flow
      */
     public FlowCounters read(FlowMap<InstalledFlow> rows, Predicate<Counted> exists) {
-        // All but the slots: also rows that count nothing, because one that does may take the place of one that does
-        // not.
+        // Keep all flows except the slots, even uncounted ones: a counted flow may replace one and inherit its count.
         FlowMap<InstalledFlow> first = rows.headMap(row(PipelineTable.SLOTS, SLOT_PRIORITY));
         FlowMap<InstalledFlow> second = rows.tailMap(row(PipelineTable.SLOTS, SLOT_PRIORITY - 1));
-        // Only looked up, never gone through: its order does not matter.
+        // The iteration order of this map does not affect the result.
         Map<Counted, Count> grown = new HashMap<>();
         grow(before, first, grown);
         grow(after, second, grown);
@@ -74,17 +74,17 @@ public final class FlowCounters {
             }
             return more == null && !exists.test(entry.getKey());
         });
-        // What is left is new.
+        // The remaining keys are new.
         next.putAll(grown);
         return next;
     }
 
-    /** Returns the key before those of a table from a priority downwards. */
+    /** Returns the lowest key among a table's flows of at most this priority. */
     private static FlowKey row(PipelineTable table, int priority) {
         return new FlowKey(table.id(), priority, Match.of());
     }
 
-    /** Both are in the order of their keys, so they are gone through side by side. */
+    /** Both maps are sorted by key, so one merge pass compares them. */
     private static void grow(FlowMap<InstalledFlow> last, FlowMap<InstalledFlow> now, Map<Counted, Count> grown) {
         Iterator<InstalledFlow> others = last.values().iterator();
         @Nullable InstalledFlow other = others.hasNext() ? others.next() : null;
@@ -100,9 +100,9 @@ public final class FlowCounters {
     }
 
     /**
-     * A row that counted less than before is another one: all of its count is new. One that is ahead is the same, or has taken
-     * its place and inherited its count; if it is neither, too little is added, never too much. Its age does not tell: that
-     * begins anew in both cases.
+     * Returns a flow's increase. A lower count than before means that the flow was recreated, so all of its count is
+     * new. A higher count means the same flow, or a replacement that inherited the count. If it is neither, the result
+     * is too low but never too high. The flow's age cannot decide, because it restarts in both cases.
      */
     private static Count grown(@Nullable InstalledFlow last, InstalledFlow next) {
         Count whole = new Count(next.packets(), next.bytes());

@@ -10,15 +10,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Flows on their way into the pipeline; of one key there is one. */
+/** Collects the flows of a pipeline, at most one per key. */
 final class FlowList {
     private final List<Flow> flows = new ArrayList<>();
     private final Map<FlowKey, Flow> byKey = new HashMap<>();
 
     /**
-     * Adds a flow, once: two listeners may need the same, and a member that is deleted and created again has its replies under two ids.
+     * Adds a flow and ignores a duplicate. Two listeners may need the same flow, and a member that was deleted and
+     * recreated has its reply flow under two IDs.
      *
-     * @throws IllegalArgumentException if a flow of the same key does something else: one of them would be lost
+     * @throws IllegalArgumentException if a flow with the same key has different instructions, so that one would be
+     *     lost
      */
     void add(PipelineTable table, int priority, Match match, long cookie, Instruction... instructions) {
         add(new Flow(new FlowKey(table.id(), priority, match), cookie, List.of(instructions)));
@@ -29,16 +31,16 @@ final class FlowList {
         if (other == null) {
             flows.add(flow);
         } else if (!other.instructions().equals(flow.instructions())) {
-            throw new IllegalArgumentException("two flows have one key: %s and %s".formatted(other, flow));
+            throw new IllegalArgumentException("two flows have the same key: %s and %s".formatted(other, flow));
         }
     }
 
-    /** Adds a flow whose key no other can have; spares looking, which counts for the tens of thousands of slots. */
+    /** Adds a flow whose key is known to be unique. Skipping the check matters for tens of thousands of slots. */
     void addUnique(Flow flow) {
         flows.add(flow);
     }
 
-    /** Returns true if there is a flow in the table. */
+    /** Returns true if the table has a flow. */
     boolean uses(PipelineTable table) {
         return flows.stream().anyMatch(flow -> flow.key().table() == table.id());
     }

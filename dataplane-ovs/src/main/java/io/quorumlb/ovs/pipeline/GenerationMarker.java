@@ -10,9 +10,9 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.List;
 
 /**
- * The flow that tells a reader of the switch which generation it holds: {@code reg0} is the pool, the actions load the
- * first 8 bytes of the digest into {@code reg1} and {@code reg2} and the generation number into {@code reg3}. No packet
- * ever meets it.
+ * A flow that shows operators which generation the switch holds. {@code reg0} is the pool; the actions load the first 8
+ * bytes of the digest into {@code reg1} and {@code reg2} and the generation number into {@code reg3}. No packet ever
+ * matches it.
  */
 final class GenerationMarker {
     private static final long LOW_32 = 0xffff_ffffL;

@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a switch's connection tracker decides for a pool.
+ * The state of a pool's connection handover, from which its conntrack flows are built.
  *
- * @param elders the member that had a slot before, and keeps its older connections; nobody for a slot that is as it was. Empty while no
- *     slot has changed hands
- * @param lost members that are gone: their connections are let go
- * @param learning true while a flow of UDP that the tracker does not know counts as one from before the change
+ * @param elders the previous owner of each moved slot, which keeps the existing connections; no owner for other slots.
+ *     Empty while no slot has moved
+ * @param lost members that are gone, whose connections are released
+ * @param learning true while a UDP flow that conntrack does not know counts as older than the change
  */
 public record Handover(Optional<SlotTable> elders, SortedSet<Integer> lost, boolean learning) {
     /** Copies the set. */
@@ -24,13 +24,13 @@ public record Handover(Optional<SlotTable> elders, SortedSet<Integer> lost, bool
         lost = Collections.unmodifiableSortedSet(new TreeSet<>(lost));
     }
 
-    /** Returns the member that keeps the older connections of a slot; nobody if the slot is as it was. */
+    /** Returns the previous owner of a slot, or {@link SlotTable#NOBODY} if the slot has not moved. */
     public int elder(int slot) {
         return elders.map(table -> table.owner(slot)).orElse(SlotTable.NOBODY);
     }
 
     /**
-     * Returns this without some members: who has their slots takes what they had.
+     * Returns this handover without some members. The current slot owners take over their connections.
      *
      * @param owners the pool's table
      */
@@ -51,7 +51,7 @@ public record Handover(Optional<SlotTable> elders, SortedSet<Integer> lost, bool
         return SlotTable.readBack(elders.definition(), kept);
     }
 
-    /** Returns the zone of the tracker that holds a pool's connections of a protocol. */
+    /** Returns the conntrack zone for a pool and protocol. */
     public static int zone(ConntrackZones zones, int pool, Protocol protocol) {
         return switch (protocol) {
             case TCP -> zones.tcp(pool);

@@ -9,7 +9,7 @@ import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
 
-/** How both versions of IP, TCP and UDP stand in a packet. */
+/** Matches and actions for IPv4, IPv6, TCP and UDP headers. */
 final class Headers {
     static final int ETH_TYPE_IPV4 = 0x0800;
     static final int ETH_TYPE_IPV6 = 0x86dd;
@@ -53,12 +53,12 @@ final class Headers {
         return ip(family).with(Field.IP_PROTO, transport.number());
     }
 
-    /** Returns the match with: is part of a datagram. */
+    /** Restricts a match to fragments. */
     static Match fragment(Match ip) {
         return ip.with(Field.IP_FRAG, FRAGMENT_BIT, FRAGMENT_BIT);
     }
 
-    /** Returns the match with: is a whole datagram. */
+    /** Restricts a match to unfragmented packets. */
     static Match whole(Match ip) {
         return ip.with(Field.IP_FRAG, 0, FRAGMENT_BITS);
     }
@@ -123,7 +123,7 @@ final class Headers {
         };
     }
 
-    /** Returns the multicast group that is asked who has the address (RFC 4291, 2.7.1). */
+    /** Returns the solicited-node multicast group of an address (RFC 4291, 2.7.1). */
     static Ipv6Address solicitedNode(Ipv6Address address) {
         return new Ipv6Address(SOLICITED_NODE_HIGH, SOLICITED_NODE_LOW | (address.low() & SOLICITED_NODE_BITS));
     }

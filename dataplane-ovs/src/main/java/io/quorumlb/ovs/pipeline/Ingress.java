@@ -18,10 +18,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Table 0: the node's own traffic, questions for its addresses, traffic to VIPs, replies of members.
+ * Table 0: classifies the node's local traffic, requests for its addresses, traffic to VIPs and members' replies.
  *
- * <p>Forwarded packets must carry the node's own MAC address: a bridge floods frames whose destination it has not
- * learned, and every node would forward its copy.
+ * <p>Forwarded packets must be addressed to the node's MAC address: a learning bridge floods frames whose destination
+ * it has not learned, and every node would forward its copy.
  */
 final class Ingress {
     private static final int OWN = 1000;
@@ -53,7 +53,10 @@ final class Ingress {
         ingress.notOurs();
     }
 
-    /** Returns the flows of the node's own interface: its kernel probes members and speaks BGP over it. All datapaths can do these. */
+    /**
+     * Returns the flows for the node's internal port, which the kernel uses for probes and BGP. They work on every
+     * datapath.
+     */
     static List<Flow> ofOwn(Port port) {
         var flows = new FlowList();
         new Ingress(DatapathType.NETDEV, flows).own(port);
@@ -63,7 +66,7 @@ final class Ingress {
     private void own(Port port) {
         output(Match.of().with(Field.IN_PORT, port.internal()), port.number());
         if (port.addresses().stream().anyMatch(Ipv6Address.class::isInstance)) {
-            // The kernel is in the groups of all addresses that are answered for here, and says so to snooping
+            // The kernel joins the groups of all addresses that the switch responds for, and reports them to snooping
             // switches.
             output(Answers.groupQuery(port), port.internal());
         }
@@ -71,9 +74,8 @@ final class Ingress {
             output(Headers.to(toNode(port, own.family()), own), port.internal());
             switch (own) {
                 case Ipv4Address address -> {
-                    // Questions are answered here: from a question the kernel would learn the asker, and strangers
-                    // could
-                    // fill its table until members find no room in it.
+                    // The switch responds to ARP requests itself. The kernel would learn each sender, so a flood could
+                    // fill its neighbour table and leave no room for members.
                     Answers.arp(port, address, flows);
                     output(Answers.arpReply(port).with(Headers.term(Field.ARP_TPA, own)), port.internal());
                 }
@@ -89,7 +91,7 @@ final class Ingress {
         flows.add(PipelineTable.INGRESS, OWN, match, COOKIE, Instruction.ApplyActions.of(new Action.Output(port)));
     }
 
-    /** Returns: came in by the port with the node's MAC address. */
+    /** Matches packets that arrive on the port and are addressed to the node's MAC address. */
     static Match toNode(Port port, IpFamily family) {
         return Headers.ip(family)
                 .with(Field.IN_PORT, port.number())
@@ -100,7 +102,8 @@ final class Ingress {
         Answers.ofAddress(uplink, vip, Answers.Station.HOST, datapath, flows);
         Match toVip = Headers.to(toNode(uplink, vip.family()), vip);
         fragments(toVip);
-        // Never on to a member as it is, whatever the listeners take: a member could not tell what an error is about.
+        // ICMP never goes to a member untranslated, whatever the listeners match: the member would not recognise the
+        // quoted packet.
         flows.add(
                 PipelineTable.INGRESS,
                 ICMP,
@@ -116,7 +119,7 @@ final class Ingress {
                 .with(Field.ETH_DST, port.mac().value());
     }
 
-    /** Rewriting an address damages the payload of later fragments. */
+    /** Rewriting an address corrupts the payload of non-first fragments. */
     private void fragments(Match match) {
         flows.add(PipelineTable.INGRESS, FRAGMENT, Headers.fragment(match), Cookie.of(Cookie.Kind.FRAGMENT, 0, 0));
     }
@@ -126,7 +129,8 @@ final class Ingress {
         own(port);
         for (IpAddress gateway : segment.gateways()) {
             Answers.ofAddress(port, gateway, Answers.Station.ROUTER, datapath, flows);
-            // What is for the gateway itself is no reply; a row for all traffic of a member would make it one.
+            // Traffic to the gateway address is not a reply, but the reply flow of an all-protocols listener would
+            // match it.
             flows.add(
                     PipelineTable.INGRESS,
                     GATEWAY,
@@ -139,7 +143,7 @@ final class Ingress {
         }
     }
 
-    /** What only strayed here is told from what no table could ever have used: the table's own miss counts that. */
+    /** Counts stray ARP and IP packets separately from other protocols, which the table miss counts. */
     private void notOurs() {
         long cookie = Cookie.of(Cookie.Kind.NOT_OURS, 0, 0);
         flows.add(PipelineTable.INGRESS, NOT_OURS, Headers.arp(), cookie);

@@ -18,8 +18,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Table 8: which listener takes a packet. The narrower one has it: a single port before a range, a range before one
- * that it lies in, all ports of a transport before everything.
+ * Table 8: selects the listener for a packet. The most specific listener wins: a single port, then ranges from the
+ * innermost outwards, then all ports of a protocol, then all protocols.
  */
 final class ListenerRows {
     private static final int UNKNOWN_PORT = 10;
@@ -31,7 +31,7 @@ final class ListenerRows {
         intent.listeners().forEach(listener -> add(intent, listener, depths, flows));
         for (IpFamily family : IpFamily.values()) {
             for (Protocol transport : Protocol.values()) {
-                // Port 0 is nobody's: the packet was cut off before its ports.
+                // Port 0 means that the packet was truncated before its ports.
                 flows.add(
                         PipelineTable.LISTENER,
                         TrafficPriority.MALFORMED,
@@ -46,7 +46,7 @@ final class ListenerRows {
         }
     }
 
-    /** Adds the rows of some listeners alone. */
+    /** Adds the flows of the given listeners only. */
     static void add(SwitchIntent intent, List<ServedListener> some, FlowList flows) {
         if (!some.isEmpty()) {
             SortedMap<Integer, Integer> depths = depths(intent.listeners());
@@ -98,7 +98,7 @@ final class ListenerRows {
                 Pipeline.goTo(SlotSets.next(slots)));
     }
 
-    /** A range of a listener. */
+    /** A listener's port range. */
     private record Range(ServedListener listener, Protocol transport, int first, int last) {
         private static final Comparator<Range> OUTER_FIRST = Comparator.comparing((Range range) -> range.listener.vip())
                 .thenComparing(Range::transport)
@@ -112,9 +112,9 @@ final class ListenerRows {
     }
 
     /**
-     * Returns how many other ranges each range lies in, by listener id.
+     * Returns the nesting depth of each range, by listener ID.
      *
-     * @throws IllegalArgumentException if two ranges overlap and neither lies in the other, or both are equal
+     * @throws IllegalArgumentException if two ranges are equal or overlap partially
      */
     private static SortedMap<Integer, Integer> depths(List<ServedListener> listeners) {
         List<Range> ranges = listeners.stream()
@@ -136,7 +136,7 @@ final class ListenerRows {
                 boolean equal = outer.first == range.first && outer.last == range.last;
                 if (equal || range.last > outer.last) {
                     throw new IllegalArgumentException(
-                            "listeners %d (ports %d-%d) and %d (ports %d-%d) of %s overlap: neither lies in the other"
+                            "listeners %d (ports %d-%d) and %d (ports %d-%d) of %s overlap: neither range is strictly inside the other"
                                     .formatted(
                                             outer.listener.id(),
                                             outer.first,

@@ -6,16 +6,16 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The way of a client's packet through a switch, as far as it got.
+ * The path of a client's packet through a switch, up to the point where it leaves or is dropped.
  *
- * @param listener who takes it
- * @param slotSet the set of slots it gets one of: a pool id, or the number of the set over all enabled members of a pool
- * @param slot its slot
- * @param member who gets it: the owner of the slot, unless a handover keeps it with the one before
- * @param port OpenFlow port it leaves by; empty if it is dropped
- * @param mac Ethernet destination it leaves with; empty if it is dropped
- * @param drop why it is dropped, for people; empty if it leaves
- * @param source how the slot was found
+ * @param listener the matching listener
+ * @param slotSet the slot set: a pool ID, or the number of a pool's fail-open set
+ * @param slot the packet's slot
+ * @param member the receiving member: the slot's owner, or its previous owner during a handover
+ * @param port OpenFlow output port; empty if the packet is dropped
+ * @param mac Ethernet destination on output; empty if the packet is dropped
+ * @param drop readable reason for the drop; empty if the packet is forwarded
+ * @param source the method that determined the slot
  */
 public record PacketPath(
         OptionalInt listener,
@@ -26,37 +26,37 @@ public record PacketPath(
         Optional<MacAddress> mac,
         String drop,
         Source source) {
-    /** How a slot was found. */
+    /** The method that determined a slot. */
     public enum Source {
-        /** By the formula and the committed table. */
+        /** Computed from the formula and the committed table. */
         PREDICTED,
-        /** The switch was asked what it would do. */
+        /** Traced by the switch. */
         TRACED,
-        /** A real packet got it. */
+        /** Measured with a real packet. */
         SENT
     }
 
-    /** Returns the way by the formula and the intent's tables. */
+    /** Predicts the path from the formula and the intent's tables. */
     public static PacketPath predicted(SwitchIntent intent, Tuple tuple) {
         return PathPrediction.of(intent, tuple);
     }
 
-    /** Returns the pool whose slots the packet gets. */
+    /** Returns the pool that the packet's slot belongs to. */
     public OptionalInt pool() {
         return slotSet.isPresent() ? OptionalInt.of(SlotSets.poolOf(slotSet.getAsInt())) : OptionalInt.empty();
     }
 
-    /** Returns true if the slots are those over all enabled members of the pool, of which none takes traffic. */
+    /** Returns true if the slot is in the fail-open set, which is used when the pool has no eligible member. */
     public boolean failsOpen() {
         return !slotSet.equals(pool());
     }
 
-    /** Returns this way with another reason for its end. */
+    /** Returns this path as dropped for the given reason. */
     public PacketPath lost(String why) {
         return new PacketPath(listener, slotSet, slot, member, OptionalInt.empty(), Optional.empty(), why, source);
     }
 
-    /** Returns true if both say the same of listener, slot, member and exit, however they were found. */
+    /** Returns true if both paths have the same listener, slot, member and output, regardless of their source. */
     public boolean agrees(PacketPath other) {
         return listener.equals(other.listener)
                 && slotSet.equals(other.slotSet)

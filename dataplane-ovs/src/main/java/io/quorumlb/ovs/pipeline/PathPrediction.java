@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Reckons the way of a client's packet, by the formula and the intent's tables. */
+/** Predicts the path of a client's packet from the slot formula and the intent's tables. */
 final class PathPrediction {
     private static final int ICMP = 1;
     private static final int ICMPV6 = 58;
@@ -26,7 +26,7 @@ final class PathPrediction {
                 .filter(listener -> takes(listener, tuple))
                 .min(Comparator.comparingInt(listener -> width(listener.traffic())));
         if (taker.isEmpty()) {
-            return dropped(OptionalInt.empty(), OptionalInt.empty(), "no listener takes it");
+            return dropped(OptionalInt.empty(), OptionalInt.empty(), "no listener matches the packet");
         }
         ServedListener listener = taker.get();
         int set = SlotSets.chosen(intent, listener);
@@ -34,13 +34,13 @@ final class PathPrediction {
             return dropped(
                     OptionalInt.of(listener.id()),
                     OptionalInt.of(set),
-                    "the pool has no member left, and the client is told so");
+                    "the pool is empty and the listener rejects the client");
         }
         return intent.pool(SlotSets.poolOf(set))
                 .flatMap(pool ->
                         SlotSets.table(pool, set).map(table -> through(intent, listener, pool, set, table, tuple)))
                 .orElseGet(() -> dropped(
-                        OptionalInt.of(listener.id()), OptionalInt.of(set), "the table of its pool is not installed"));
+                        OptionalInt.of(listener.id()), OptionalInt.of(set), "the pool's slot table is not installed"));
     }
 
     private static PacketPath through(
@@ -68,7 +68,7 @@ final class PathPrediction {
                 PacketPath.Source.PREDICTED);
     }
 
-    /** Just after a slot has changed hands, a flow of UDP that the switch does not know counts as an older one. */
+    /** Just after a slot has moved, a UDP flow that the switch does not know goes to the previous owner. */
     private static Optional<Integer> elder(ServedPool pool, int set, int slot, Tuple tuple) {
         if (tuple.protocol() != Tuple.UDP || set != pool.id() || pool.table().owner(slot) == SlotTable.NOBODY) {
             return Optional.empty();
@@ -88,11 +88,11 @@ final class PathPrediction {
 
     private static String reason(int owner, Optional<ServedMember> member) {
         if (owner == SlotTable.NOBODY) {
-            return "no member has the slot";
+            return "the slot has no owner";
         }
         return member.isPresent()
-                ? "the MAC address of its member is not known"
-                : "this node has no way to the segment of its member";
+                ? "the member's MAC address is unresolved"
+                : "this node has no port in the member's segment";
     }
 
     private static PacketPath dropped(OptionalInt listener, OptionalInt slotSet, String why) {
@@ -121,7 +121,7 @@ final class PathPrediction {
         };
     }
 
-    /** Port 0 is malformed, and ICMP is the node's own affair. */
+    /** Port 0 is malformed, and the node handles ICMP itself. */
     private static boolean isForNobody(Tuple tuple) {
         return switch (tuple.protocol()) {
             case Tuple.TCP, Tuple.UDP -> tuple.destinationPort() == 0;
@@ -131,7 +131,7 @@ final class PathPrediction {
         };
     }
 
-    /** The narrower one has it. */
+    /** Returns the width of a listener's match. The narrowest listener wins. */
     static int width(Traffic traffic) {
         return switch (traffic) {
             case Traffic.Ports ports -> ports.ports().last() - ports.ports().first();

@@ -22,9 +22,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The flows that make a switch forward as intended. Stateless in both directions, so that any node carries any packet.
+ * Builds the flows for a {@link SwitchIntent}. Forwarding is stateless in both directions, so any node can forward any
+ * packet.
  *
- * <p>Registers: {@code reg0} pool or set of slots, {@code reg1} slot, {@code reg2} member, {@code reg3} listener.
+ * <p>Registers: {@code reg0} pool or slot set, {@code reg1} slot, {@code reg2} member, {@code reg3} listener.
  */
 public final class Pipeline {
     private static final int TTL_OVER_MAX = 1;
@@ -38,10 +39,10 @@ public final class Pipeline {
     }
 
     /**
-     * Returns all flows that the switch should hold; a function of the intent only.
+     * Returns all desired flows. The result depends only on the intent.
      *
-     * @throws IllegalArgumentException if the intent is ambiguous: two listeners take the same packets or the same
-     *     replies, or a member is of another family than its VIP
+     * @throws IllegalArgumentException if the intent is ambiguous: two listeners match the same packets or the same
+     *     replies, or a member's address family differs from its VIP's
      */
     public static List<Flow> flows(SwitchIntent intent) {
         var pipeline = new Pipeline(intent);
@@ -60,9 +61,9 @@ public final class Pipeline {
     }
 
     /**
-     * Returns those flows among them whose cookies name one of the pools.
+     * Returns the desired flows whose cookies name one of the pools.
      *
-     * @throws IllegalArgumentException as {@link #flows(SwitchIntent)}, as far as it concerns the pools
+     * @throws IllegalArgumentException as {@link #flows(SwitchIntent)}, for these pools
      */
     public static List<Flow> flows(SwitchIntent intent, SortedSet<Integer> pools) {
         var pipeline = new Pipeline(intent);
@@ -77,8 +78,8 @@ public final class Pipeline {
     }
 
     /**
-     * Returns the pools whose flows may differ between two intents; empty if flows that name no pool may differ as well. Of other
-     * pools every flow is the same in both.
+     * Returns the pools whose flows may differ between two intents; all other flows are the same in both. Empty if
+     * flows that belong to no pool may differ too.
      */
     public static Optional<SortedSet<Integer>> difference(SwitchIntent before, SwitchIntent after) {
         boolean sameAround = before.uplink().equals(after.uplink())
@@ -93,7 +94,8 @@ public final class Pipeline {
         Iterator<ServedPool> others = after.pools().iterator();
         for (ServedPool pool : sameAround ? before.pools() : List.<ServedPool>of()) {
             ServedPool other = others.next();
-            // Where members are is heard by flows of no pool, and a listener falls back only to a pool that is there.
+            // The announcement flows for member addresses belong to no pool, and a fallback depends on which pools
+            // exist.
             if (!pool.equals(other)) {
                 if (other.id() != pool.id() || !places(pool).equals(places(other))) {
                     return Optional.empty();
@@ -110,15 +112,15 @@ public final class Pipeline {
                 .toList();
     }
 
-    /** Where a member is found; by its port it may be that a table is used only now. */
+    /** A member's location. The port matters because a shared port brings further tables into use. */
     private record Place(String segment, IpAddress address, int port) {}
 
-    /** Returns those flows among them that carry the node's own traffic, such as probes, on one port. */
+    /** Returns the flows that carry the node's local traffic, such as probes, on one port. */
     public static List<Flow> ownTraffic(Port port) {
         return Ingress.ofOwn(port);
     }
 
-    /** Each table's own miss, so that it is counted. */
+    /** Adds an explicit miss flow to each table, so that misses are counted. */
     private void misses() {
         for (PipelineTable table : PipelineTable.values()) {
             if (table != PipelineTable.MARKER && !OF_VIPS.contains(table)) {
@@ -127,7 +129,10 @@ public final class Pipeline {
         }
     }
 
-    /** Those of tables that are empty on most sites: a switch that was there before them goes on without a change. */
+    /**
+     * These tables are usually empty. Adding their miss flows only on demand lets a switch programmed by an older
+     * version keep its flows unchanged.
+     */
     private void missesOfVips() {
         if (flows.uses(PipelineTable.ANSWERING_VIP)) {
             OF_VIPS.forEach(this::miss);
@@ -183,7 +188,7 @@ public final class Pipeline {
                         new Action.Output(port.number())));
     }
 
-    /** What all pools share on the way out. */
+    /** Adds the egress flows that all pools share. */
     private void shared() {
         for (IpFamily family : IpFamily.values()) {
             expired(PipelineTable.TTL, family);
@@ -217,7 +222,7 @@ public final class Pipeline {
                         new Action.Output(intent.uplink().number())));
     }
 
-    /** Left to dec_ttl, a packet whose time is over would cost a trip through the switch's slow path for nobody. */
+    /** Drops expired packets explicitly, because dec_ttl would send them through the switch's slow path. */
     private void expired(PipelineTable table, IpFamily family) {
         for (int ttl = 0; ttl <= TTL_OVER_MAX; ttl++) {
             flows.add(

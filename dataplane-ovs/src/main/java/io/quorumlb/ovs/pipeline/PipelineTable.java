@@ -1,8 +1,13 @@
 package io.quorumlb.ovs.pipeline;
 
-/** The tables of the pipeline; packets only go to higher numbers. {@code docs/pipeline.md} describes each. */
+/**
+ * The tables of the pipeline. Packets only move to higher numbers. {@code docs/internals/pipeline/} describes each
+ * table.
+ */
 public enum PipelineTable {
-    /** Sorts packets by port and destination; answers ARP and begins to answer neighbour solicitations. */
+    /**
+     * Classifies packets by port and destination, responds to ARP and starts the response to neighbour solicitations.
+     */
     INGRESS(0),
     /** Finds the listener. */
     LISTENER(8),
@@ -10,29 +15,29 @@ public enum PipelineTable {
     SLOT_FUNCTION(10),
     /** Finds the member that owns the slot. */
     SLOTS(11),
-    /** Keeps connections with the member that had their slot before. */
+    /** Keeps existing connections on the slot's previous owner. */
     HANDOVER(12),
     /** Writes the member's address and port. */
     MEMBER(13),
-    /** Remembers which VIP a connection has asked, where the replies do not tell. */
+    /** Records a connection's VIP when listeners share a member port. */
     ASKED_VIP(14),
     /** Writes the VIP and its port into a reply. */
     UN_DNAT(15),
-    /** Does so where several VIPs lead to one port of the member. */
+    /** Writes the VIP and its port into a reply from a shared member port. */
     ANSWERING_VIP(16),
-    /** Takes one from the time to live. */
+    /** Decrements the TTL. */
     TTL(20),
     /** Writes MAC addresses and sends to the member. */
     EGRESS(21),
     /** Writes MAC addresses and sends the reply to the router. */
     RETURN_EGRESS(25),
-    /** Answers echo requests. */
+    /** Responds to echo requests. */
     ECHO(30),
-    /** Completes the answer to a neighbour solicitation. */
+    /** Completes the response to a neighbour solicitation. */
     ADVERTISEMENT(33),
-    /** Tells the controller the slot of a packet that asks for nothing else. */
+    /** Reports the slot of a probe packet to the controller. */
     FINGERPRINT(40),
-    /** Says which generation the switch holds; no packet comes here. */
+    /** Shows which generation the switch holds; no packet reaches it. */
     MARKER(250);
 
     private final int id;

@@ -5,16 +5,16 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A range of ports as aligned blocks, so that flows can match it by masks: the fewest blocks whose size is a power of
- * two and whose first port is a multiple of the size. They do not overlap; a range needs 30 at most.
+ * Splits a port range into the fewest aligned power-of-two blocks, so that flows can match it with masks. The blocks do
+ * not overlap, and a range needs at most 30.
  */
 final class PortBlocks {
     private static final int PORT_MAX = 0xffff;
 
     /**
-     * The ports that are equal to one under a mask.
+     * A port and mask.
      *
-     * @param port the first of them, 0..65535
+     * @param port the first port of the block, 0..65535
      * @param mask leading ones, then zeros: 0xffff is one port
      */
     record Block(int port, int mask) {}
@@ -22,14 +22,15 @@ final class PortBlocks {
     private PortBlocks() {}
 
     /**
-     * Returns the blocks in rising order.
+     * Returns the blocks in ascending order.
      *
      * @param first lowest port, 0..65535
      * @param last highest port, first..65535
      */
     static List<Block> of(int first, int last) {
         if (first < 0 || last < first || last > PORT_MAX) {
-            throw new IllegalArgumentException("ports %d-%d must rise within 0..%d".formatted(first, last, PORT_MAX));
+            throw new IllegalArgumentException(
+                    "ports %d-%d must be an ascending range within 0..%d".formatted(first, last, PORT_MAX));
         }
         List<Block> blocks = new ArrayList<>();
         int next = first;

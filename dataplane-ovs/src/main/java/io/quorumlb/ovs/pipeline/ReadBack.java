@@ -27,15 +27,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** What the flows of a switch say, whoever put them there. */
+/** Derives forwarding state from a switch's flows, whichever process installed them. */
 public final class ReadBack {
     private ReadBack() {}
 
     /**
-     * Returns the slot tables that a switch forwards by, by pool id.
+     * Returns the installed slot tables, by pool ID.
      *
      * @param flows flows read from the switch
-     * @param definitions what each table should be built from, by pool id: gives M, slots outside are left out
+     * @param definitions the expected definition of each table, by pool ID; it gives M, and slots beyond M are ignored
      */
     public static SortedMap<Integer, SlotTable> slotTables(
             Collection<Flow> flows, SortedMap<Integer, PoolDefinition> definitions) {
@@ -64,9 +64,9 @@ public final class ReadBack {
     }
 
     /**
-     * Returns the pools that a change is about; empty if it changes flows that are of no pool.
+     * Returns the pools that a delta affects; empty if it changes a flow that belongs to no pool.
      *
-     * @param held own flows before it
+     * @param held our flows before the change
      */
     public static Optional<SortedSet<Integer>> pools(FlowDelta delta, SortedMap<FlowKey, InstalledFlow> held) {
         SortedSet<Integer> pools = new TreeSet<>();
@@ -85,7 +85,8 @@ public final class ReadBack {
     }
 
     /**
-     * Returns the pools of which a switch holds something else than before; empty if that may be of no pool, as ports are.
+     * Returns the pools whose flows differ between two snapshots; empty if something outside any pool differs, such as
+     * a port.
      */
     public static Optional<SortedSet<Integer>> changed(SwitchSnapshot before, SwitchSnapshot now) {
         if (!before.ports().equals(now.ports()) || !before.groups().equals(now.groups())) {
@@ -97,10 +98,10 @@ public final class ReadBack {
     }
 
     /**
-     * Returns what a switch holds after the flows of some pools were read anew.
+     * Merges a dump of some pools into a full snapshot.
      *
-     * @param whole what it held when it was read whole
-     * @param pools those that were read anew
+     * @param whole the last full snapshot
+     * @param pools the pools that were dumped again
      * @param part their flows, with all ports and groups
      */
     public static SwitchSnapshot updated(SwitchSnapshot whole, SortedSet<Integer> pools, SwitchSnapshot part) {
@@ -108,19 +109,19 @@ public final class ReadBack {
         return new SwitchSnapshot(others.with(part.own()), whole.foreign(), part.ports(), part.groups());
     }
 
-    /** Returns the flows of ours whose cookies name one of the pools, without counters. */
+    /** Returns our flows whose cookies name one of the pools, without counters. */
     public static FlowMap<Flow> flowsOf(SwitchSnapshot snapshot, SortedSet<Integer> pools) {
         return snapshot.own().filtered(ofOneOf(pools)).mapped(InstalledFlow::flow);
     }
 
-    /** A bit for each pool: this is asked for every flow of a switch. */
+    /** Uses a bit set because the predicate runs for every flow in the switch. */
     private static Predicate<InstalledFlow> ofOneOf(SortedSet<Integer> pools) {
         BitSet asked = new BitSet();
         pools.forEach(asked::set);
         return held -> asked.get(Cookie.pool(held.flow().cookie()));
     }
 
-    /** Returns the MAC addresses that packets to members get, by member id. */
+    /** Returns the installed MAC address of each member, by member ID. */
     public static SortedMap<Integer, MacAddress> memberMacs(Collection<Flow> flows) {
         SortedMap<Integer, MacAddress> macs = new TreeMap<>();
         for (Flow flow : flows) {
@@ -134,7 +135,10 @@ public final class ReadBack {
         return Collections.unmodifiableSortedMap(macs);
     }
 
-    /** Returns the MAC addresses that replies of each family get; a family whose replies the switch drops is absent. */
+    /**
+     * Returns the installed next-hop MAC address for replies, by address family. A family whose replies are dropped is
+     * absent.
+     */
     public static SortedMap<IpFamily, MacAddress> nextHopMacs(Collection<Flow> flows) {
         SortedMap<IpFamily, MacAddress> macs = new TreeMap<>();
         for (Flow flow : flows) {
@@ -159,7 +163,7 @@ public final class ReadBack {
                 .orElse(OptionalInt.empty());
     }
 
-    /** A slot flow that does anything but hand over to a member forwards to nobody. */
+    /** A slot flow that does not continue to a member counts as having no owner. */
     private static int owner(Flow flow) {
         boolean handsOver = flow.instructions().contains(new Instruction.GotoTable(PipelineTable.MEMBER.id()))
                 || flow.instructions().contains(new Instruction.GotoTable(PipelineTable.HANDOVER.id()));

@@ -9,18 +9,18 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.List;
 
 /**
- * Where a member's reply comes from in the eyes of the client: what table 15 writes.
+ * The source of a member's reply as the client sees it, after table 15.
  *
  * @param address VIP
- * @param port of the listener; means nothing for a protocol without ports
+ * @param port the listener's port; meaningless for a protocol without ports
  */
 public record ReplySource(IpAddress address, int port) {
     /**
-     * Returns it for what a member sends; none if it is no reply of a member, several if as many listeners lead to that port.
+     * Returns the sources for a member's packet: none if it is not a reply, several if listeners share the member port.
      *
-     * @param protocol number of the protocol above IP
+     * @param protocol IP protocol number
      * @param member address of the member
-     * @param port that it is sent from
+     * @param port source port
      */
     public static List<ReplySource> of(SwitchIntent intent, int protocol, IpAddress member, int port) {
         List<ServedListener> answering = intent.pools().stream()

@@ -38,7 +38,7 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
         return pools.isEmpty() && listeners.isEmpty();
     }
 
-    /** Returns true if this retains at least what the other one does. */
+    /** Returns true if this retains every pool and listener that the other retains. */
     public boolean covers(RetainedFlows other) {
         return pools.containsAll(other.pools) && listeners.containsAll(other.listeners);
     }
@@ -73,7 +73,7 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
         return merged;
     }
 
-    /** Returns the desired groups and the retained ones, by number. */
+    /** Returns the desired groups and the retained ones, by ID. */
     public SortedMap<Integer, Group> mergeGroups(
             SortedMap<Integer, Group> desired, SortedMap<Integer, Group> installed) {
         SortedMap<Integer, Group> merged = new TreeMap<>(installed);

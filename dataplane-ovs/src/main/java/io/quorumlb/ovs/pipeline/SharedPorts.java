@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which listeners lead to the same ports of a member: its replies do not tell which of them was asked. */
+/**
+ * Groups the listeners that lead to the same ports of a member. The member's replies do not reveal which of them the
+ * client used.
+ */
 final class SharedPorts {
     private final int ownPort;
     private final Map<Ports, List<ServedListener>> listeners = new HashMap<>();

@@ -21,17 +21,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How a packet gets its slot: the flow table's hash, or the datapath's hash read in a group. The pool id is the salt of
- * both, so that pools spread one client independently of each other.
+ * Table 10: assigns a slot to a packet, by the flow table hash or by the datapath hash read in a group. The pool ID
+ * salts both, so pools distribute a client independently of each other.
  *
- * <p>The flows and the group that the fingerprint uses are always there: a packet that carries the mark gets its slot like
- * any other, and then goes to the controller and nowhere else.
+ * <p>The fingerprint flows and group are always installed. A packet with the probe mark gets its slot like any other,
+ * and then goes only to the controller.
  */
 public final class SlotFunctions {
-    /** What {@code reg4} holds in a packet that only asks for its slot; no packet from outside does. */
+    /** The value of {@code reg4} in a probe packet. No packet from a port carries it. */
     public static final int MARK = 0x5155;
 
-    /** The group of the fingerprint: 16 bits of the datapath's hash with a salt of its own. */
+    /** The fingerprint group: 16 bits of the datapath hash, with a fixed salt. */
     public static final int FINGERPRINT_GROUP = Cookie.GROUP_OWNER;
 
     /** Enough for the headers. */
@@ -41,17 +41,17 @@ public final class SlotFunctions {
 
     private SlotFunctions() {}
 
-    /** Returns the number of the group that gives a pool's packets their slots. */
+    /** Returns the ID of the group that assigns a pool's slots. */
     public static int groupOf(int poolId) {
         return Cookie.GROUP_OWNER | poolId;
     }
 
-    /** Returns the pool of a group of ours, 0 for the fingerprint's. */
+    /** Returns the pool of one of our groups, 0 for the fingerprint group. */
     public static int poolOf(int group) {
         return group & ~Cookie.GROUP_OWNER_MASK;
     }
 
-    /** Returns what the table's hash reads of a packet. */
+    /** Returns the {@code multipath} fields for a choice of hash fields. */
     public static Action.PacketFields packetFields(HashFields fields) {
         return switch (fields) {
             case FIVE_TUPLE -> Action.PacketFields.SYMMETRIC_L3L4_UDP;
@@ -60,12 +60,12 @@ public final class SlotFunctions {
         };
     }
 
-    /** Returns the flow that gives a listener's packets their slots. */
+    /** Returns the flow that assigns slots to a listener's packets. */
     static Flow flow(SlotFunction function, ServedPool pool, ServedListener listener) {
         return flow(function, pool, listener, 100, Match.of().with(Field.REG3, listener.id()));
     }
 
-    /** Returns the flow that gives a listener's packets their slots of the pool that it falls back to. */
+    /** Returns the flow that assigns slots in the listener's fallback pool. */
     static Flow fallback(SlotFunction function, ServedPool pool, ServedListener listener) {
         Match match = Match.of().with(Field.REG0, pool.id()).with(Field.REG3, listener.id());
         return flow(function, pool, listener, 110, match);
@@ -89,7 +89,7 @@ public final class SlotFunctions {
                                 new Instruction.GotoTable(PipelineTable.SLOTS.id())));
     }
 
-    /** Returns true if the datapath's hash decides: it has ports for TCP only, and never goes without them. */
+    /** Returns true if the datapath hash selects the slot. It covers ports for TCP only, and cannot leave them out. */
     private static boolean byGroup(SlotFunction function, ServedListener listener) {
         boolean tcp = switch (listener.traffic()) {
             case Traffic.Ports ports -> ports.protocol() == Protocol.TCP;
@@ -99,7 +99,7 @@ public final class SlotFunctions {
         return tcp && function == SlotFunction.DP_HASH && listener.hash() == HashFields.FIVE_TUPLE;
     }
 
-    /** Returns all groups that the switch should hold, by number. */
+    /** Returns all desired groups, by ID. */
     public static SortedMap<Integer, Group> groups(SwitchIntent intent) {
         SortedMap<Integer, Group> groups = new TreeMap<>();
         groups.put(FINGERPRINT_GROUP, fingerprintGroup());
@@ -115,7 +115,7 @@ public final class SlotFunctions {
         return Collections.unmodifiableSortedMap(groups);
     }
 
-    /** Returns the group of the fingerprint: the same in every switch. */
+    /** Returns the fingerprint group, which is the same in every switch. */
     public static Group fingerprintGroup() {
         return group(FINGERPRINT_GROUP, Corpus.DATAPATH_BASIS, Corpus.SLOTS);
     }
@@ -130,7 +130,7 @@ public final class SlotFunctions {
                         new Action.Resubmit(PipelineTable.SLOTS.id())));
     }
 
-    /** Returns the flows of the fingerprint: the same in every switch. */
+    /** Returns the fingerprint flows, which are the same in every switch. */
     public static List<Flow> fingerprint() {
         long cookie = Cookie.of(Cookie.Kind.FINGERPRINT, 0, 0);
         Match marked = Match.of().with(Field.REG4, MARK);

@@ -17,39 +17,40 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Table 11: slots and their owners. A pool has one set of slots, and a second one over all enabled members if a listener
- * fails open; the number of a set is what {@code reg0} holds. A listener that refuses its clients then needs no
- * slots, but a row. All are there always: when a pool becomes empty, only the rows of its listeners change.
+ * Table 11: maps slots to their owners. A pool has one slot set, and a second one over all enabled members if a
+ * listener fails open. {@code reg0} holds the number of the set. A listener that rejects clients needs a single flow
+ * instead of slots. All of these are installed in advance, so only the listeners' flows change when a pool becomes
+ * empty.
  */
 public final class SlotSets {
-    /** Told from the pool's own set by one bit more than a pool id has. */
+    /** The bit above the pool ID that selects the fail-open set. */
     private static final int FAIL_OPEN = 0x10000;
 
-    /** Another bit: no slots, but one row for all packets. */
+    /** The bit that selects the reject flow, which matches all slots. */
     private static final int REJECT = 0x20000;
 
-    /** Below the fingerprint's row, and not with the rows of slots, which nobody counts. */
+    /** Below the fingerprint flow, and apart from the slot flows, which are not counted. */
     private static final int REJECT_PRIORITY = 150;
 
-    /** As much as the longest answer quotes: an Ethernet header, and 1280 bytes less the answer's own headers. */
+    /** Enough for the longest ICMP error: an Ethernet header plus 1280 bytes minus the error's own headers. */
     private static final int QUOTED_BYTES = 1246;
 
-    /** To answer as many costs a node less than a tenth of a core, whatever comes in. */
+    /** Responding at this rate costs less than a tenth of a core, whatever the input. */
     static final Meter REJECT_METER = new Meter(0x5155, 1000, 200);
 
     private SlotSets() {}
 
-    /** Returns the number of the set of slots over all enabled members of a pool. */
+    /** Returns the number of a pool's fail-open set. */
     public static int failOpen(int poolId) {
         return FAIL_OPEN | poolId;
     }
 
-    /** Returns the pool that a set of slots is of. */
+    /** Returns the pool of a slot set. */
     public static int poolOf(int set) {
         return set & (FAIL_OPEN - 1);
     }
 
-    /** Returns the table of a pool's set of slots; empty if the pool has no such set. */
+    /** Returns the table of one of a pool's slot sets; empty if the pool has no such set. */
     static Optional<SlotTable> table(ServedPool pool, int set) {
         if (set == pool.id()) {
             return Optional.of(pool.table());
@@ -57,22 +58,22 @@ public final class SlotSets {
         return set == failOpen(pool.id()) ? pool.failOpen() : Optional.empty();
     }
 
-    /** Returns the number that stands for no slots at all: clients of the pool's listeners are refused. */
+    /** Returns the set number that rejects the clients of a pool's listeners. */
     public static int reject(int poolId) {
         return REJECT | poolId;
     }
 
-    /** Returns the meters that flows of ours may name. */
+    /** Returns all meters that our flows may use. */
     public static List<Meter> meters() {
         return Stream.concat(Stream.of(REJECT_METER), Answers.meters().stream()).toList();
     }
 
-    /** Returns where packets go that have been given the number of a set: those to be refused need no slot. */
+    /** Returns the next table for packets with this set number. Rejected packets need no slot. */
     static PipelineTable next(int set) {
         return (set & REJECT) == 0 ? PipelineTable.SLOT_FUNCTION : PipelineTable.SLOTS;
     }
 
-    /** Returns the number of the set of slots that a listener's packets find. */
+    /** Returns the number of the slot set that a listener currently uses. */
     static int chosen(SwitchIntent intent, ServedListener listener) {
         Optional<ServedPool> empty = intent.pool(listener.poolId()).filter(pool -> pool.standing() == Standing.EMPTY);
         if (empty.isEmpty()) {
@@ -90,7 +91,7 @@ public final class SlotSets {
         };
     }
 
-    /** Adds a pool's sets, as far as listeners of the pool may use them. */
+    /** Adds the slot sets of a pool that its listeners can use. */
     static void add(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
         boolean always = HandoverRows.always(pool, listeners);
         add(pool.id(), Cookie.Kind.SLOT, pool.id(), pool.table(), pool.handover(), always, flows);

@@ -21,17 +21,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Everything that decides a node's flows.
+ * The desired forwarding state of a node: every input from which its flows are built.
  *
- * @param uplink towards clients
- * @param nextHops MAC address of the router that takes the replies of a family; absent while it is unknown: replies of
- *     that family are dropped then
+ * @param uplink the port towards clients
+ * @param nextHops MAC address of the next-hop router for replies, by address family; while it is unresolved, the entry
+ *     is absent and that family's replies are dropped
  * @param segments by segment name
- * @param listeners what clients may connect to
+ * @param listeners the listeners to serve
  * @param pools tables and members
- * @param routers addresses of the routers on the uplink; the node hears where they say that they are
- * @param slotFunction by which of the switch's hashes TCP connections get their slots
- * @param datapath what forwards the packets: not all can do the same
+ * @param routers addresses of the routers on the uplink, whose ARP and ND announcements the node accepts
+ * @param slotFunction the hash that assigns slots to TCP connections
+ * @param datapath the datapath type, which determines the available actions
  * @param zones the conntrack zones that the flows use
  */
 public record SwitchIntent(
@@ -80,7 +80,7 @@ public record SwitchIntent(
         return new SwitchIntent(uplink, nextHops, segments, listeners, pools, routers, slotFunction, datapath, other);
     }
 
-    /** Returns this intent by another hash. */
+    /** Returns this intent with another slot function. */
     public SwitchIntent by(SlotFunction other) {
         return new SwitchIntent(uplink, nextHops, segments, listeners, pools, routers, other, datapath, zones);
     }
@@ -91,23 +91,23 @@ public record SwitchIntent(
                 uplink, nextHops, segments, otherListeners, otherPools, routers, slotFunction, datapath, zones);
     }
 
-    /** Returns the pool with the id, if it is served. */
+    /** Returns the pool with this ID, if it is served. */
     public Optional<ServedPool> pool(int id) {
         return pools.stream().filter(pool -> pool.id() == id).findFirst();
     }
 
-    /** Returns the MAC address of the router that takes replies of a family, if it is known. */
+    /** Returns the MAC address of a family's next-hop router, if it is resolved. */
     public Optional<MacAddress> nextHop(IpFamily family) {
         return Optional.ofNullable(nextHops.get(family));
     }
 
     /**
-     * Where the switch meets a network.
+     * The switch's attachment to a network.
      *
      * @param number OpenFlow port towards the network
-     * @param internal OpenFlow port of the node's own interface there
-     * @param mac the node's own MAC address
-     * @param addresses the node's own addresses of both families, those of version 6 that are link-local among them
+     * @param internal OpenFlow port of the node's internal interface in that network
+     * @param mac the node's MAC address
+     * @param addresses the node's local addresses of both families, including IPv6 link-local ones
      */
     public record Port(int number, int internal, MacAddress mac, SortedSet<IpAddress> addresses) {
         /** Copies the set. */
@@ -119,8 +119,9 @@ public record SwitchIntent(
     /**
      * A segment's port.
      *
-     * @param port where the switch meets the segment
-     * @param gateways the addresses the node answers for here, over which members send their replies; of both families
+     * @param port the switch's attachment to the segment
+     * @param gateways the gateway addresses that this node owns here, of both families; members route their replies
+     *     through them
      */
     public record SegmentPort(Port port, SortedSet<IpAddress> gateways) {
         /** Copies the set. */
@@ -135,11 +136,11 @@ public record SwitchIntent(
      * @param id 1..65535
      * @param poolId pool that serves it
      * @param vip address
-     * @param traffic what it takes of the packets to the address
-     * @param hash what of a packet decides its slot
-     * @param whenEmpty what becomes of its packets while the pool is empty
-     * @param fallback id of the pool that serves it then; empty if none does
-     * @param remembered whether the switch remembers its flows at all times
+     * @param traffic the protocols and ports that it matches
+     * @param hash the packet fields that determine the slot
+     * @param whenEmpty the policy while the pool is empty
+     * @param fallback ID of the fallback pool, if any
+     * @param remembered whether the switch tracks its UDP flows at all times
      */
     public record ServedListener(
             int id,
@@ -150,19 +151,19 @@ public record SwitchIntent(
             EmptyPolicy whenEmpty,
             Optional<Integer> fallback,
             boolean remembered) {
-        /** Returns true if packets of UDP are among those that it takes. */
+        /** Returns true if the listener matches UDP packets. */
         boolean takesUdp() {
             return traffic.transport()
                     .filter(transport -> transport != Protocol.UDP)
                     .isEmpty();
         }
 
-        /** Returns true if members of the pool may get its packets: the pool serves it, or it falls back to it. */
+        /** Returns true if the pool is the listener's own pool or its fallback pool. */
         public boolean reaches(int pool) {
             return poolId == pool || fallsBackTo(pool);
         }
 
-        /** Returns true if it falls back to the pool. */
+        /** Returns true if the pool is the listener's fallback pool. */
         public boolean fallsBackTo(int pool) {
             return fallback.equals(Optional.of(pool));
         }
@@ -170,23 +171,23 @@ public record SwitchIntent(
 
     /** Whether a pool's listeners use its slots. */
     public enum Standing {
-        /** They do. */
+        /** The listeners use the pool's slots. */
         SERVING,
-        /** It is empty: they do what they say for that. */
+        /** The pool is empty, so its listeners apply their {@link EmptyPolicy}. */
         EMPTY
     }
 
     /**
-     * A pool's generation with all it needs.
+     * A pool's generation, with everything that its flows need.
      *
-     * @param id pool id
-     * @param generation its number
+     * @param id pool ID
+     * @param generation generation number
      * @param digest digest of the table
      * @param table slot to member
-     * @param members all members of the generation, eligible or not: replies of drained ones still pass
-     * @param failOpen slot to member if all enabled members took traffic; present if a listener needs it
+     * @param members all members of the generation, eligible or not, so that replies of drained members still pass
+     * @param failOpen slot to member over all enabled members; present if a listener needs it
      * @param standing whether its listeners use its slots
-     * @param handover what the connection tracker decides; empty if there is nothing to ask it
+     * @param handover the connection handover state; empty if the pool does not use conntrack
      */
     public record ServedPool(
             int id,
@@ -202,7 +203,7 @@ public record SwitchIntent(
             members = List.copyOf(members);
         }
 
-        /** Returns this pool with other members; connections of those that are missing then are let go. */
+        /** Returns this pool with other members. The connections of removed members are released. */
         public ServedPool with(List<ServedMember> others) {
             SortedSet<Integer> gone = new TreeSet<>();
             members.forEach(member -> gone.add(member.id()));
@@ -218,7 +219,7 @@ public record SwitchIntent(
                     gone.isEmpty() ? handover : handover.map(slots -> slots.without(gone, table)));
         }
 
-        /** Returns this pool while slots of it change hands. */
+        /** Returns this pool with a handover. */
         public ServedPool with(Handover slots) {
             return new ServedPool(id, generation, digest, table, members, failOpen, standing, Optional.of(slots));
         }
@@ -227,11 +228,11 @@ public record SwitchIntent(
     /**
      * A member.
      *
-     * @param id member id
+     * @param id member ID
      * @param address its address
-     * @param port its port, for listeners of a single port that name no other
+     * @param port its port, used by single-port listeners that set no member port
      * @param segment name of its segment
-     * @param mac its MAC address; empty while it is unknown
+     * @param mac its MAC address; empty while it is unresolved
      */
     public record ServedMember(int id, IpAddress address, int port, String segment, Optional<MacAddress> mac) {}
 }

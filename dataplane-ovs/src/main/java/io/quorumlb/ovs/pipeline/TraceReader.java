@@ -10,14 +10,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@code ofproto/trace} says of a packet, in the words of Open vSwitch 3.1 to 3.5. The registers say who takes
- * the packet, whoever wrote them; the cookie of the last flow it met says why it goes no further.
+ * Parses the output of {@code ofproto/trace} from Open vSwitch 3.1 to 3.5. The register writes give the listener, slot
+ * and member, whichever flow made them. The cookie of the last matching flow gives the reason for a drop.
  */
 public final class TraceReader {
     private static final Pattern STEP =
             Pattern.compile("^ *(\\d{1,3})\\. .*priority \\d{1,5}(?:, cookie 0x([0-9a-f]{1,16}))?\\s*$");
     private static final Pattern OUTPUT = Pattern.compile("^ *output:(\\d{1,9})\\s*$");
-    /** Not from the trace's "Final flow": that has forgotten what was done behind a group. */
+    /** The trace's "Final flow" line cannot be used: it omits the changes made after a group. */
     private static final Pattern MAC = Pattern.compile("^ *set_field:((?:[0-9a-f]{2}:){5}[0-9a-f]{2})->eth_dst\\s*$");
 
     private static final Pattern WRITTEN = Pattern.compile("^ *set_field:(0x[0-9a-f]{1,8}|0)->reg([0-3])\\s*$");
@@ -31,11 +31,11 @@ public final class TraceReader {
     private final SortedMap<Integer, Integer> registers = new TreeMap<>();
     private OptionalInt port = OptionalInt.empty();
     private Optional<MacAddress> mac = Optional.empty();
-    private String last = "no flow takes it";
+    private String last = "no flow matches the packet";
 
     private TraceReader() {}
 
-    /** Returns the way of the packet; what the trace does not tell is empty. */
+    /** Returns the path of the packet. Fields that the trace does not show are empty. */
     public static PacketPath read(String trace) {
         var reader = new TraceReader();
         trace.lines().forEach(reader::line);
@@ -66,7 +66,7 @@ public final class TraceReader {
             last = "dropped by table %s: %s".formatted(step.group(1), purpose(step.group(2)));
         } else if (written.find()) {
             int register = Integer.parseInt(written.group(2));
-            // A slot that changes hands makes room in its own register.
+            // A slot in a handover clears the slot register afterwards; keep the real value.
             if (register != SLOT || !registers.containsKey(MEMBER)) {
                 registers.put(register, number(written.group(1)));
             }
@@ -86,25 +86,25 @@ public final class TraceReader {
     private static String purpose(@Nullable String cookieHex) {
         long cookie = cookieHex == null ? 0 : Long.parseUnsignedLong(cookieHex, 16);
         if ((cookie & Cookie.OWNER_MASK) != Cookie.OWNER) {
-            return "its flow is not ours";
+            return "a foreign flow matched";
         }
-        return Cookie.kind(cookie).map(TraceReader::words).orElse("of a later version");
+        return Cookie.kind(cookie).map(TraceReader::words).orElse("a flow from a newer version matched");
     }
 
     private static String words(Cookie.Kind kind) {
         return switch (kind) {
-            case FAIL_CLOSE -> "no member has the slot";
-            case REJECT -> "the pool has no member left, and the client is told so";
-            case UNKNOWN_PORT -> "no listener of the VIP takes it";
-            case MALFORMED -> "it lacks the ports of its protocol";
-            case TTL -> "its time to live is over";
-            case NO_MAC -> "the MAC address of its member is not known";
-            case NOT_OURS -> "it is neither for this node nor for a VIP";
+            case FAIL_CLOSE -> "the slot has no owner";
+            case REJECT -> "the pool is empty and the listener rejects the client";
+            case UNKNOWN_PORT -> "no listener on the VIP matches";
+            case MALFORMED -> "the packet lacks the ports of its protocol";
+            case TTL -> "the TTL has expired";
+            case NO_MAC -> "the member's MAC address is unresolved";
+            case NOT_OURS -> "the packet is addressed neither to this node nor to a VIP";
             case ICMP -> "ICMP that is neither an echo request nor an error";
-            case ICMP_ERROR -> "an ICMP error, which goes to the member that it is about";
-            case SOLICITATION -> "a question for an address, which the controller answers";
-            case FRAGMENT -> "a fragment";
-            case MISS -> "no flow of it matches";
+            case ICMP_ERROR -> "an ICMP error, which the controller forwards to the member";
+            case SOLICITATION -> "a neighbour solicitation, which the controller responds to";
+            case FRAGMENT -> "an IP fragment";
+            case MISS -> "no flow in the table matches";
             case INGRESS,
                     LISTENER,
                     SLOT,
@@ -116,7 +116,7 @@ public final class TraceReader {
                     MARKER,
                     FAIL_OPEN,
                     HANDOVER,
-                    ASKED_VIP -> "a flow that leads no further";
+                    ASKED_VIP -> "the matching flow has no output";
         };
     }
 }

@@ -9,13 +9,18 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * How many connections a bridge's connection tracker remembers. Never asks for the connections themselves: that would stop all traffic.
+ * The number of conntrack entries per zone. The entries themselves are never dumped, because that would stall all
+ * traffic.
  *
  * @param zones the node's zones
- * @param byZone counts of the zones that a handover, or a listener whose flows are remembered, has used since the start of the switch
+ * @param byZone counts of the zones that a handover, or a listener with tracked flows, has used since the switch
+ *     started
  */
 public record TrackedConnections(ConntrackZones zones, SortedMap<Integer, Long> byZone) {
-    /** In one zone, which is that of a pool's TCP connections or of its UDP flows. What is beyond is not remembered. */
+    /**
+     * The entry limit of a zone, which holds a pool's TCP connections or its UDP flows. Further connections are not
+     * tracked.
+     */
     public static final int MAX = 1 << 18;
 
     private static final Pattern ZONE = Pattern.compile("zone=(\\d{1,5}),limit=\\d{1,10},count=(\\d{1,10})");
@@ -25,12 +30,12 @@ public record TrackedConnections(ConntrackZones zones, SortedMap<Integer, Long> 
         byZone = Collections.unmodifiableSortedMap(new TreeMap<>(byZone));
     }
 
-    /** Takes the counts of a node without a configured zone range. */
+    /** Creates the counts of a node without a configured zone range. */
     public TrackedConnections(SortedMap<Integer, Long> byZone) {
         this(new ConntrackZones.ByPoolId(), byZone);
     }
 
-    /** Reads the answer to {@code dpctl/ct-get-limits}. */
+    /** Parses the output of {@code dpctl/ct-get-limits}. */
     public static TrackedConnections parse(ConntrackZones zones, String shown) {
         var counts = new TreeMap<Integer, Long>();
         ZONE.matcher(shown)
@@ -39,7 +44,7 @@ public record TrackedConnections(ConntrackZones zones, SortedMap<Integer, Long> 
         return new TrackedConnections(zones, counts);
     }
 
-    /** Returns how many of a pool's it remembers; empty if it is not asked about them. */
+    /** Returns a pool's number of entries for a protocol; empty if its zone is not in use. */
     public Optional<Long> of(int pool, Protocol protocol) {
         return Optional.ofNullable(byZone.get(Handover.zone(zones, pool, protocol)));
     }

@@ -1,23 +1,23 @@
 package io.quorumlb.ovs.pipeline;
 
-/** Which of the rows that take a packet has it: the one that asks for more. */
+/** Flow priorities for listener traffic. The more specific match has the higher priority. */
 final class TrafficPriority {
-    /** Packets without the ports they should have. */
+    /** Packets that lack their protocol's ports. */
     static final int MALFORMED = 9000;
 
-    /** An ICMP error, which no listener takes. */
+    /** ICMP errors, which no listener receives. */
     static final int ERROR = 8500;
 
     /** One port. */
     static final int SINGLE = 8000;
 
-    /** A range of ports that lies in no other; one more for each range around it. */
+    /** An outermost port range. Each level of nesting adds one. */
     static final int RANGE = 1000;
 
-    /** All ports of a transport. */
+    /** All ports of a protocol. */
     static final int ALL_PORTS = 200;
 
-    /** Every packet. */
+    /** All protocols. */
     static final int EVERYTHING = 100;
 
     private TrafficPriority() {}
@@ -25,13 +25,13 @@ final class TrafficPriority {
     /**
      * Returns the priority of a range.
      *
-     * @param depth number of ranges it lies in, 0..6999
-     * @throws IllegalArgumentException if there are more
+     * @param depth number of enclosing ranges, 0..6999
+     * @throws IllegalArgumentException if the nesting is deeper
      */
     static int range(int depth) {
         if (depth < 0 || depth >= SINGLE - RANGE) {
             throw new IllegalArgumentException(
-                    "a range of ports lies in %d others, at most %d can be told".formatted(depth, SINGLE - RANGE - 1));
+                    "a port range is nested in %d others, the limit is %d".formatted(depth, SINGLE - RANGE - 1));
         }
         return RANGE + depth;
     }

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tables 13 and 15: a request gets the member's address, and the member's port where the listener has one port; the
- * member's reply gets the VIP, and the listener's port. Ports of a range and of all ports stay as they are.
+ * Tables 13 and 15: DNAT for requests and its reverse for replies. A request gets the member's address and a reply gets
+ * the VIP. Ports are translated only for single-port listeners.
  */
 final class Translation {
     private static final int MEMBER = 100;
@@ -50,12 +50,12 @@ final class Translation {
     }
 
     /**
-     * Adds the rows between a listener and a member of its pool, or of the pool that it falls back to.
+     * Adds the flows between a listener and a member of its pool or fallback pool.
      *
      * @param poolId the member's pool
-     * @param port where the member's segment is
-     * @param shared which listeners lead to the same ports of the member
-     * @throws IllegalArgumentException if VIP and member are of different families
+     * @param port the port of the member's segment
+     * @param shared the listeners that share ports of the member
+     * @throws IllegalArgumentException if VIP and member have different address families
      */
     static void add(
             ServedListener listener,
@@ -66,13 +66,13 @@ final class Translation {
             ConntrackZones zones,
             FlowList flows) {
         if (listener.vip().family() != member.address().family()) {
-            throw new IllegalArgumentException("listener %d at %s and member %d at %s are of different families"
+            throw new IllegalArgumentException("listener %d at %s and member %d at %s have different address families"
                     .formatted(listener.id(), listener.vip(), member.id(), member.address()));
         }
         new Translation(listener, poolId, member, port, shared, zones, flows).add();
     }
 
-    /** Adds the rows that drop replies without ports. */
+    /** Adds the flows that drop replies without ports. */
     static void shared(FlowList flows) {
         for (IpFamily family : IpFamily.values()) {
             for (Protocol transport : Protocol.values()) {

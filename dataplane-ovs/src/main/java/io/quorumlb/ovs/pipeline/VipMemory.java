@@ -12,9 +12,9 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What the connection trackers of all nodes know of connections to a listener that is not the first at its members' port: the listener's id,
- * as the connection's mark. The node that carries the requests tells the others by a frame on the members' segment, because replies come in
- * anywhere.
+ * Builds the conntrack actions for connections to a listener that is not the first on its member port. The connection's
+ * mark holds the listener ID. Replies can arrive at any node, so the node that forwards the requests announces the
+ * connection with a frame on the member's segment.
  */
 final class VipMemory {
     static final MacAddress EVERYBODY = new MacAddress(0xffff_ffff_ffffL);

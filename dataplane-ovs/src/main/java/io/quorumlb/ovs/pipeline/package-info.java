@@ -1,4 +1,4 @@
-/** What a node wants its switch to hold: tables, registers, cookies, and the flows for a generation. Pure. */
+/** The OpenFlow pipeline: tables, registers, cookies, and the desired flows for a generation. Pure. */
 @NullMarked
 package io.quorumlb.ovs.pipeline;
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Finds the control socket of a running daemon: its name holds the process id, which the pid file tells. */
+/** Finds the control socket of a running daemon. Its name contains the process ID from the pid file. */
 public final class ControlSocket {
     private ControlSocket() {}
 
@@ -23,7 +23,7 @@ public final class ControlSocket {
         } catch (IOException unreadable) {
             throw new UnixControlException("cannot read " + pidFile + "; is " + daemon + " running?", unreadable);
         } catch (NumberFormatException wrong) {
-            throw new UnixControlException(pidFile + " must hold a process id: " + wrong.getMessage(), wrong);
+            throw new UnixControlException(pidFile + " must contain a process ID: " + wrong.getMessage(), wrong);
         }
     }
 }

@@ -9,18 +9,18 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A daemon's answer to one call. It is flat: a number and two texts. What is nested is refused as it is read, because a
- * tree of small parts takes many times the memory of its text.
+ * A daemon's response to one call: a flat object with a number and two strings. Nested values are rejected while
+ * parsing, because a tree of small nodes takes many times the memory of its text.
  *
- * @param id number of the call; 0 if it says none
- * @param error why the call was refused, empty if it was not
- * @param result what the call gave, empty if it was refused
+ * @param id ID of the call; 0 if it is missing
+ * @param error the error message, empty if the call succeeded
+ * @param result the output, empty if the call failed
  */
 record Reply(int id, Optional<String> error, String result) {
     /**
-     * Reads an answer.
+     * Parses a response.
      *
-     * @throws IOException if it is not of that form
+     * @throws IOException if it is malformed
      */
     static Reply parse(InputStream in) throws IOException {
         int id = 0;
@@ -28,13 +28,13 @@ record Reply(int id, Optional<String> error, String result) {
         String result = "";
         try (JsonParser json = JsonMapper.shared().createParser(in)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("an answer must be an object");
+                throw new IOException("a response must be a JSON object");
             }
             while (json.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = json.currentName();
                 JsonToken value = json.nextToken();
                 if (value == null || !value.isScalarValue()) {
-                    throw new IOException("'%s' of an answer must be a number or a text".formatted(shown(name)));
+                    throw new IOException("response field '%s' must be a number or a string".formatted(shown(name)));
                 }
                 switch (name) {
                     case "id" -> id = json.getValueAsInt(0);
@@ -44,12 +44,12 @@ record Reply(int id, Optional<String> error, String result) {
                                 : Optional.of(json.getValueAsString(""));
                     case "result" -> result = json.getValueAsString("");
                     default -> {
-                        // Nothing that a call needs.
+                        // Other fields are not needed.
                     }
                 }
             }
             if (json.currentToken() != JsonToken.END_OBJECT) {
-                throw new IOException("an answer must end with its object");
+                throw new IOException("the response object is not terminated");
             }
             return new Reply(id, error, result);
         } catch (JacksonException malformed) {

@@ -10,14 +10,14 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Hands the daemon's answers to the calls that wait: they come in the order of the calls. */
+/** Matches the daemon's responses to the waiting calls. Responses arrive in the order of the calls. */
 final class ReplyHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private record Pending(int id, CompletableFuture<Reply> answer) {}
 
     private final Deque<Pending> waiting = new ArrayDeque<>();
     private @Nullable IOException ended;
 
-    /** Returns the answer to come. */
+    /** Registers a call and returns its future response. */
     synchronized CompletableFuture<Reply> expect(int id) {
         var answer = new CompletableFuture<Reply>();
         if (ended != null) {
@@ -37,7 +37,7 @@ final class ReplyHandler extends SimpleChannelInboundHandler<ByteBuf> {
         synchronized (this) {
             Pending first = waiting.peekFirst();
             if (first == null || reply.id() != first.id) {
-                throw new IOException("the daemon sent an answer that nobody waits for");
+                throw new IOException("the daemon sent an unexpected response");
             }
             waiting.removeFirst();
             first.answer.complete(reply);
@@ -46,7 +46,7 @@ final class ReplyHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) {
-        end(new IOException("not JSON-RPC on the socket: " + cause.getMessage(), cause));
+        end(new IOException("invalid JSON-RPC on the socket: " + cause.getMessage(), cause));
         var _ = failed.close();
     }
 

@@ -23,8 +23,8 @@ import java.util.concurrent.TimeoutException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A connection to the control socket of a daemon of Open vSwitch: JSON-RPC 1.0, answered in the order of the calls.
- * Calls are for one thread at a time; they block and have a deadline. After a failed call other than a refusal a new
+ * A connection to the control socket of an Open vSwitch daemon: JSON-RPC 1.0, with responses in call order. Calls
+ * block, have a deadline and are for one thread at a time. After any failure other than a rejected command, a new
  * connection is needed.
  */
 public final class UnixControl implements AutoCloseable {
@@ -46,8 +46,8 @@ public final class UnixControl implements AutoCloseable {
      * Connects.
      *
      * @param socket path of the control socket, such as {@code /run/openvswitch/ovs-vswitchd.42.ctl}
-     * @param limit longest time of this and of each later call
-     * @throws UnixControlException if nobody listens there
+     * @param limit timeout of the connect and of each later call
+     * @throws UnixControlException if the connection fails
      */
     public static UnixControl open(Path socket, Duration limit) throws UnixControlException {
         var handler = new ReplyHandler();
@@ -77,29 +77,29 @@ public final class UnixControl implements AutoCloseable {
             return new MultiThreadIoEventLoopGroup(
                     1, Thread.ofPlatform().daemon().name("unixctl").factory(), NioIoHandler.newFactory());
         } catch (IllegalStateException failed) {
-            // The process has no file left for it.
+            // The process is out of file descriptors.
             throw new UnixControlException("connecting to " + socket + " failed: " + failed.getMessage(), failed);
         }
     }
 
     /**
-     * Makes a call and returns the text of its result.
+     * Runs a command and returns its output.
      *
      * @param method command of the daemon, for example {@code revalidator/wait} or {@code ofproto/trace}
-     * @param params arguments in the order of the command
-     * @throws UnixControlException if the daemon refuses the call, with its words, or does not answer
+     * @param params the command's arguments
+     * @throws UnixControlException with the daemon's message if it rejects the command, or if it does not respond
      */
     public String call(String method, String... params) throws UnixControlException {
         return begin(method, params).result();
     }
 
     /**
-     * Sends a call and returns when the kernel has it, so that what is sent to the daemon elsewhere comes after it.
-     * Other calls may begin before its result is fetched.
+     * Sends a command and returns once the kernel has accepted the bytes, so that anything sent to the daemon later on
+     * another socket comes after it. Other calls may start before its result is fetched.
      *
      * @param method command of the daemon
-     * @param params arguments in the order of the command
-     * @throws UnixControlException if it cannot be sent
+     * @param params the command's arguments
+     * @throws UnixControlException if the command cannot be sent
      */
     public PendingCall begin(String method, String... params) throws UnixControlException {
         if (!channel.isActive()) {
@@ -111,7 +111,7 @@ public final class UnixControl implements AutoCloseable {
         try (var out = new ByteBufOutputStream(request)) {
             write(id, method, params, out);
         } catch (IOException impossible) {
-            throw new UnixControlException("cannot write to memory", impossible);
+            throw new UnixControlException("cannot serialise the request", impossible);
         }
         await(channel.writeAndFlush(request), limit, "sending " + method);
         return new PendingCall(method, answer);
@@ -128,9 +128,9 @@ public final class UnixControl implements AutoCloseable {
         }
 
         /**
-         * Waits for the answer and returns the text of its result.
+         * Waits for the response and returns the command's output.
          *
-         * @throws UnixControlException if the daemon refuses the call, with its words, or does not answer
+         * @throws UnixControlException with the daemon's message if it rejects the command, or if it does not respond
          */
         public String result() throws UnixControlException {
             try {
@@ -155,7 +155,7 @@ public final class UnixControl implements AutoCloseable {
     private static String textOf(String method, Reply reply) throws UnixControlException {
         if (reply.error().isPresent()) {
             throw UnixControlException.refusal(
-                    method + " was refused: " + reply.error().get().strip());
+                    method + " was rejected: " + reply.error().get().strip());
         }
         return reply.result();
     }
@@ -165,14 +165,14 @@ public final class UnixControl implements AutoCloseable {
         return channel.isActive();
     }
 
-    /** Ends the connection. */
+    /** Closes the connection. */
     @Override
     public void close() {
         var _ = channel.close();
     }
 
     private static void stop(EventLoopGroup loop) {
-        // The quiet second lets a call that is on its way meet a closed connection, not a loop that is gone.
+        // During the quiet period a call in flight sees a closed connection instead of a terminated event loop.
         var _ = loop.shutdownGracefully(1, 5, TimeUnit.SECONDS);
     }
 
@@ -180,7 +180,7 @@ public final class UnixControl implements AutoCloseable {
         try {
             return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
-            throw new UnixControlException(what + " was not done within " + limit.toMillis() + " ms", late);
+            throw new UnixControlException(what + " timed out after " + limit.toMillis() + " ms", late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new UnixControlException(what + " was interrupted", interrupted);

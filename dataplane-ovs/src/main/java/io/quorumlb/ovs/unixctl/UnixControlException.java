@@ -10,7 +10,7 @@ public final class UnixControlException extends Exception {
 
     private final boolean refused;
 
-    /** Describes a failure without a cause. */
+    /** Creates an exception without a cause. */
     public UnixControlException(String message) {
         super(message);
         this.refused = false;
@@ -30,7 +30,7 @@ public final class UnixControlException extends Exception {
         return new UnixControlException(message, true);
     }
 
-    /** Returns true if the daemon answered that it will not; the connection goes on. */
+    /** Returns true if the daemon rejected the command. The connection remains usable. */
     public boolean refused() {
         return refused;
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A tree map is the reference. */
+/** Compares {@link FlowMap} with a tree map. */
 class FlowMapTest {
     private static final int SLOTS = 40;
 

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Values that Open vSwitch 3.1 gave, asked by hand; {@code FingerprintTest} asks it for the whole corpus. */
+/** Values recorded from Open vSwitch 3.1. {@code FingerprintTest} checks the whole corpus against a running switch. */
 class SlotFormulaTest {
     private static final Tuple FOUR =
             new Tuple(IpAddress.parse("10.0.0.1"), IpAddress.parse("10.99.0.10"), Tuple.TCP, 1000, 80);

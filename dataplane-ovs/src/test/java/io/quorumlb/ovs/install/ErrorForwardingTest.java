@@ -16,7 +16,7 @@ import io.quorumlb.ovs.testbed.DualStackSite;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How many members hear of an ICMP error. */
+/** Checks which members receive an ICMP error. */
 class ErrorForwardingTest {
     private static final int FLOWS = 30;
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a real Open vSwitch's hashes give: by traces and by real packets. */
+/** Measures the hashes of a real Open vSwitch, with traces and with real packets. */
 @Tag("slow")
 class FingerprintTest {
     private static final CookieOwner OURS = new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK);

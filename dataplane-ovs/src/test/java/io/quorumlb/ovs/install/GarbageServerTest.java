@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The datapath against something on the socket that is no switch. */
+/** Runs the datapath against a peer that is not a switch. */
 class GarbageServerTest {
     private static final CookieOwner OURS = new CookieOwner(0x5155_0000_0000_0000L, 0xffff_0000_0000_0000L);
     private static final String GREETING =

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How many entries the packets of many connections make in the datapath. */
+/** Counts the datapath flows that many connections create. */
 @Tag("slow")
 class MegaflowTest {
     private static final CookieOwner OURS = new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A real switch does with packets what is predicted, and where it does not, it shows. */
+/** Checks that a real switch follows the predicted path, and that the tracer reveals any deviation. */
 @Tag("slow")
 class PacketTracerTest {
     private static final int GRE = 47;

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Records what this machine's Open vSwitch says into {@code src/test/resources/captures}; run by name when the samples
- * grow.
+ * Records this host's Open vSwitch responses in {@code src/test/resources/captures}. Run it by name after adding
+ * samples.
  */
 class RecordCaptures {
     private static final Path CAPTURES = Path.of("src/test/resources/captures");

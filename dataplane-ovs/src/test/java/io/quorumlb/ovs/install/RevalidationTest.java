@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Waiting for revalidation where the switch does not make it easy. */
+/** Waits for revalidation in difficult switch configurations. */
 @Tag("slow")
 class RevalidationTest {
     private static final CookieOwner OURS = new CookieOwner(0x5155_0000_0000_0000L, 0xffff_0000_0000_0000L);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a real Open vSwitch says unasked of what others do to its flows. */
+/** Checks the notifications of a real Open vSwitch about external flow changes. */
 @Tag("slow")
 class WatchTest {
     private static final CookieOwner OURS = new CookieOwner(0x5155_0000_0000_0000L, 0xffff_0000_0000_0000L);

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real packets through Linux's own Open vSwitch module, on the kernels of two releases of Debian. */
+/** Sends real packets through the Open vSwitch kernel module, on the kernels of two Debian releases. */
 @Tag("slow")
 @Tag("long")
-// First of the long tests: later the site's have busy programs beside them, and the machine has half an hour.
+// Runs first among the long tests: the lab tests later add CPU load, and the VM has a limit of half an hour.
 @Order(1)
 class KernelDatapathTest {
     private static final Path ROOT = Repository.ROOT;

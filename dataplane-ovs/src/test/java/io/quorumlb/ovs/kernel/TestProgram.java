@@ -16,7 +16,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs the test classes that it is given, where no Maven is; ends with 1 if one fails or is skipped. */
+/** Runs the given test classes without Maven. Exits with 1 if a test fails or is skipped. */
 public final class TestProgram {
     private TestProgram() {}
 

@@ -1,4 +1,4 @@
-/** Tests that run once more on the kernel's datapath, in an emulated machine. */
+/** Tests that run again on the kernel datapath, in a virtual machine. */
 @NullMarked
 package io.quorumlb.ovs.kernel;
 

@@ -35,8 +35,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Everything this program can write: bytes, and what Open vSwitch reads in them, as {@code openflow/goldens.txt} has it.
- * A kind without an entry fails. To renew the file run with {@code -Dquorumlb.goldens=write} and review the change.
+ * Compares the bytes of every encodable message, and Open vSwitch's decoding of them, with {@code
+ * openflow/goldens.txt}. A kind without an entry fails. To regenerate the file, run with {@code
+ * -Dquorumlb.goldens=write} and review the change.
  */
 @Tag("slow")
 class EveryEncoderTest {

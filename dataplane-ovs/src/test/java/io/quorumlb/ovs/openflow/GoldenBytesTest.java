@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Bytes this program sends, and what Open vSwitch reads in them. */
+/** Checks the bytes that this program sends, and Open vSwitch's decoding of them. */
 @Tag("slow")
 class GoldenBytesTest {
     static Stream<Arguments> requests() {

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Flows that were listed before are not decoded again. */
+/** Flows from an earlier dump are not decoded again. */
 class KnownFlowsTest {
     private final KnownFlows known = new KnownFlows();
     private int decoded;

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Bytes recorded from an Open vSwitch 3.1, and what the decoder makes of them and of broken ones. */
+/** Decodes bytes recorded from Open vSwitch 3.1, and corrupted variants. */
 @Tag("slow")
 class MessageDecoderTest {
     private static final String HELLO = "0600000800000001";

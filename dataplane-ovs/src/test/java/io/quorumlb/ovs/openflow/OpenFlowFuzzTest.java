@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Anything may come out of the switch's socket: it is a message or refused as malformed, and costs no more than its length. */
+/** Any input from the switch is either decoded or rejected as malformed, at a cost bounded by its length. */
 @Tag("slow")
 class OpenFlowFuzzTest {
     private static final Duration NET = Duration.ofMinutes(1);

@@ -24,7 +24,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Anything may come out of the database's socket: it is rows, or a reason to end the connection. */
+/** Any input from the database either updates rows or closes the connection with a reason. */
 @Tag("slow")
 class DatabaseFuzzTest {
     private static final List<byte[]> REAL = Captures.texts("ovsdb-3.1.json");

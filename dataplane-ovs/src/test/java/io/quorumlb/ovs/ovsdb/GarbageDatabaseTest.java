@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Something listens on the database's socket that is no database. */
+/** Runs the client against a peer that is not a database. */
 @Tag("slow")
 class GarbageDatabaseTest {
     private static final String EMPTY = "{\"id\":\"monitor\",\"error\":null,\"result\":{}}";

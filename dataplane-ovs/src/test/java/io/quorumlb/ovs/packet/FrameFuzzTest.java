@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Any frame may come in: it is one of ours or none, and what is read says the same when it is written again. */
+/** Any frame is either parsed or ignored, and a parsed frame survives a round trip. */
 @Tag("slow")
 class FrameFuzzTest {
     private static final MacAddress ONE = MacAddress.parse("02:00:00:00:0a:01");

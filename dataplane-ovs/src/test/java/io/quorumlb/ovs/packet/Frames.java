@@ -8,7 +8,7 @@ import io.quorumlb.net.MacAddress;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** Frames written in hex, and a reckoning of checksums of its own. */
+/** Hexadecimal frames and an independent checksum implementation. */
 final class Frames {
     static final String MACS = "020000000010" + "0200000000aa";
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A member is told exactly what it would have been told without a load balancer in between. */
+/** A member receives exactly the error that it would receive without a load balancer in between. */
 class IcmpErrorTest {
     private static final MacAddress NODE = MacAddress.parse("02:00:00:00:14:01");
     private static final MacAddress MEMBER = MacAddress.parse("02:00:00:00:14:02");

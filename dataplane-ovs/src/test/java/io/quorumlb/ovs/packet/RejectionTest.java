@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is answered to whom, by the bytes. Checksums in what is expected were worked out by a reckoning of its own. */
+/** Checks reject responses byte by byte. The expected checksums come from an independent implementation. */
 class RejectionTest {
     private static final String BACK = "0200000000aa" + "020000000010";
     private static final String CLIENT = "0a320001";

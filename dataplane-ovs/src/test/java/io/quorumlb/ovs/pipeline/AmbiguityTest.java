@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
-/** What cannot be told apart is refused. */
+/** Ambiguous intents are rejected. */
 class AmbiguityTest {
     private static final IpAddress OTHER_VIP = IpAddress.parse("10.99.0.20");
 

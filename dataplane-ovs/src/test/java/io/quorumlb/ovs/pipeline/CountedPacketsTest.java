@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Packets on the wire of a real Open vSwitch, each counted once under what became of it. */
+/** Sends packets through a real Open vSwitch and checks that each is counted once, under its outcome. */
 @Tag("slow")
 @Timeout(240)
 class CountedPacketsTest {

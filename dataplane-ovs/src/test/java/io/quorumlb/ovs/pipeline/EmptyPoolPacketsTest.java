@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a client meets at a listener whose pool has no member left: real kernels, a real Open vSwitch. */
+/** Checks the client's view of a listener with an empty pool, with real kernels and a real Open vSwitch. */
 @Tag("slow")
 @Timeout(240)
 class EmptyPoolPacketsTest {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The flows of a listener whose pool has no member left. */
+/** The flows of a listener whose pool is empty. */
 class EmptyPoolTest {
     /** Returns the set of slots that the listener's packets find. */
     private static long chosen(SwitchIntent intent, IpFamily family) {

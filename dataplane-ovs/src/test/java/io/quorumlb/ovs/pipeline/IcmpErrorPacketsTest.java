@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What routers and members say of packets on their way reaches who has sent them, as if there was no load balancer in between. */
+/** ICMP errors from routers and members reach the original sender as if there were no load balancer in between. */
 @Tag("slow")
 @Timeout(120)
 class IcmpErrorPacketsTest {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** To look at the pools that differ is as good as to look at everything. */
+/** Comparing only the changed pools gives the same result as comparing all flows. */
 @Tag("slow")
 class PipelineDifferenceTest {
     private static final int WALKS = 20;

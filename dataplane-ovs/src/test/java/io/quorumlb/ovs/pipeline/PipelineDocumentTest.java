@@ -35,7 +35,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Holds docs/pipeline.md to what the code does. */
+/** Compares the pages in docs/internals/pipeline with the code. */
 class PipelineDocumentTest {
     private static final List<Flow> FLOWS = Stream.of(
                     DualStackSite.intent(),

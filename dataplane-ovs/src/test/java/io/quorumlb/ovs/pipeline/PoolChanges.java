@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/** What becomes of the pools of {@link DualStackSite} while connections go on. */
+/** Changes to the pools of {@link DualStackSite} while connections are open. */
 public final class PoolChanges {
     private PoolChanges() {}
 

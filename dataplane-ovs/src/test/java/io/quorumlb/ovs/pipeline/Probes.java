@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Real connections to the VIP through a switch, each one SYN and its answer. */
+/** Real connection attempts to the VIP through a switch: one SYN and its response each. */
 final class Probes {
     private static final Ipv4Address CLIENT = Ipv4Address.parse("10.50.0.1");
 

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
-/** Intents of which a test says only what it is about. */
+/** Builds intents with defaults, so that a test specifies only the relevant fields. */
 public final class Served {
     private Served() {}
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Two VIPs in front of one port of each member, on two nodes: requests go by one of them, replies come in at either. */
+/** Two VIPs share one port of each member, on two nodes. Requests pass one node, and replies arrive at either. */
 @Tag("slow")
 @Timeout(60)
 public class SharedPortPacketsTest {

@@ -23,7 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What a node of the site wants of its switch: one listener, one pool of version 1 with be1..be4 in two segments. */
+/** The intent of a lab node: one listener and one version 1 pool with be1..be4 in two segments. */
 final class SiteIntent {
     static final int POOL = 1;
     static final int SLOTS = 1024;

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Slot tables are exchanged under real packets: nothing misses, and whoever answers was the owner before or after. */
+/**
+ * Swaps slot tables under real traffic: no packet is lost, and each response comes from the slot's old or new owner.
+ */
 @Tag("slow")
 class SwapTest {
     private static final int PER_SECOND = 2000;

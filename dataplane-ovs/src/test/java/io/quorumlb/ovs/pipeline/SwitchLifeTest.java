@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What befalls a switch that forwards real packets: it is asked how it hashes, bent by others, and starts again. */
+/** Fingerprints, tampers with and restarts a switch while it forwards real packets. */
 @Tag("slow")
 @Timeout(120)
 public class SwitchLifeTest {

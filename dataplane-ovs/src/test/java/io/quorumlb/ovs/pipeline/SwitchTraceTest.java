@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The site's flows in a real Open vSwitch: what it holds, and where it would send packets. */
+/** Installs the lab's flows in a real Open vSwitch, reads them back and traces packets. */
 @Tag("slow")
 class SwitchTraceTest {
     private static final CookieOwner OURS = new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Traces as Open vSwitch 3.1.0 wrote them. */
+/** Parses traces recorded from Open vSwitch 3.1.0. */
 class TraceReaderTest {
     private static final List<String> TRACES = List.of(
             "forwarded", "datapath-hash", "fail-open", "fail-close", "no-mac", "unknown-port", "not-ours", "foreign");

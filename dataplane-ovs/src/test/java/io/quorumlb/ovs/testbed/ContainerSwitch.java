@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * The Open vSwitch of the site's image, newer than this machine's, in a container without a network. Its sockets are seen
- * from here, and this machine's tools talk to it.
+ * The Open vSwitch of the lab image, which is newer than the host's, in a container without a network. The host's tools
+ * reach it through shared sockets.
  */
 public final class ContainerSwitch implements RealSwitch {
     private static final String IMAGE = "quorumlb/node";

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The networks of {@link DualStackSite} with a real Open vSwitch between them: a namespace with the switch and the
- * node's own interfaces, one with the router, which is the client too, and one for the host of each segment.
+ * The networks of {@link DualStackSite} around a real Open vSwitch. One namespace holds the switch and the node's
+ * internal ports, one the router, which is also the client, and one each segment's host.
  */
 public final class DualStackLab implements AutoCloseable {
     /** The IP protocol that the members of pool C serve: for experiments. */

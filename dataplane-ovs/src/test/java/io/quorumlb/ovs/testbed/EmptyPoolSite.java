@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * {@link DualStackSite}, whose listeners of TCP port 80 at the first VIPs do something when pools A have no member; if they
- * refuse their clients, all listeners of these pools do.
+ * {@link DualStackSite} with an empty-pool policy on the TCP port 80 listeners of the first VIPs. The reject policy
+ * applies to all listeners of the A pools.
  */
 public final class EmptyPoolSite {
     private EmptyPoolSite() {}

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** A client behind the router whose connections, or flows of datagrams, to the first VIP of a family stay open. */
+/** A client behind the router that keeps TCP connections or UDP flows open to the first VIP of a family. */
 public final class LastingClient implements AutoCloseable {
     private final DualStackLab lab;
     private final String script;

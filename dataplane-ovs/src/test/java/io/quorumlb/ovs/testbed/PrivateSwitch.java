@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An Open vSwitch of its own, in a directory of its own, with a bridge br0. */
+/** A private Open vSwitch instance with its own directory and a bridge br0. */
 public final class PrivateSwitch implements AutoCloseable {
     public static final String BRIDGE = "br0";
 

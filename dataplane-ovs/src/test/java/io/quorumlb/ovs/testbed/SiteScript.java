@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs the scripts that make and change the site. */
+/** Runs the scripts that create and change the lab. */
 public final class SiteScript {
     /** The checkout. */
     public static final Path ROOT = Repository.ROOT;

@@ -34,8 +34,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Two nodes with a real Open vSwitch each, a client that has a link to both, and a host with two members on the segment that they share.
- * The client chooses the node that its requests go by; replies of the first member come in at the first node, those of the second at the second.
+ * Two nodes with a real Open vSwitch each, a client with a link to both, and a host with two members on their shared
+ * segment. The client chooses the node for its requests. The first member's replies arrive at the first node, the
+ * second's at the second.
  */
 public final class TwoNodes implements AutoCloseable {
     /** The nodes, and the members. */

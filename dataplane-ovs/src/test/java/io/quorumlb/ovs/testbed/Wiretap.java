@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
-/** A socket that hands on to another one and keeps what the other one answers. */
+/** A socket proxy that records the responses. */
 public final class Wiretap implements AutoCloseable {
     private final Path server;
     private final ServerSocketChannel listener;

@@ -1,4 +1,4 @@
-/** What tests need to run the real Open vSwitch beside them. */
+/** Fixtures that run a real Open vSwitch for tests. */
 @NullMarked
 package io.quorumlb.ovs.testbed;
 

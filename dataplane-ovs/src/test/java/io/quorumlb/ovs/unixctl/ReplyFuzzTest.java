@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Anything may come out of the control socket: the call that waits gets an answer or a reason. */
+/** Any input from the control socket gives the waiting call either a response or an error. */
 @Tag("slow")
 class ReplyFuzzTest {
     private static final List<byte[]> REAL = Captures.texts("unixctl-3.1.json").stream()

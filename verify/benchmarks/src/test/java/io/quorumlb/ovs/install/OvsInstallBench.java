@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Prints how long installs, differences and read-backs of slot tables take against a private Open vSwitch, beside
- * {@code ovs-ofctl --bundle} with the same flows on the same switch. Ours ends when the switch forwards by the change;
- * {@code ovs-ofctl} ends earlier, when the bundle is committed, and starts a process each time.
+ * Measures installs, deltas and read-backs of slot tables on a private Open vSwitch, next to {@code ovs-ofctl --bundle}
+ * with the same flows on the same switch. Our time ends when the change is in effect. That of {@code ovs-ofctl} ends
+ * earlier, at the bundle commit, but includes starting a process.
  */
 public final class OvsInstallBench {
     private static final CookieOwner OURS = new CookieOwner(0x5155_0000_0000_0000L, 0xffff_0000_0000_0000L);

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** How long it takes to look at the flows of 500 pools of 20 members with 256 slots each: medians, no switch needed. */
+/** Measures the median time to process the flows of 500 pools with 20 members and 256 slots each. Needs no switch. */
 public final class ManyFlowsBench {
     private static final int POOLS = 500;
     private static final int MEMBERS = 20;

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Prints how long packets at 1,000 per second are not answered when ovs-vswitchd is killed and started again at once, with the
- * datapath of a node that reads and reinstalls as soon as the connection has ended, every 50 ms until it succeeds.
+ * Measures the outage, at 1,000 packets per second, when ovs-vswitchd is killed and restarted at once. Like a node, the
+ * benchmark reads back and reinstalls as soon as the connection closes, retrying every 50 ms.
  */
 public final class OutageBench {
     private static final int PER_SECOND = 1000;
