@@ -29,26 +29,27 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The gRPC servers of a node: the control service with health and reflection on the control address and on loopback,
- * the peer service on the control address only. Every call runs on a thread of its own; peers and clients share no threads.
+ * A node's gRPC servers. The control service, with health and reflection, listens on the control address and on
+ * loopback; the peer service listens on the control address only. Each call runs on its own thread, and peers and
+ * clients share no threads.
  */
 public final class ApiServer implements AutoCloseable {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final int CALLS_PER_CONNECTION_MAX = 128;
     private static final Duration STOP_MAX = Duration.ofSeconds(1);
-    /** Only how long a change could stay unseen if no state were published at all. */
+    /** Fallback interval for the readiness check, in case no new state is published. */
     private static final Duration READY_CHECK = Duration.ofMinutes(1);
 
     private static final ConnectionLimits CLIENTS = new ConnectionLimits(512, 128);
     private static final ConnectionLimits PEERS = new ConnectionLimits(256, 32);
 
-    /** What the calls of a port hold before anybody has looked at them. */
+    /** Limit on the bytes that a port buffers for calls that have not been processed yet. */
     private static final long STREAM_BYTES_MAX = 64 << 20;
 
-    /** What a connection may send before it is read. */
+    /** Flow control window: the unread bytes that a connection may send. */
     private static final int UNREAD_BYTES_MAX = 256 << 10;
 
-    /** Who gives up so many calls in ten seconds only wants to keep the node busy. */
+    /** Limit on stream resets per 10 s, against rapid-reset attacks. */
     private static final int RESETS_MAX = 2_000;
 
     private final ExecutorService calls = CallThreads.open("call-");
@@ -62,7 +63,7 @@ public final class ApiServer implements AutoCloseable {
     private final Thread readiness;
 
     /**
-     * Where to listen.
+     * The listen addresses.
      *
      * @param control the node's address on the control network
      * @param api port of the control service
@@ -70,28 +71,28 @@ public final class ApiServer implements AutoCloseable {
      */
     public record Addresses(InetAddress control, int api, int peer) {}
 
-    /** Where clients are served. */
+    /** The addresses on which the control service listens. */
     public enum Reach {
-        /** On the node's address on the control network, and on loopback. */
+        /** The node's address on the control network, and loopback. */
         CONTROL_AND_LOOPBACK,
-        /** On loopback only. */
+        /** Loopback only. */
         LOOPBACK
     }
 
     /**
-     * What clients get.
+     * The configuration of the client port.
      *
-     * @param services the control service and what describes it, behind their guard if they have one
-     * @param credentials with TLS or without
-     * @param reach where they are served
+     * @param services the control service and reflection, wrapped in access control if it is enabled
+     * @param credentials TLS or plaintext
+     * @param reach the addresses to listen on
      */
     public record Clients(List<ServerServiceDefinition> services, ServerCredentials credentials, Reach reach) {}
 
     /**
-     * What other nodes get.
+     * The configuration of the peer port.
      *
      * @param service the peer service
-     * @param credentials how connections are taken
+     * @param credentials TLS, plaintext or both
      */
     public record Peers(PeerEndpoint service, ServerCredentials credentials) {}
 
@@ -102,12 +103,9 @@ public final class ApiServer implements AutoCloseable {
     /**
      * Starts the servers.
      *
-     * @param addresses where to listen
-     * @param clients what clients get, and where
-     * @param peers what other nodes get
      * @param watch the node's state
-     * @param ready true while the health service is to say SERVING; asked of each new state
-     * @throws IOException naming address and port that could not be listened on; nothing is left open then
+     * @param ready evaluated for each new state; the health service reports SERVING while it holds
+     * @throws IOException naming the address and port that could not be bound; all servers are closed in that case
      */
     public static ApiServer start(
             Addresses addresses, Clients clients, Peers peers, StateWatch watch, Predicate<NodeState> ready)
@@ -128,7 +126,7 @@ public final class ApiServer implements AutoCloseable {
         return servers.getFirst().getPort();
     }
 
-    /** Returns the port of the control service on the first address that it is served on. */
+    /** Returns the port of the control service on its first address. */
     public int apiPort() {
         return servers.get(1).getPort();
     }
@@ -143,11 +141,11 @@ public final class ApiServer implements AutoCloseable {
                         .serving(builder, PEERS, STREAM_BYTES_MAX)
                         .executor(peerCalls)
                         .maxInboundMessageSize(PeerEndpoint.MESSAGE_BYTES_MAX)
-                        // A peer that was cut off must not leave its streams behind.
+                        // Keepalives clean up the streams of a partitioned peer.
                         .keepAliveTime(2, TimeUnit.SECONDS)
                         .keepAliveTimeout(2, TimeUnit.SECONDS)
                         .addService(peerRequests.of(PeerAccess.naming(peers.service())))
-                        // Peers ask it whether this process lives, whatever its readiness.
+                        // Peers use this health service as a liveness check, independent of readiness.
                         .addService(peerRequests.of(alive.getHealthService().bindService())));
         LinkedHashSet<InetAddress> apiAddresses = new LinkedHashSet<>(
                 switch (clients.reach()) {
@@ -165,7 +163,7 @@ public final class ApiServer implements AutoCloseable {
                             .executor(calls)
                             .flowControlWindow(UNREAD_BYTES_MAX)
                             .keepAliveTime(30, TimeUnit.SECONDS)
-                            // Its client makes a new one with its next call.
+                            // The client reconnects on its next call.
                             .maxConnectionIdle(5, TimeUnit.MINUTES)
                             .addServices(clients.services().stream()
                                     .map(clientRequests::of)
@@ -217,7 +215,7 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    /** Stops listening, ends what is still under way after a second. */
+    /** Stops listening, and cancels the calls that are still running after 1 s. */
     @Override
     public void close() {
         readiness.interrupt();

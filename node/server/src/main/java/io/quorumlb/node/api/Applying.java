@@ -27,9 +27,9 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
- * Makes the configuration what a site asks for. What has to change is found on the answering node, from what it has applied.
- * The change says from which revision it was found; if that has passed by then, it is found anew. Where nothing has to change
- * that is proposed as well: only the log knows whether what this node has applied is the latest.
+ * Handles Apply. The responding node diffs the manifest against its applied state. The proposal is conditional on that
+ * revision, and the diff is recomputed if the revision has moved on. An empty diff is proposed too, because only the
+ * Raft log can confirm that this node's state is current.
  */
 final class Applying {
     private static final Duration CATCH_UP_MAX = Duration.ofSeconds(1);
@@ -43,7 +43,7 @@ final class Applying {
         this.nanoTime = nanoTime;
     }
 
-    /** What was found at one revision. */
+    /** A diff and its simulated result at one revision. */
     private record Found(NodeState state, SitePlan.Changes plan, Command.Requested write, Applied applied) {}
 
     ApplyResponse dryRun(ApplyRequest request, Origin origin) throws InterruptedException {
@@ -90,7 +90,8 @@ final class Applying {
             case SitePlan.Changes changes -> {
                 requireSelected(changes, cluster.model(), owned, request.getLabelSelector());
                 Command.Batch batch = changes.batch();
-                // A site that was exported and edited would undo what others have changed meanwhile.
+                // An exported and edited manifest would otherwise overwrite changes that other clients made in the
+                // meantime.
                 long madeFrom = request.getSite().getRevision();
                 boolean asks = madeFrom != 0
                         && !request.getDryRun()
@@ -109,12 +110,12 @@ final class Applying {
         };
     }
 
-    /** An object without the labels would never be deleted by the file that made it. */
+    /** Rejects objects that do not match the selector: the manifest that created them could never prune them. */
     private static void requireOwned(Site site, LabelSelector owned, String text) {
         if (!site.chosenBy(owned).equals(site)) {
             throw Refusals.invalid(
                     "label_selector",
-                    "the site has objects without the labels '%s', which its label_selector asks for: give them these labels, or leave the selector out"
+                    "the manifest has objects that do not match its label_selector '%s': add the labels or omit the selector"
                             .formatted(text));
         }
     }
@@ -145,7 +146,7 @@ final class Applying {
             throw Refusals.refused(new Outcome.Refused(
                     Cause.LIMIT,
                     "site",
-                    "the change has %d bytes, at most %d are allowed: apply the site in several parts"
+                    "the change has %d bytes, the limit is %d: split the manifest and apply the parts separately"
                             .formatted(bytes, EntryCodec.ENTRY_BYTES_MAX)));
         }
     }
@@ -161,7 +162,7 @@ final class Applying {
                         found.applied().state().model()));
     }
 
-    /** Says what would change, and what would become of the tables of pools. */
+    /** Returns the changes and their effect on the pools' slot tables. */
     private ApplyResponse foretold(Found found) {
         SortedSet<String> pools = new TreeSet<>();
         found.plan().changes().forEach(change -> Sites.pool(change).ifPresent(pools::add));

@@ -23,7 +23,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Who has written what, from the replicated state; and what the nodes have refused, from each of them. */
+/**
+ * Handles ListAuditRecords. Committed writes come from the replicated state, and rejected requests from each node's
+ * memory.
+ */
 final class AuditAnswers {
     private static final Duration LIMIT = Duration.ofSeconds(1);
     private static final int PAGE_DEFAULT = 100;
@@ -37,7 +40,7 @@ final class AuditAnswers {
     /**
      * Returns one page, newest first.
      *
-     * @param own what this node has refused
+     * @param own the requests that this node has rejected
      * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT naming the field
      */
     static ListAuditRecordsResponse of(
@@ -62,7 +65,7 @@ final class AuditAnswers {
                 all.removeIf(placed -> placed.record().getStatus().equals(Status.Code.OK.name()));
             }
             case UNRECOGNIZED ->
-                throw Refusals.invalid("outcome", "outcome %d is not known".formatted(request.getOutcomeValue()));
+                throw Refusals.invalid("outcome", "unknown outcome %d".formatted(request.getOutcomeValue()));
         }
         List<Placed> page = all.stream()
                 .filter(wanted(request))
@@ -147,7 +150,7 @@ final class AuditAnswers {
                             ? CompletableFuture.completedFuture(new PeerRefusals.Told(own))
                             : links.ask(node, PeerQuestion.refusals(), LIMIT));
         }
-        // Each call ends by itself at the limit.
+        // Each future completes by its deadline.
         asked.forEach((node, answer) -> {
             switch (answer.join()) {
                 case PeerRefusals.Told(var records) ->
@@ -160,7 +163,7 @@ final class AuditAnswers {
         });
     }
 
-    /** A record and where it stands among all. */
+    /** An audit record and its sort position. */
     private record Placed(Place place, AuditRecord record) {
         boolean isCommitted() {
             return place.source().isEmpty();
@@ -168,9 +171,9 @@ final class AuditAnswers {
     }
 
     /**
-     * Where a record stands: the newest first.
+     * A record's sort position, newest first.
      *
-     * @param source node whose memory it is in; empty for the replicated state
+     * @param source the node that holds the record in memory; empty for the replicated state
      */
     private record Place(long millis, String source, long sequence) implements Comparable<Place> {
         private static final Comparator<Place> ORDER = Comparator.comparingLong(Place::millis)
@@ -197,9 +200,10 @@ final class AuditAnswers {
                     return Optional.of(new Place(Long.parseLong(parts[0]), parts[2], Long.parseLong(parts[1])));
                 }
             } catch (NumberFormatException _) {
-                // Said below.
+                // Reported below.
             }
-            throw Refusals.invalid("page_token", "page_token is none that a page ended with");
+            throw Refusals.invalid(
+                    "page_token", "page_token is invalid: pass next_page_token of the previous response");
         }
     }
 }

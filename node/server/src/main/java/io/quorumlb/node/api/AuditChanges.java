@@ -26,7 +26,7 @@ final class AuditChanges {
 
     private AuditChanges() {}
 
-    /** Returns what a command changes of nodes and of the slot function, which no revision records. */
+    /** Returns a command's changes to nodes and to the slot function, which no revision records. */
     static List<AuditChange> outsideConfiguration(ClusterState before, Command command) {
         if (!(command instanceof Command.SetNode
                 || command instanceof Command.RemoveNode

@@ -8,7 +8,7 @@ import io.quorumlb.proto.v1.ListChangesRequest;
 import io.quorumlb.proto.v1.ListChangesResponse;
 import java.time.Duration;
 
-/** Tells what the cluster commits page by page, to who has no stream. */
+/** Handles ListChanges: returns committed changes page by page, for clients that cannot stream. */
 final class ChangePages {
     static final int ENTRIES_MAX = 500;
     static final int CHANGES_MAX = 5_000;
@@ -21,9 +21,9 @@ final class ChangePages {
     }
 
     /**
-     * Returns the next page, once there is one or the time is over.
+     * Returns the next page, waiting up to wait_millis for a change.
      *
-     * @throws io.grpc.StatusRuntimeException with OUT_OF_RANGE if what comes next is no longer kept
+     * @throws io.grpc.StatusRuntimeException with OUT_OF_RANGE if the next changes are no longer retained
      */
     ListChangesResponse answer(ListChangesRequest request) throws InterruptedException {
         long waitMillis = Integer.toUnsignedLong(request.getWaitMillis());

@@ -23,7 +23,7 @@ import io.quorumlb.proto.v1.TimedMember;
 import io.quorumlb.proto.v1.VotingRole;
 import java.util.Optional;
 
-/** Says what the answering node knows of all. */
+/** Handles GetClusterStatus and GetNodeStatus from the responding node's view of the cluster. */
 final class ClusterStatus {
     private ClusterStatus() {}
 
@@ -52,9 +52,9 @@ final class ClusterStatus {
     }
 
     /**
-     * Returns what the answering node has heard of one node.
+     * Returns one node's latest report.
      *
-     * @throws io.grpc.StatusRuntimeException with NOT_FOUND and the nodes that there are
+     * @throws io.grpc.StatusRuntimeException with NOT_FOUND, listing the known nodes
      */
     static GetNodeStatusResponse of(NodeState state, GetNodeStatusRequest request, MonotonicTime now) {
         NodeId self = state.settings().self();
@@ -96,7 +96,7 @@ final class ClusterStatus {
         return status.build();
     }
 
-    /** Until the cluster has committed its nodes, all that are configured vote. */
+    /** Until the membership is committed, every configured node is a voter. */
     private static VotingRole voting(NodeState state, NodeId node) {
         return Optional.ofNullable(state.cluster().nodes().members().get(node))
                 .map(member -> NodesCodec.toWire(member).getRole())

@@ -47,17 +47,17 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Turns write requests into commands. A request that is wrong by itself is refused with INVALID_ARGUMENT before anything
- * is proposed; whether what it names exists is for the replicated state to say.
+ * Converts write requests to commands. A malformed request is rejected with INVALID_ARGUMENT before anything is
+ * proposed. The state machine checks whether the named objects exist.
  */
 final class Commands {
-    /** Recipe of a new pool whose creator does not ask for one. */
+    /** Table algorithm of a new pool, unless the request specifies one. */
     static final HashAlgoVersion ALGORITHM_DEFAULT = HashAlgoVersion.V2;
 
-    /** Weight of a new member whose creator does not say one. */
+    /** Weight of a new member, unless the request specifies one. */
     static final int WEIGHT_DEFAULT = 100;
 
-    /** Without a limit of its own a compaction may move one slot in so many. */
+    /** By default a compaction may move a quarter of the slots. */
     private static final int MOVED_PART = 4;
 
     private Commands() {}
@@ -93,7 +93,7 @@ final class Commands {
         }
         if (message.getAdmin() == io.quorumlb.proto.v1.AdminState.ADMIN_STATE_RETIRED) {
             throw Refusals.invalid(
-                    "member.admin", "member.admin: enabled or drained expected, a member retires when it is deleted");
+                    "member.admin", "member.admin must be enabled or drained; to retire a member, delete it");
         }
         return new Command.CreateMember(
                 named("member.pool", message.getPool()),
@@ -122,9 +122,9 @@ final class Commands {
     }
 
     /**
-     * Returns the command to compact a pool.
+     * Returns the command that compacts a pool.
      *
-     * @param slots number of slots of the pool: without a limit of its own the request may move a quarter of them
+     * @param slots the pool's slot count; by default a quarter of the slots may move
      */
     static Command of(CompactPoolRequest request, int slots) {
         long movedMax = Integer.toUnsignedLong(request.getMovedMax());
@@ -136,9 +136,9 @@ final class Commands {
     }
 
     /**
-     * Returns the command to change a pool's guards.
+     * Returns the command that changes a pool's guards.
      *
-     * @param before the present ones
+     * @param before the current guards
      */
     static Command.SetPoolGuards of(SetPoolGuardsRequest request, PoolGuards before) {
         return new Command.SetPoolGuards(
@@ -147,9 +147,9 @@ final class Commands {
     }
 
     /**
-     * Returns the command to let a pool's next generation pass guards.
+     * Returns the command that lets a pool's next generation bypass guards.
      *
-     * @param generation number of the present one
+     * @param generation the current generation number
      */
     static Command.OverrideGuards of(OverrideGuardsRequest request, long generation) {
         SortedSet<Guard> named = valid("guards", () -> GuardCodec.guards("guards", request.getGuardsList()));
@@ -160,9 +160,10 @@ final class Commands {
     }
 
     /**
-     * Returns the command to create a listener.
+     * Returns the command that creates a listener.
      *
-     * @param state of the answering node: the replicated state knows no addresses of nodes outside segments
+     * @param state the responding node's state, needed because the replicated state lacks node addresses outside
+     *     segments
      */
     static Command of(CreateListenerRequest request, NodeState state) {
         present("listener", request.hasListener());
@@ -179,7 +180,7 @@ final class Commands {
 
     static Command.SetSlotFunction of(SetSlotFunctionRequest request) {
         if (request.getSlotFunction() == io.quorumlb.proto.v1.SlotFunction.SLOT_FUNCTION_UNSPECIFIED) {
-            throw Refusals.invalid("slot_function", "slot_function must be given");
+            throw Refusals.invalid("slot_function", "slot_function is required");
         }
         return new Command.SetSlotFunction(valid(
                 "slot_function", () -> WireEnums.SLOT_FUNCTION.fromWire("slot_function", request.getSlotFunction())));
@@ -187,7 +188,7 @@ final class Commands {
 
     static Command of(SetListenerWhenEmptyRequest request) {
         if (request.getWhenEmpty() == EmptyPolicy.EMPTY_POLICY_UNSPECIFIED) {
-            throw Refusals.invalid("when_empty", "when_empty must be given");
+            throw Refusals.invalid("when_empty", "when_empty is required");
         }
         return new Command.SetWhenEmpty(
                 named("listener", request.getListener()),
@@ -206,7 +207,7 @@ final class Commands {
 
     static Command of(SetHealthMonitorRequest request) {
         if (!request.hasMonitor()) {
-            throw Refusals.invalid("monitor", "monitor is not set: all of the pool's health monitor expected");
+            throw Refusals.invalid("monitor", "monitor is required: send the pool's complete health monitor");
         }
         return new Command.SetPoolMonitor(
                 named("pool", request.getPool()),
@@ -225,9 +226,9 @@ final class Commands {
     }
 
     /**
-     * Returns what a write says of itself, and who asks for it; one that gives itself no id gets one.
+     * Returns a write's metadata and caller. Generates a request ID if the options have none.
      *
-     * @param content digest of what it asks for
+     * @param content digest of the request
      */
     static Origin origin(WriteOptions options, String content) {
         RequestId request = options.getRequestId().isEmpty()
@@ -243,32 +244,32 @@ final class Commands {
         return new Origin(request, content, 0, expected, ofObject, AskedCall.author());
     }
 
-    /** Refuses what no revision can be; a uint64 of a message has its upper half as negative numbers. */
+    /** Rejects a revision above {@code Long.MAX_VALUE}, which Java sees as negative in a uint64 field. */
     static void requireRevision(String field, long revision) {
         if (revision < 0) {
             throw Refusals.outside(field, Long.toUnsignedString(revision), "0.." + Long.MAX_VALUE);
         }
     }
 
-    /** Returns the name that a request gives. */
+    /** Returns the name, or rejects the request if it is empty. */
     static String named(String field, String name) {
         if (name.isEmpty()) {
-            throw Refusals.invalid(field, "%s is empty: the name of an object expected".formatted(field));
+            throw Refusals.invalid(field, "%s is empty: an object name is required".formatted(field));
         }
         return name;
     }
 
     private static void present(String field, boolean present) {
         if (!present) {
-            throw Refusals.invalid(field, "%s is not set: the object to create expected".formatted(field));
+            throw Refusals.invalid(field, "%s is not set: the object to create is required".formatted(field));
         }
     }
 
     /**
-     * Returns what a conversion makes of a request.
+     * Runs a conversion and returns its result.
      *
-     * @param field at fault if the conversion does not say
-     * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT if it fails
+     * @param field the field to blame if the conversion's error names none
+     * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT if the conversion fails
      */
     static <T> T valid(String field, Supplier<T> conversion) {
         try {
@@ -279,7 +280,9 @@ final class Commands {
         }
     }
 
-    /** Codecs begin their complaints with the path of the field; complaints of the model are about the object. */
+    /**
+     * Returns the field path that starts a codec's error message, or {@code field} for a model error, which has none.
+     */
     static String precise(String field, String message) {
         String first = message.split("[ :]", 2)[0];
         return first.matches("[a-z_]+(\\.[a-z_]+)+") ? first : field;

@@ -58,8 +58,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The service for orchestration and the command line. Any node answers: writes go to the leader, all else is answered
- * from what this node has applied and heard.
+ * Implements ControlService. Any node accepts any request: writes are forwarded to the leader, and reads are served
+ * from this node's applied state and gossip.
  */
 public final class ControlEndpoint implements BindableService {
     private static final Logger LOG = LoggerFactory.getLogger(ControlEndpoint.class);
@@ -88,16 +88,16 @@ public final class ControlEndpoint implements BindableService {
     private final RoleTurns reading = new RoleTurns(Runtime.getRuntime().availableProcessors());
 
     /**
-     * Makes the endpoint. Its calls block: the server must run each on a thread of its own.
+     * Creates the endpoint. Its handlers block, so the server must run each call on its own thread.
      *
      * @param watch the node's state
-     * @param log where commands are proposed first
-     * @param links the way to the other nodes
-     * @param journal what the cluster commits
-     * @param tracer says what this node would do with a packet; throws IllegalArgumentException for one that is wrong
-     * @param refusals says what calls of clients this node has refused
-     * @param examiner says what this node finds wrong around itself; may take a second
-     * @param nanoTime the clock that the state's times come from, in nanoseconds
+     * @param log the local Raft log, to which commands are proposed first
+     * @param links connections to the other nodes
+     * @param journal the committed changes
+     * @param tracer traces a packet on this node; throws IllegalArgumentException for an invalid packet
+     * @param refusals supplies the client requests that this node has rejected
+     * @param examiner runs this node's diagnostics; may take a second
+     * @param nanoTime the monotonic clock of the node's state, in nanoseconds
      */
     public ControlEndpoint(
             StateWatch watch,
@@ -134,12 +134,12 @@ public final class ControlEndpoint implements BindableService {
         cluster();
     }
 
-    /** Returns what is kept for machines that are to become nodes. */
+    /** Returns the join offers stored for new nodes. */
     public JoinOffers offers() {
         return offers;
     }
 
-    /** Returns the service; its calls block, so the server must run each on a thread of its own. */
+    /** Returns the service. Its handlers block, so the server must run each call on its own thread. */
     @Override
     public ServerServiceDefinition bindService() {
         return ServerInterceptors.intercept(calls.bind(), new DivergenceFence(watch));
@@ -231,7 +231,7 @@ public final class ControlEndpoint implements BindableService {
                 ControlServiceGrpc.getUpgradePoolMethod(),
                 (request, _) -> upgrading.plan(request),
                 (request, _) -> upgrading.dryRun(request));
-        // Each pool has one monitor: a page of the one list goes on with a page of the other.
+        // Each pool has one monitor, so the two lists share their page tokens.
         read(
                 ControlServiceGrpc.getListHealthMonitorsMethod(),
                 request -> Listings.monitors(watch.current(), ListQuery.of(ObjectKind.POOL, request)));
@@ -303,7 +303,7 @@ public final class ControlEndpoint implements BindableService {
                 request -> ClusterStatus.of(watch.current(), request, now()));
     }
 
-    /** Without a leader the last state is what there is, and just then it may be needed. */
+    /** Serves the last applied state even without a leader, which is when a backup may be needed most. */
     private BackupResponse backup(BackupRequest request) {
         if (!request.getPageToken().isEmpty()) {
             return backups.next(request.getPageToken()).orElseThrow(Refusals::backupGone);
@@ -313,14 +313,14 @@ public final class ControlEndpoint implements BindableService {
             throw Refusals.behind();
         }
         String caveat = state.log().searches()
-                ? "node %s knows no leader: what others have committed since entry %d is not in it"
+                ? "node %s has no leader: the backup lacks anything that other nodes committed after entry %d"
                         .formatted(state.settings().self(), state.appliedIndex())
                 : "";
         return backups.first(state, caveat);
     }
 
     private Command createPool(CreatePoolRequest request) {
-        // A new pool has no values that masks could stand for.
+        // A new pool has no stored secrets for masks to refer to.
         var _ = ProbeSecrets.resolved(
                 "pool.monitor",
                 request.getPool().getMonitor(),
@@ -413,7 +413,7 @@ public final class ControlEndpoint implements BindableService {
         return watch.current();
     }
 
-    /** Answers from a state that has all that was written through this node. */
+    /** Registers a read that sees every write made through this node. */
     private <Q, A> void fromApplied(MethodDescriptor<Q, A> method, ServiceCalls.Answer<Q, A> answer) {
         calls.answer(method, request -> {
             reads.awaitCurrent();
@@ -421,12 +421,12 @@ public final class ControlEndpoint implements BindableService {
         });
     }
 
-    /** Answers from such a state; only so many at once that the node's own threads find a processor. */
+    /** Registers such a read with a concurrency limit, which leaves CPU for the node's own threads. */
     private <Q, A> void read(MethodDescriptor<Q, A> method, Function<Q, A> view) {
         fromApplied(method, taking(view));
     }
 
-    /** Answers from the state as it is: how far behind it is belongs to the answer. */
+    /** Registers a read of the current state, however stale; the response reports the lag. */
     private <Q, A> void status(MethodDescriptor<Q, A> method, Function<Q, A> view) {
         calls.answer(method, taking(view));
     }
@@ -442,7 +442,7 @@ public final class ControlEndpoint implements BindableService {
         };
     }
 
-    /** Answers what takes long: tables of pools, or all objects. */
+    /** Registers an expensive read, such as one of slot tables or of all objects. */
     private <Q, A> void compute(MethodDescriptor<Q, A> method, Function<Q, A> work) {
         fromApplied(method, request -> computing.compute(() -> work.apply(request)));
     }

@@ -15,15 +15,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks every node what its switch has counted. */
+/** Handles GetCounters by querying every node's switch counters. */
 final class CounterAnswers {
-    /** An operator waits; a node that needs longer is as good as silent. */
+    /** An operator is waiting, so a slower node is reported as unresponsive. */
     private static final Duration LIMIT = Duration.ofSeconds(1);
 
     private CounterAnswers() {}
 
     /**
-     * Returns what all nodes have counted; those that do not answer within a second with the reason.
+     * Returns the counters of all nodes. A node that does not respond within 1 s is listed with the reason.
      *
      * @throws io.grpc.StatusRuntimeException with NOT_FOUND if there is no such pool or listener
      */
@@ -44,7 +44,7 @@ final class CounterAnswers {
                             : links.ask(node, PeerQuestion.counters(request), LIMIT));
         }
         var response = GetCountersResponse.newBuilder().setAnsweredBy(self.value());
-        // Each call ends by itself at the limit.
+        // Each future completes by its deadline.
         asked.values().forEach(counters -> response.addNodes(counters.join()));
         return response.setSum(CounterSum.of(response.getNodesList())).build();
     }

@@ -17,14 +17,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Has every node examine itself. */
+/** Handles Diagnose by running the diagnostics on every node. */
 final class Diagnosing {
-    /** A node whose switch and BIRD are silent needs half of it. */
+    /** A node whose switch and BIRD are both unresponsive needs half of this time. */
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
     private Diagnosing() {}
 
-    /** Returns the answer with what operators have asked of nodes: nobody expects an answer of one that is in maintenance. */
+    /** Adds the nodes in maintenance to the response, and removes them from the unexamined nodes. */
     static DiagnoseResponse expecting(DiagnoseResponse found, ClusterNodes nodes) {
         var response = found.toBuilder().clearUnexamined();
         found.getUnexaminedList().stream()
@@ -35,12 +35,12 @@ final class Diagnosing {
     }
 
     /**
-     * Returns what all nodes find; those that do not answer within three seconds with the reason.
+     * Returns the findings of all nodes. A node that does not respond within 3 s is listed with the reason.
      *
      * @param self this node
-     * @param own examines this node
-     * @param view what this node has heard, asked for once the answers are there
-     * @param services whether clients are served, asked for then as well
+     * @param own runs this node's diagnostics
+     * @param view supplies this node's view of the cluster
+     * @param services supplies the status of the services
      */
     static DiagnoseResponse of(
             NodeId self,
@@ -60,11 +60,11 @@ final class Diagnosing {
                                         node, examination, askedMillis, System.currentTimeMillis())));
             }
         }
-        // The last one, because it is waited for here.
+        // The local diagnostics run last because they block.
         long askedMillis = System.currentTimeMillis();
         var answer = new Diagnosis.Answer(self, own.get(), askedMillis, System.currentTimeMillis());
         asked.put(self, CompletableFuture.completedFuture(answer));
-        // Each call ends by itself at the limit.
+        // Each future completes by its deadline.
         return Diagnosis.of(
                 self,
                 view.get(),

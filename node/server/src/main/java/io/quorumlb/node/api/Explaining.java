@@ -39,9 +39,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Says why a member takes the traffic that it takes. */
+/** Handles ExplainMember: reports the observations, verdict and generation behind a member's share of the traffic. */
 final class Explaining {
-    /** An operator waits; a node that needs longer is as good as silent. */
+    /** An operator is waiting, so a slower node is reported as unresponsive. */
     private static final Duration LIMIT = Duration.ofSeconds(1);
 
     private final NodeState state;
@@ -58,8 +58,8 @@ final class Explaining {
     }
 
     /**
-     * Returns what all nodes have found of the member, those that do not answer within a second with the reason, and what the
-     * answering node makes of it.
+     * Returns every node's probe results for the member and the responding node's decision. A node that does not
+     * respond within 1 s is listed with the reason.
      *
      * @throws io.grpc.StatusRuntimeException with NOT_FOUND if there is no such pool or member
      */
@@ -88,7 +88,7 @@ final class Explaining {
                 .setMember(ModelCodec.toWire(member, state.cluster().model()));
         decision();
         history();
-        // Each call ends by itself at the limit.
+        // Each future completes by its deadline.
         votes(asked);
         return response.build();
     }
@@ -154,7 +154,7 @@ final class Explaining {
         }
         response.setGeneration(kept.getLast().number()).setEffectiveWeight(effective(kept.getLast()));
         for (int i = kept.size() - 1; i >= 0; i--) {
-            // Before the first of all there was nothing; what was before the first that is kept is not known.
+            // The weight before generation 1 is 0. The weight before any other oldest retained generation is unknown.
             boolean known = i > 0 || kept.getFirst().number() == 1;
             int before = i > 0 ? effective(kept.get(i - 1)) : 0;
             if (known && before != effective(kept.get(i))) {

@@ -16,14 +16,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 
-/** Says what differs between two generations of a pool. */
+/** Handles DiffGenerations: compares two generations of a pool. */
 final class GenerationDiff {
     private GenerationDiff() {}
 
     /**
-     * Returns the difference.
+     * Returns the difference between the requested generations.
      *
-     * @throws io.grpc.StatusRuntimeException with NOT_FOUND if there is no such pool, or one of the generations is not kept
+     * @throws io.grpc.StatusRuntimeException with NOT_FOUND if the pool does not exist or a generation is not retained
      */
     static DiffGenerationsResponse of(NodeState state, DiffGenerationsRequest request) {
         Pool pool = Listings.pool(state, "pool", Commands.named("pool", request.getPool()));
@@ -76,9 +76,9 @@ final class GenerationDiff {
     }
 
     /**
-     * Returns the generation with the number, the last one for 0.
+     * Returns the generation with the given number, or the latest for 0.
      *
-     * @throws io.grpc.StatusRuntimeException with NOT_FOUND and the numbers that are kept
+     * @throws io.grpc.StatusRuntimeException with NOT_FOUND, giving the retained range
      */
     static PoolGeneration generation(List<PoolGeneration> kept, Pool pool, String field, long number) {
         if (kept.isEmpty()) {
@@ -90,7 +90,7 @@ final class GenerationDiff {
                 .findFirst()
                 .orElseThrow(() -> Refusals.notFound(
                         field,
-                        "generation %s of pool '%s' is not kept: %d to %d are"
+                        "generation %s of pool '%s' is not retained: the available generations are %d to %d"
                                 .formatted(
                                         Long.toUnsignedString(number),
                                         pool.name(),

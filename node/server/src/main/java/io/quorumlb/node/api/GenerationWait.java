@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Waits until the nodes have proven a generation. */
+/** Handles WaitForGeneration: waits until the nodes have verified a generation. */
 final class GenerationWait {
     private static final long TIMEOUT_MILLIS_DEFAULT = 10_000;
     private static final long TIMEOUT_MILLIS_MAX = 600_000;
@@ -34,15 +34,15 @@ final class GenerationWait {
     }
 
     /**
-     * Answers once the generation is proven, or at the timeout with what is missing. Who asks for a revision waits for the pools that
-     * follow this one as well: a member that is drained may be stopped then.
+     * Responds once the generation is verified, or at the timeout with the missing nodes. A wait for a revision also
+     * covers the pool's linked pools, so that a drained member can safely be stopped afterwards.
      */
     WaitForGenerationResponse answer(WaitForGenerationRequest request) throws InterruptedException {
         String name = Commands.named("pool", request.getPool());
         long asked = number("generation", request.getGeneration());
         long revision = number("revision", request.getRevision());
         long end = nanoTime.getAsLong() + timeout(request).toNanos();
-        // The pool may be younger than what this node has applied.
+        // The pool may have been created by a revision that this node has not applied yet.
         boolean _ = await(state -> state.cluster().revision() >= revision, end);
         Pool pool = Listings.pool(watch.current(), "pool", name);
         WaitForGenerationResponse own = proof(pool.id(), asked, revision, end);
@@ -55,8 +55,7 @@ final class GenerationWait {
                 var unproven = own.toBuilder().setProven(false).clearProvenBy().addAllProvenBy(proof.getProvenByList());
                 proof.getMissingList()
                         .forEach(missing -> unproven.addMissing(missing.toBuilder()
-                                .setReason("pool %s, which follows it: %s"
-                                        .formatted(follower.name(), missing.getReason()))));
+                                .setReason("linked pool %s: %s".formatted(follower.name(), missing.getReason()))));
                 return unproven.build();
             }
         }
@@ -90,7 +89,7 @@ final class GenerationWait {
         return found;
     }
 
-    /** Names the nodes that keep a pool's other table from coming into use. */
+    /** Reports the nodes that a pending table upgrade is waiting for. */
     private WaitForGenerationResponse upgrading(int poolId, long revision) {
         NodeState state = watch.current();
         var response = WaitForGenerationResponse.newBuilder()
@@ -98,11 +97,14 @@ final class GenerationWait {
         Proofs.upgrading(state, poolId, revision, now())
                 .forEach(node -> response.addMissing(missing(
                         node.node(),
-                        node.agrees() ? "has built the coming table, and waits for the others" : node.reason())));
+                        node.agrees() ? "has built the new table and is waiting for the other nodes" : node.reason())));
         return response.build();
     }
 
-    /** The nodes may well agree on the present generation, but a newer one is due: nobody has proven what was asked for. */
+    /**
+     * Reports that a newer generation is due. The nodes may agree on the current one, but none has verified the
+     * requested state.
+     */
     private WaitForGenerationResponse unsettled(int poolId, long revision) {
         NodeState state = watch.current();
         Proof proof = Proofs.of(state, poolId, state.cluster().generationNumber(poolId), now());
@@ -113,7 +115,7 @@ final class GenerationWait {
                         node.value(),
                         missing(
                                 node,
-                                "has proven generation %d, and a newer one is due".formatted(proof.generation()))));
+                                "has verified generation %d, but a newer one is due".formatted(proof.generation()))));
         toWire(proof).getMissingList().forEach(node -> missing.put(node.getNode(), node));
         NodeId self = state.settings().self();
         String reason =
@@ -131,7 +133,7 @@ final class GenerationWait {
                 .build();
     }
 
-    /** Names the guards that hold the next generation back, and the way on. */
+    /** Describes the guards that hold back the next generation, and the commands to proceed. */
     private String held(NodeState state, int poolId) {
         return state.cluster()
                 .model()
@@ -143,7 +145,7 @@ final class GenerationWait {
                         .collect(Collectors.joining())
                         .transform(holds -> holds.isEmpty()
                                 ? ""
-                                : "%s; 'lbctl pool plan %s' shows what would follow, 'lbctl pool override %s' lets it pass"
+                                : "%s; 'lbctl pool plan %s' shows the held change, 'lbctl pool override %s' allows it"
                                         .formatted(holds, pool.name(), pool.name())))
                 .orElse("");
     }

@@ -28,14 +28,14 @@ import io.quorumlb.proto.v1.SetPoolGuardsRequest;
 import io.quorumlb.proto.v1.SetPoolGuardsResponse;
 import java.util.List;
 
-/** Answers about why generations were made, and why others are not. */
+/** Handles the RPCs for a pool's generation history, plan and guards. */
 final class GuardAnswers {
     private GuardAnswers() {}
 
     static ListGenerationsResponse generations(NodeState state, ListGenerationsRequest request, MonotonicTime now) {
         long limit = Integer.toUnsignedLong(request.getLimit());
         if (limit > ClusterState.HISTORY_MAX) {
-            throw Refusals.outside("limit", Long.toString(limit), "1.." + ClusterState.HISTORY_MAX, " (0 is all)");
+            throw Refusals.outside("limit", Long.toString(limit), "1.." + ClusterState.HISTORY_MAX, " (0 means all)");
         }
         Pool pool = Listings.pool(state, "pool", Commands.named("pool", request.getPool()));
         List<PoolGeneration> history = state.cluster().history().getOrDefault(pool.id(), List.of());
@@ -73,7 +73,7 @@ final class GuardAnswers {
         return model.members().find(memberId).map(Member::name).orElseGet(() -> Integer.toString(memberId));
     }
 
-    /** Returns what this node would do about the pool if it led, and what it would do without guards. */
+    /** Returns the plan that this node would make for the pool as leader, with and without guards. */
     static GetPoolPlanResponse plan(NodeState state, String name, MonotonicTime now) {
         Pool pool = Listings.pool(state, "pool", name);
         Plan plan = GenerationProposals.plan(state, pool, now);

@@ -36,7 +36,7 @@ final class GuardHolds {
     }
 
     /**
-     * Returns the lasting holds of the requested pools and their followers.
+     * Returns the lasting holds of the requested pools and their linked pools.
      *
      * @throws io.grpc.StatusRuntimeException UNAVAILABLE if this node does not reach the requested revision in time
      */

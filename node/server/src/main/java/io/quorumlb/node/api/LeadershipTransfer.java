@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
-/** Has another node lead, whoever is asked. */
+/** Handles TransferLeadership on any node, leader or not. */
 final class LeadershipTransfer {
-    /** Each of the others may be tried in turn. */
+    /** Long enough to try each of the other nodes in turn. */
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
-    /** An election may pass over the one that was asked for, for a moment. */
+    /** An election may briefly produce a leader other than the target. */
     private static final Duration DETOUR = Duration.ofSeconds(1);
 
     private final StateWatch watch;
@@ -35,7 +35,7 @@ final class LeadershipTransfer {
         NodeState state = watch.current();
         Optional<NodeId> to = NodeCalls.heir(request.getTo(), state);
         NodeId before =
-                state.leader().orElseThrow(() -> Refusals.noLeader("nobody leads: there is nothing to transfer"));
+                state.leader().orElseThrow(() -> Refusals.noLeader("there is no leader to transfer leadership from"));
         if (!to.equals(Optional.of(before))) {
             String trouble = handOver(state, before, to);
             if (!trouble.isEmpty()) {
@@ -47,7 +47,7 @@ final class LeadershipTransfer {
         }
         Optional<NodeId> leader = watch.current().leader();
         if (to.isPresent() && leader.isPresent() && !leader.equals(to)) {
-            throw refused("node %s leads, and not %s: ask again".formatted(leader.get(), to.get()));
+            throw refused("node %s became leader instead of %s: retry".formatted(leader.get(), to.get()));
         }
         return TransferLeadershipResponse.newBuilder()
                 .setLeader(leader.map(NodeId::value).orElse(""))
@@ -63,7 +63,9 @@ final class LeadershipTransfer {
             return routes.handOver(leader, to, LIMIT);
         }
         try {
-            return log.handOver(to).get() ? "" : "node %s goes on leading: no other one took over".formatted(leader);
+            return log.handOver(to).get()
+                    ? ""
+                    : "node %s is still the leader: no other node took over".formatted(leader);
         } catch (ExecutionException e) {
             throw new IllegalStateException("a transfer must not fail exceptionally", e);
         }

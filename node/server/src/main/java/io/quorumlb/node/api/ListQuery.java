@@ -15,36 +15,36 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * Which objects of one kind a request lists, and how many at once. Objects come by id: ids only grow, so that a page goes on
- * after the last object of the one before, whatever has been created and deleted meanwhile. A page's token holds that id and a
- * check of what was listed; any node can go on with it.
+ * The filter and page of a list request. Objects are ordered by ID. Because IDs only increase, a page resumes after the
+ * last object of the previous page regardless of concurrent creates and deletes. A page token holds that ID and a
+ * checksum of the query, and is valid on any node.
  *
- * @param kind what is listed
- * @param scope name of the pool whose members are listed; empty lists all
- * @param selector which labels they must have
- * @param name the only one that is asked for; empty asks for all
- * @param size most objects of a page, 1..{@value #SIZE_MAX}
- * @param after the last id of the page before; 0 begins
+ * @param kind the kind of object to list
+ * @param scope name of the pool whose members are listed; empty for all pools
+ * @param selector the label selector
+ * @param name the only name to return; empty for all
+ * @param size maximum objects per page, 1..{@value #SIZE_MAX}
+ * @param after the last ID of the previous page; 0 for the first page
  */
 record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String name, int size, int after) {
-    /** Most objects of a page. */
+    /** Maximum page size. */
     static final int SIZE_MAX = 5000;
 
-    /** Objects of a page whose size is not asked for. */
+    /** Default page size. */
     static final int SIZE_DEFAULT = 1000;
 
     private static final int TOKEN_LENGTH_MAX = 64;
     private static final Pattern TOKEN = Pattern.compile("([1-9][0-9]{0,8})\\.([0-9a-f]{8})");
 
     /**
-     * Objects of a list.
+     * One page of a list.
      *
-     * @param objects by id
-     * @param next token of the next page; empty if this is the last
+     * @param objects sorted by ID
+     * @param next token of the next page; empty on the last page
      */
     record Listed<T>(List<T> objects, String next) {}
 
-    /** Returns what a request lists. Those of all kinds have the same fields. */
+    /** Parses a list request. The requests of all kinds have the same fields. */
     static ListQuery of(ObjectKind kind, Message request) {
         return of(kind, "", request);
     }
@@ -61,7 +61,7 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
         long size = Integer.toUnsignedLong((int) field(request, "page_size"));
         if (size > SIZE_MAX) {
             throw Refusals.outside(
-                    "page_size", Long.toString(size), "0.." + SIZE_MAX, "; 0 is %d".formatted(SIZE_DEFAULT));
+                    "page_size", Long.toString(size), "0.." + SIZE_MAX, "; 0 means %d".formatted(SIZE_DEFAULT));
         }
         String name = (String) field(request, "name");
         String token = (String) field(request, "page_token");
@@ -74,9 +74,9 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
     }
 
     /**
-     * Reads which labels objects must have; no text chooses all.
+     * Parses a label selector. The empty string matches all objects.
      *
-     * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT if it is no selector
+     * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT if the syntax is invalid
      */
     static LabelSelector selector(String text) {
         try {
@@ -95,12 +95,12 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
                     return new ListQuery(kind, scope, selector, name, size, Integer.parseInt(parts.group(1)));
                 }
             } catch (IllegalArgumentException _) {
-                // Said below.
+                // Reported below.
             }
         }
         throw Refusals.invalid(
                 "page_token",
-                "page_token '%s': the next_page_token of an answer to the same list with the same selector expected, or none to begin"
+                "page_token '%s' is invalid: pass next_page_token from the same list with the same selector, or no token for the first page"
                         .formatted(token.substring(0, Math.min(token.length(), TOKEN_LENGTH_MAX))
                                 .replaceAll("[^ -~]", "?")));
     }
@@ -110,7 +110,7 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** A token of another list would silently leave objects out. */
+    /** Binds a token to its query. A token from another list would silently skip objects. */
     private String check(int last) {
         var check = new CRC32();
         check.update("%s|%s|%s|%s|%d"
@@ -120,16 +120,16 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
     }
 
     /**
-     * Returns the page.
+     * Returns the requested page.
      *
-     * @param objects all of the kind and the scope, by id
-     * @throws io.grpc.StatusRuntimeException with NOT_FOUND if one is asked for by a name that none has
+     * @param objects all objects of the kind and scope, sorted by ID
+     * @throws io.grpc.StatusRuntimeException with NOT_FOUND if the query names an object that does not exist
      */
     <T extends Configured> Listed<T> page(List<T> objects) {
         return page(objects, _ -> true);
     }
 
-    /** Returns the same with those only that are wanted. */
+    /** Returns the requested page of the objects that pass the filter. */
     <T extends Configured> Listed<T> page(List<T> objects, Predicate<T> wanted) {
         if (!name.isEmpty()
                 && objects.stream().noneMatch(object -> object.name().equals(name))) {
@@ -144,7 +144,7 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
                 .filter(object -> name.isEmpty() || object.name().equals(name))
                 .filter(object -> selector.chooses(object.meta().labels()))
                 .filter(wanted);
-        // One more than a page has says whether there is another page.
+        // Fetching one extra object shows whether there is another page.
         List<T> found = left.limit(size + 1L).toList();
         return found.size() <= size
                 ? new Listed<>(found, "")

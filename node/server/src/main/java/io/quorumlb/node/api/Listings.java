@@ -38,7 +38,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Answers from the state that this node has applied. */
+/** Builds list responses from this node's applied state. */
 final class Listings {
     private Listings() {}
 
@@ -106,9 +106,9 @@ final class Listings {
     }
 
     /**
-     * Lists members of the pool that the query names, or of all.
+     * Lists the members of the query's pool, or of all pools.
      *
-     * @param wanted chooses among them
+     * @param wanted an additional filter
      */
     static ListMembersResponse members(NodeState state, ListQuery query, Predicate<Member> wanted, MonotonicTime now) {
         ClusterState cluster = state.cluster();
@@ -150,7 +150,7 @@ final class Listings {
         return status;
     }
 
-    /** Returns the table of the pool's current generation; without owners before its first. */
+    /** Returns the slot table of the pool's current generation; it has no owners before the first generation. */
     static GetPoolSlotsResponse slots(NodeState state, String name) {
         Pool pool = pool(state, "pool", name);
         var response = GetPoolSlotsResponse.newBuilder()
@@ -162,9 +162,9 @@ final class Listings {
     }
 
     /**
-     * Returns the pool with the name.
+     * Returns the named pool.
      *
-     * @throws io.grpc.StatusRuntimeException with NOT_FOUND and the names that exist
+     * @throws io.grpc.StatusRuntimeException with NOT_FOUND if there is none
      */
     static Pool pool(NodeState state, String field, String name) {
         Model model = state.cluster().model();
@@ -198,12 +198,12 @@ final class Listings {
                                 .isPresent())));
     }
 
-    /** Says what compacting the pool with the name would do now. */
+    /** Predicts the result of compacting the named pool now. */
     static CompactPoolResponse compaction(NodeState state, String name) {
         return compacted(Compaction.of(state.cluster(), pool(state, "pool", name)), 0);
     }
 
-    /** Says what compacting did, or would do. */
+    /** Converts an actual or predicted compaction to a response. */
     static CompactPoolResponse compacted(Compaction compaction, long revision) {
         return CompactPoolResponse.newBuilder()
                 .setRevision(revision)
@@ -218,7 +218,7 @@ final class Listings {
         return penalty.heldDown() ? "flapping, penalty %.0f".formatted(penalty.points()) : "";
     }
 
-    /** Returns what each node has found of one member; also those that have not seen enough of it. */
+    /** Returns one entry per node, including nodes that have no observation of the member yet. */
     private static List<MemberObservation> observed(NodeState state, List<Observation> observations) {
         return state.settings().nodes().stream()
                 .map(node -> observations.stream()

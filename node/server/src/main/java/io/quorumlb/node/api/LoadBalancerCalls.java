@@ -14,18 +14,21 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/** Turns requests about load balancers into commands, and finds the VIP of a listener that names its load balancer only. */
+/**
+ * Converts load balancer requests to commands, and resolves the VIP of a listener that names only its load balancer.
+ */
 final class LoadBalancerCalls {
     private LoadBalancerCalls() {}
 
     /**
-     * Returns the command to create a load balancer.
+     * Returns the command that creates a load balancer.
      *
-     * @param state of the answering node: the replicated state knows no addresses of nodes outside segments
+     * @param state the responding node's state, needed because the replicated state lacks node addresses outside
+     *     segments
      */
     static Command create(CreateLoadBalancerRequest request, NodeState state) {
         if (!request.hasLoadBalancer()) {
-            throw Refusals.invalid("load_balancer", "load_balancer is not set: the object to create expected");
+            throw Refusals.invalid("load_balancer", "load_balancer is not set: the object to create is required");
         }
         var message =
                 request.getLoadBalancer().toBuilder().clearId().clearRevision().build();
@@ -36,7 +39,7 @@ final class LoadBalancerCalls {
         return new Command.CreateLoadBalancer(owner);
     }
 
-    /** Returns what speaks against one of its VIPs. */
+    /** Returns the reason why one of the load balancer's VIPs cannot be used, if any. */
     static Optional<String> objection(LoadBalancer owner, NodeState state) {
         return owner.vips().stream()
                 .flatMap(vip -> VipCheck.objection(state, vip).stream())
@@ -50,7 +53,7 @@ final class LoadBalancerCalls {
                 request.hasDescription() ? Optional.of(request.getDescription()) : Optional.empty());
     }
 
-    /** Returns the VIPs of load balancers by their names. */
+    /** Returns the VIPs of all load balancers, keyed by name. */
     static SortedMap<String, SortedSet<IpAddress>> vips(Model model) {
         SortedMap<String, SortedSet<IpAddress>> vips = new TreeMap<>();
         model.loadBalancers().values().forEach(owner -> vips.put(owner.name(), owner.vips()));
@@ -58,10 +61,10 @@ final class LoadBalancerCalls {
     }
 
     /**
-     * Returns a listener with the VIP that its load balancer has, if it says none itself.
+     * Returns the listener with its load balancer's VIP, unless it specifies one itself.
      *
-     * @param field path of the listener, for the error
-     * @param known VIPs of load balancers by their names
+     * @param field path of the listener, for error messages
+     * @param known VIPs keyed by load balancer name
      * @throws io.grpc.StatusRuntimeException if the load balancer does not exist or has two VIPs
      */
     static io.quorumlb.proto.v1.Listener placed(
@@ -77,8 +80,7 @@ final class LoadBalancerCalls {
         if (vips.size() > 1) {
             throw Refusals.invalid(
                     field + ".vip",
-                    "%s.vip is empty: load balancer '%s' has two, %s: one of them expected"
-                            .formatted(field, name, vips));
+                    "%s.vip is required: load balancer '%s' has two VIPs, %s".formatted(field, name, vips));
         }
         return listener.toBuilder().setVip(vips.first().toString()).build();
     }

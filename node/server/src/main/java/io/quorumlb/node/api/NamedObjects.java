@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Adds to a refusal what the caller wants to know next: which object was probably meant, or who has what is taken. What the log
- * refuses is the same text on every node, whatever its version, so that this is added where the answer is given.
+ * Adds hints to errors: the name that was probably meant, or the object that already uses a value. The state machine's
+ * rejection texts must be identical on all nodes and versions, so the responding node adds the hints.
  */
 final class NamedObjects {
     private static final Pattern MISSING =
@@ -20,14 +20,14 @@ final class NamedObjects {
                     + " does not exist$");
     private static final Pattern TAKEN = Pattern.compile("(\\S.*) as (?:that of )?(.+) exists already$");
 
-    /** More names say no more. */
+    /** Maximum number of names listed in a hint. */
     private static final int NAMES_MAX = 10;
 
     private static final int SEARCHED_MAX = 5_000;
 
     private NamedObjects() {}
 
-    /** Returns the refusal, with a next step if there is one. */
+    /** Returns the error with a hint appended, if one applies. */
     static StatusRuntimeException explained(StatusRuntimeException refusal, Model model) {
         String message = String.valueOf(refusal.getStatus().getDescription());
         Status.Code code = refusal.getStatus().getCode();
@@ -62,14 +62,14 @@ final class NamedObjects {
         return objects.stream().map(Configured::name).limit(SEARCHED_MAX).toList();
     }
 
-    /** The names are as of now, later than the refusal. */
+    /** The names come from the current state, which may be newer than the rejection. */
     private static String hint(String name, List<String> names) {
         if (names.contains(name)) {
-            return ": by now it does, ask again";
+            return ": it has been created since, retry";
         }
         return Nearest.of(name, names).map(": did you mean '%s'?"::formatted).orElseGet(() -> {
             if (names.isEmpty()) {
-                return ": there is none";
+                return ": there are none";
             }
             int more = names.size() - NAMES_MAX;
             return ": there are %s%s"

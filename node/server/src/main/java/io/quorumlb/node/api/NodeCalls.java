@@ -25,7 +25,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What operators ask of the cluster's nodes. */
+/** Handles the RPCs that list and change the cluster's membership. */
 final class NodeCalls {
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -46,7 +46,10 @@ final class NodeCalls {
         return answer.build();
     }
 
-    /** Who has not come yet may be added as often as somebody likes: each time there is another token for it. */
+    /**
+     * Returns the command that adds a node. A node that has not joined yet may be added again, for example to get a new
+     * join token.
+     */
     static Command.SetNode of(AddNodeRequest request, NodeState state) {
         requireFounded(state);
         var added = new ClusterNode(
@@ -65,7 +68,7 @@ final class NodeCalls {
                     "node %1$s is expected at %2$s and has not joined yet: give that address, or run 'lbctl node replace %1$s --address %3$s'"
                             .formatted(node.id(), node.address(), added.address())));
         });
-        // The host may already have adopted the enrollment of the first call.
+        // The host may already have adopted the enrollment of the first request.
         return new Command.SetNode(
                 awaited, awaited.map(node -> node.with(added.role())).orElse(added));
     }
@@ -117,7 +120,7 @@ final class NodeCalls {
                 throw Refusals.refused(new Outcome.Refused(
                         Outcome.Cause.LIMIT,
                         "id",
-                        ("only node %1$s carries listener %2$s, which would go down: 'lbctl doctor' shows why the others do not."
+                        ("only node %1$s forwards listener %2$s, which would go down: 'lbctl doctor' shows why the other nodes do not."
                                         + " To remove it anyway, run 'lbctl node maintenance on %1$s --force' first")
                                 .formatted(node.id(), listener.name())));
             });
@@ -125,7 +128,7 @@ final class NodeCalls {
         return new Command.RemoveNode(node.id());
     }
 
-    /** Returns who is to lead; empty if anybody may. */
+    /** Returns the target of a leadership transfer; empty if any node will do. */
     static Optional<NodeId> heir(String to, NodeState state) {
         if (to.isEmpty()) {
             return Optional.empty();
@@ -134,14 +137,14 @@ final class NodeCalls {
         if (!state.settings().voters().contains(node)) {
             throw Refusals.invalid(
                     "to",
-                    "node '%s' does not vote and cannot lead: one of %s expected"
+                    "node '%s' is not a voter and cannot become leader: choose one of %s"
                             .formatted(node, state.settings().voters()));
         }
         if (state.cluster().nodes().maintenance(node).isPresent()) {
             throw Refusals.refused(new Outcome.Refused(
                     Outcome.Cause.LIMIT,
                     "to",
-                    "node %1$s is in maintenance and would give the leadership away at once: run 'lbctl node maintenance off %1$s' first"
+                    "node %1$s is in maintenance and would step down immediately: run 'lbctl node maintenance off %1$s' first"
                             .formatted(node)));
         }
         return Optional.of(node);
@@ -161,7 +164,7 @@ final class NodeCalls {
             throw Refusals.refused(new Outcome.Refused(
                     Outcome.Cause.LIMIT,
                     "id",
-                    "the cluster knows its own nodes only once all of %s have been heard and run this version: 'lbctl cluster status' says who is missing"
+                    "the membership is not committed until all of %s have reported in and run this version: 'lbctl cluster status' shows the missing nodes"
                             .formatted(state.settings().nodes())));
         }
     }
@@ -184,7 +187,7 @@ final class NodeCalls {
             case VOTING_ROLE_VOTER, UNRECOGNIZED ->
                 throw Refusals.invalid(
                         "role",
-                        "role %s is not for an operator to give: VOTING_ROLE_JOINING or VOTING_ROLE_NON_VOTER expected"
+                        "role %s cannot be assigned directly: use VOTING_ROLE_JOINING or VOTING_ROLE_NON_VOTER"
                                 .formatted(asked));
         };
     }

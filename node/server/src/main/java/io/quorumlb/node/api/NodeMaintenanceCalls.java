@@ -37,9 +37,9 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** Takes nodes out of traffic and gives them back, and says how far they are. */
+/** Handles SetNodeMaintenance and GetNodeMaintenance. */
 final class NodeMaintenanceCalls {
-    /** Whoever waits asks again. */
+    /** Short, because a waiting client polls again. */
     private static final Duration LIMIT = Duration.ofSeconds(1);
 
     private static final GetCountersRequest LISTENERS =
@@ -70,8 +70,8 @@ final class NodeMaintenanceCalls {
         Remainder others = Remainder.without(state, node, now());
         if (!request.getForce() && state.cluster().nodes().maintenance(node).isEmpty()) {
             others.objection(node).ifPresent(objection -> {
-                throw Refusals.refused(
-                        new Outcome.Refused(Cause.LIMIT, "node", objection + "; force (--force) goes on all the same"));
+                throw Refusals.refused(new Outcome.Refused(
+                        Cause.LIMIT, "node", objection + "; use force (--force) to proceed anyway"));
             });
         }
         return new Command.SetMaintenance(
@@ -137,7 +137,7 @@ final class NodeMaintenanceCalls {
                         : Optional.of("pool %s: %s %s"
                                 .formatted(pool.name(), report.state(), report.detail())
                                 .strip()))
-                .orElseGet(() -> Optional.of("pool %s: generation %d is on its way".formatted(pool.name(), committed)));
+                .orElseGet(() -> Optional.of("pool %s: generation %d is pending".formatted(pool.name(), committed)));
     }
 
     private List<NodeGateway> gateways(NodeState state, NodeId node) {

@@ -5,16 +5,16 @@ import java.util.Locale;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 
-/** Finds the node that somebody means, however it is typed. */
+/** Resolves node names in requests, ignoring case and surrounding spaces. */
 final class NodeNames {
     private NodeNames() {}
 
     /**
-     * Returns the node.
+     * Returns the named node.
      *
-     * @param field of the request that has the name
-     * @param nodes that there are
-     * @throws io.grpc.StatusRuntimeException with NOT_FOUND and the nodes that there are
+     * @param field the request field that holds the name
+     * @param nodes the known nodes
+     * @throws io.grpc.StatusRuntimeException with NOT_FOUND, listing the known nodes
      */
     static NodeId find(String field, String name, SortedSet<NodeId> nodes) {
         String meant = typed(name);
@@ -29,12 +29,12 @@ final class NodeNames {
                                         ", ", "node '%s' does not exist: there are ".formatted(name), ""))));
     }
 
-    /** Returns the id of a node that is to come; throws INVALID_ARGUMENT if it cannot be one. */
+    /** Returns the ID for a new node; throws INVALID_ARGUMENT if the name is not a valid ID. */
     static NodeId future(String field, String name) {
         return Commands.valid(field, () -> new NodeId(typed(name)));
     }
 
-    /** Ids have no capitals and no spaces. */
+    /** Node IDs contain no upper-case letters or spaces. */
     private static String typed(String name) {
         return name.strip().toLowerCase(Locale.ROOT);
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Says what becomes of each object that a site changes, field by field. */
+/** Describes a manifest's changes to each object, field by field. */
 final class ObjectChanges {
     private final SortedMap<String, Message> before;
     private final SortedMap<String, Message> after;
@@ -26,7 +26,7 @@ final class ObjectChanges {
         this.after = objects(Sites.message(after));
     }
 
-    /** Returns the changes in their order. */
+    /** Returns the changes in the order of application. */
     static List<ObjectChange> of(SitePlan.Changes plan, Model before, Model after) {
         if (plan.changes().isEmpty()) {
             return List.of();
@@ -72,7 +72,7 @@ final class ObjectChanges {
         };
     }
 
-    /** Returns true if the name of an object of this kind has the field in it. */
+    /** Returns true if the field is part of the object's qualified name. */
     private static boolean inName(ObjectKind kind, String field) {
         return field.equals("name") || (kind == ObjectKind.MEMBER && field.equals("pool"));
     }

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Says what a change of the configuration would make of pools' tables. */
+/** Predicts the effect of a configuration change on the pools' slot tables. */
 final class PoolChanges {
-    /** Most slots of all pools whose new tables one dry run foretells: those of 256 of the largest pools. */
+    /** Limit on the total slots that one dry run computes: 256 pools of the maximum size. */
     private static final long FORETOLD_SLOTS_MAX = 1 << 24;
 
     private final ClusterState before;
@@ -34,10 +34,7 @@ final class PoolChanges {
         this.foresight = new DryRunPlan(state, after, now);
     }
 
-    /**
-     * Returns what would become of the pools with the names, and of those that follow one of them: what changes their members changes
-     * these as well.
-     */
+    /** Returns the effect on the named pools and on their linked pools, which share their members. */
     static List<PoolChange> all(SortedSet<String> names, NodeState state, ClusterState after, MonotonicTime now) {
         SortedSet<String> pools = new TreeSet<>(names);
         for (String name : names) {
@@ -53,7 +50,7 @@ final class PoolChanges {
         return changes;
     }
 
-    /** Refuses to foretell the tables of more pools than a dry run may compute. */
+    /** Rejects a dry run that would compute too many slots. */
     private static void requireFew(SortedSet<String> pools, ClusterState after) {
         long slots = pools.stream()
                 .flatMap(pool -> after.model().pool(pool).stream())
@@ -63,12 +60,12 @@ final class PoolChanges {
             throw Refusals.refused(new Outcome.Refused(
                     Outcome.Cause.LIMIT,
                     "site",
-                    "the pools that change have %d slots, a dry run foretells %d at most: ask for a part of the site"
+                    "the changed pools have %d slots, but a dry run computes at most %d: preview a part of the manifest"
                             .formatted(slots, FORETOLD_SLOTS_MAX)));
         }
     }
 
-    /** Returns what would become of the pool with the name. */
+    /** Returns the effect on the named pool. */
     PoolChange of(String name) {
         var change = PoolChange.newBuilder().setPool(name);
         Optional<Pool> old = before.model().pool(name);

@@ -16,30 +16,30 @@ import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The errors of the API: a gRPC status, a message for people, and google.rpc details for programs. */
+/** Builds API errors: a gRPC status, a readable message and google.rpc details. */
 final class Refusals {
     private static final String DOMAIN = "quorumlb";
 
     private Refusals() {}
 
-    /** Returns the error for a request that is wrong by itself. */
+    /** Returns the error for a malformed request. */
     static StatusRuntimeException invalid(String field, String message) {
         return refused(new Outcome.Refused(Cause.INVALID, field, message));
     }
 
     /**
-     * Returns the error for a number that is out of its range; programs find value and range in the ErrorInfo.
+     * Returns the error for an out-of-range number. The ErrorInfo carries the value and the range.
      *
-     * @param range as people write it, for example 0..1000
+     * @param range the range as text, for example 0..1000
      */
     static StatusRuntimeException outside(String field, String value, String range) {
         return outside(field, value, range, "");
     }
 
     /**
-     * Returns the error for a number that is out of its range.
+     * Returns the error for an out-of-range number.
      *
-     * @param note ends the message, for example what zero means
+     * @param note appended to the message, for example the meaning of zero
      */
     static StatusRuntimeException outside(String field, String value, String range, String note) {
         SortedMap<String, String> more = new TreeMap<>();
@@ -50,12 +50,12 @@ final class Refusals {
                 more);
     }
 
-    /** Returns the error for a request that names something that does not exist. */
+    /** Returns the error for a request that names an object that does not exist. */
     static StatusRuntimeException notFound(String field, String message) {
         return refused(new Outcome.Refused(Cause.NOT_FOUND, field, message));
     }
 
-    /** Returns the error for what the replicated state refused. */
+    /** Returns the error for a rejection by the state machine. */
     static StatusRuntimeException refused(Outcome.Refused refused) {
         return refused(refused, new TreeMap<>());
     }
@@ -88,22 +88,25 @@ final class Refusals {
         return StatusProto.toStatusRuntimeException(status.build());
     }
 
-    /** Returns the error for a write that reached no leader: nothing was written. */
+    /** Returns the error for a write that reached no leader. Nothing was written. */
     static StatusRuntimeException noLeader(String message) {
         return of(Code.UNAVAILABLE, "NO_LEADER", message);
     }
 
-    /** Returns the error for a rejection that no leader has confirmed: an earlier attempt under the request ID may be committed. */
+    /**
+     * Returns the error for a rejection that no leader has confirmed. An earlier attempt with the same request ID may
+     * have committed.
+     */
     static StatusRuntimeException unconfirmed(StatusRuntimeException rejection) {
         return noLeader(
-                "no leader confirmed that this node's state is current, and this attempt wrote nothing: try another node. By that state: "
+                "no leader confirmed that this node's state is current, and this attempt wrote nothing: try another node. Local result: "
                         + rejection.getStatus().getDescription());
     }
 
     /**
-     * Returns the error for a write that some node could not apply: nothing was written.
+     * Returns the error for a write that some node could not apply. Nothing was written.
      *
-     * @param heldBy which nodes, for people; empty if all have been upgraded by now
+     * @param heldBy describes the nodes that hold the level back; empty if all have been upgraded by now
      */
     static StatusRuntimeException tooNew(ProposeOutcome.TooNew tooNew, String heldBy) {
         return of(
@@ -114,31 +117,31 @@ final class Refusals {
                                 tooNew.needed(),
                                 tooNew.committed(),
                                 heldBy.isEmpty()
-                                        ? "it rises in a moment, then ask again"
-                                        : heldBy + "; upgrade what is behind, then ask again"));
+                                        ? "the level is about to rise, retry shortly"
+                                        : heldBy + "; upgrade the older nodes, then retry"));
     }
 
-    /** Returns the error for a node that has not yet applied what the log has: nothing was written. */
+    /** Returns the error for a node that has not applied the whole Raft log. Nothing was written. */
     static StatusRuntimeException late(long revision) {
         return of(
                 Code.UNAVAILABLE,
                 "LATE",
-                "this node has applied revision %d only, the log has more; nothing was written: try again through another node"
+                "this node has applied only revision %d and is behind the Raft log; nothing was written: retry on another node"
                         .formatted(revision));
     }
 
-    /** Returns the error for a node that cannot show yet what was written through it. */
+    /** Returns the error for a node that has not yet applied a write that it acknowledged. */
     static StatusRuntimeException behind(long revision, long written) {
         return of(
                 Code.UNAVAILABLE,
                 "LATE",
-                "this node has applied revision %d only, and %d was written through it: the leader's log does not reach it, or it is overloaded; ask another node"
+                "this node has applied only revision %d but acknowledged revision %d: it is cut off from the leader or overloaded; retry on another node"
                         .formatted(revision, written));
     }
 
-    /** Returns the error for a node that does not yet know what is committed. */
+    /** Returns the error for a node that has not caught up with the Raft log. */
     static StatusRuntimeException behind() {
-        return of(Code.UNAVAILABLE, "LATE", "this node has not caught up with the log yet: ask another node");
+        return of(Code.UNAVAILABLE, "LATE", "this node has not caught up with the Raft log yet: retry on another node");
     }
 
     /** Returns the error of a node whose committed state differs from the majority's. */
@@ -150,75 +153,75 @@ final class Refusals {
                         .formatted(difference));
     }
 
-    /** Returns the error for who comes too late for the rest of a backup, or asks another node for it. */
+    /** Returns the error for a backup page token that has expired or belongs to another node. */
     static StatusRuntimeException backupGone() {
         return of(
                 Code.ABORTED,
                 "BACKUP_GONE",
-                "this node does not have the rest of that backup: begin again without page_token");
+                "this node does not have the rest of that backup: start again without page_token");
     }
 
-    /** Returns the error for a write of which nobody can say whether it will be committed. */
+    /** Returns the error for a write whose outcome is unknown. */
     static StatusRuntimeException unknown(String reason, RequestId request) {
         return of(
                 Code.UNKNOWN,
                 "OUTCOME_UNKNOWN",
-                "the write may still be committed (%s): repeat it with request id '%s', which does nothing twice"
+                "the write may still be committed (%s): retry with request id '%s', which applies it at most once"
                         .formatted(reason, request));
     }
 
-    /** Returns the error for one more who would follow this node. */
+    /** Returns the error for a watch beyond the watcher limit. */
     static StatusRuntimeException tooManyWatchers(int watchersMax) {
         return of(
                 Code.RESOURCE_EXHAUSTED,
                 "TOO_MANY_WATCHERS",
-                "%d follow this node, the most it serves: follow another node".formatted(watchersMax));
+                "this node has reached its limit of %d watchers: watch on another node".formatted(watchersMax));
     }
 
-    /** Returns the error for who follows from an index that is too old. */
+    /** Returns the error for a watch from an index that is no longer retained. */
     static StatusRuntimeException compacted(long after, long since) {
         return of(
                 Code.OUT_OF_RANGE,
                 "COMPACTED",
-                "changes after index %d are no longer kept here, those after %d are: list the objects, then follow from the index of a first answer"
+                "changes after index %d are no longer retained, only those after %d: list the objects, then watch from the index of a new watch's first response"
                         .formatted(after, since));
     }
 
-    /** Returns the error for a revision that is older than what is kept. */
+    /** Returns the error for a revision that is no longer retained. */
     static StatusRuntimeException forgotten(String message) {
         return of(Code.OUT_OF_RANGE, "TOO_OLD", message);
     }
 
-    /** Returns the error for a caller whose role is less than what it asks for takes. */
+    /** Returns the error for a caller whose role is too low for the request. */
     static StatusRuntimeException roleMissing(String message) {
         return of(Code.PERMISSION_DENIED, "ROLE", message);
     }
 
-    /** Returns the error for who follows and takes nothing. */
+    /** Returns the error for a watcher that does not read its responses. */
     static StatusRuntimeException slowWatcher(Duration waited, long index) {
         return of(
                 Code.RESOURCE_EXHAUSTED,
                 "SLOW_WATCHER",
-                "no answer was taken for %d ms: go on after the index of the last one that came, the next is %d"
+                "the watcher read no response for %d ms: resume after the index of the last response received; the next index is %d"
                         .formatted(waited.toMillis(), index));
     }
 
-    /** Returns the error for a caller that has gone. */
+    /** Returns the error for a cancelled call. */
     static StatusRuntimeException cancelled() {
-        return of(Code.CANCELLED, "CANCELLED", "the caller has given up");
+        return of(Code.CANCELLED, "CANCELLED", "the caller cancelled the request");
     }
 
     /** Returns the error for a node that is stopping. */
     static StatusRuntimeException stopping() {
-        return of(Code.UNAVAILABLE, "STOPPING", "this node is stopping: ask another node");
+        return of(Code.UNAVAILABLE, "STOPPING", "this node is stopping: retry on another node");
     }
 
-    /** Returns the error for a defect of this program; its log has the rest. */
+    /** Returns the error for a bug. The details are in the node's log. */
     static StatusRuntimeException defect() {
-        return of(Code.INTERNAL, "DEFECT", "the call failed by a defect of this node: its log says where");
+        return of(Code.INTERNAL, "DEFECT", "internal error: see this node's log for details");
     }
 
-    /** Returns the same error with another message. */
+    /** Returns the same error with a different message. */
     static StatusRuntimeException withMessage(StatusRuntimeException refusal, String message) {
         Status status = StatusProto.fromThrowable(refusal);
         return status == null
@@ -241,8 +244,8 @@ final class Refusals {
     }
 
     /**
-     * Keeps the message of a refusal short. gRPC sends it in trailers, encoded and up to three times, and a client that gets more than
-     * 8 KiB of them breaks the connection with all its calls.
+     * Truncates error messages. gRPC sends a message in the trailers, encoded and up to three times, and a client that
+     * receives more than 8 KiB of trailers closes the connection with all its calls.
      */
     private static final class ShortMessage {
         private static final int BYTES_MAX = 1_024;
@@ -251,7 +254,7 @@ final class Refusals {
 
         private ShortMessage() {}
 
-        /** Returns the message; of one that is longer than 1024 bytes of UTF-8 the beginning and the end, where it says what to do. */
+        /** Truncates a message to 1024 bytes of UTF-8, keeping its beginning and its end, which holds the next step. */
         static String of(String message) {
             if (bytes(message) <= BYTES_MAX) {
                 return message;

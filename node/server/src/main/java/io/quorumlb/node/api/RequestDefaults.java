@@ -11,7 +11,7 @@ import io.quorumlb.proto.v1.Protocol;
  * entries carry explicit values and nodes of every version apply them alike.
  */
 final class RequestDefaults {
-    /** Number of slots of a new pool. */
+    /** Slot count of a new pool. */
     static final int SLOTS = 1024;
 
     private static final int INTERVAL_MILLIS = 1000;
@@ -21,7 +21,7 @@ final class RequestDefaults {
 
     private RequestDefaults() {}
 
-    /** Returns the pool with its default number of slots and monitor; the algorithm is left to the caller. */
+    /** Returns the pool with its default slot count and monitor; the algorithm is left to the caller. */
     static Pool fill(Pool pool) {
         return pool.toBuilder()
                 .setSlots(orElse(pool.getSlots(), SLOTS))

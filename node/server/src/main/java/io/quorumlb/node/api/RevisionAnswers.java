@@ -19,12 +19,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** What has changed the configuration, from the replicated state. */
+/** Handles ListRevisions and DiffRevisions from the replicated state. */
 final class RevisionAnswers {
     private static final int PAGE_DEFAULT = 20;
     private static final int PAGE_MAX = 1_000;
 
-    /** A page ends with the revision that has made it larger; one revision may change more. */
+    /** A page ends with the revision that exceeds this number of object changes. */
     private static final int CHANGES_MAX = 5_000;
 
     private RevisionAnswers() {}
@@ -32,7 +32,7 @@ final class RevisionAnswers {
     /**
      * Returns one page, newest first.
      *
-     * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT naming the field, or saying that the revision is not known
+     * @throws io.grpc.StatusRuntimeException if a field is invalid or the requested revision is not retained
      */
     static ListRevisionsResponse of(ClusterState cluster, ListRevisionsRequest request) {
         long size = Integer.toUnsignedLong(request.getPageSize());
@@ -76,9 +76,9 @@ final class RevisionAnswers {
     }
 
     /**
-     * Returns what differs between two revisions.
+     * Returns the difference between two revisions.
      *
-     * @throws io.grpc.StatusRuntimeException if one of them is not known
+     * @throws io.grpc.StatusRuntimeException if either revision is not retained
      */
     static DiffRevisionsResponse of(ClusterState cluster, DiffRevisionsRequest request) {
         Commands.requireRevision("from_revision", request.getFromRevision());
@@ -109,8 +109,8 @@ final class RevisionAnswers {
         }
         return Refusals.forgotten(
                 kept.isEmpty()
-                        ? "revision %d is too old: no change is kept yet".formatted(number)
-                        : "revision %d is too old: changes are kept from revision %d on"
+                        ? "revision %d is too old: no revisions are retained yet".formatted(number)
+                        : "revision %d is too old: the oldest retained revision is %d"
                                 .formatted(number, kept.getFirst().number()));
     }
 
@@ -136,20 +136,20 @@ final class RevisionAnswers {
     private static String reason(Revision revision, Optional<WriteRecord> write) {
         return switch (revision.cause()) {
             case WRITE ->
-                write.map(WriteRecord::author).map(RevisionAnswers::asked).orElse("somebody asked for it");
-            case TIME -> "its time had come";
-            case TRIAL -> "the new health monitor was tried";
-            case UPGRADE -> "all nodes had built the table that was asked for";
+                write.map(WriteRecord::author).map(RevisionAnswers::asked).orElse("write by an unknown caller");
+            case TIME -> "timer expired";
+            case TRIAL -> "the new health monitor passed its trial";
+            case UPGRADE -> "all nodes built the requested table";
         };
     }
 
-    /** Returns the call in words, for example {@code drain member web/be1}. */
+    /** Describes the request, for example {@code drain member web/be1}. */
     private static String asked(Authorship author) {
         String call = author.method().replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
         return author.object().isEmpty() ? call : call + " " + author.object();
     }
 
-    /** Returns who has made a revision, for people; empty if nobody is known. */
+    /** Returns the name of the caller who created a revision, if known. */
     static Optional<String> who(ClusterState cluster, long revision) {
         return cluster.revisions()
                 .revision(revision)

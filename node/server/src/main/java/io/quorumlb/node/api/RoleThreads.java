@@ -19,8 +19,8 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 /**
- * Threads for what takes long to compute: one for each role, so that viewers keep no administrator waiting, and each gives way to
- * the rest of the node. Callers of one role take turns: who asks for much waits longest.
+ * Runs expensive computations on one low-priority thread per role, so that viewers cannot delay administrators. Each
+ * caller has at most one task queued, so a caller with many requests delays mainly itself.
  */
 final class RoleThreads {
     private static final int TURNS = 64;
@@ -30,9 +30,9 @@ final class RoleThreads {
             Stream.generate(() -> new Semaphore(1, true)).limit(TURNS).toList();
 
     /**
-     * Makes the threads; they start when they are needed.
+     * Creates the executors. Their threads start on demand.
      *
-     * @param name what their names begin with
+     * @param name prefix of the thread names
      */
     RoleThreads(String name) {
         for (Role role : Role.values()) {
@@ -40,12 +40,15 @@ final class RoleThreads {
         }
     }
 
-    /** Returns what the work makes, computed on the thread of the caller's role; a caller that has gone by then gets nothing. */
+    /**
+     * Runs the work on the thread of the current caller's role and returns its result. Skips the work if the call is
+     * cancelled first.
+     */
     <T> T compute(Callable<T> work) throws InterruptedException {
         return compute(AskedCall.author().map(Authorship::caller), work);
     }
 
-    /** Returns what the work makes for a caller; an unknown one is served like an administrator. */
+    /** Runs the work for the given caller. An unknown caller uses the administrators' thread. */
     <T> T compute(Optional<Caller> caller, Callable<T> work) throws InterruptedException {
         Semaphore turn =
                 turns.get(Math.floorMod(caller.map(Caller::name).orElse("").hashCode(), TURNS));
@@ -60,7 +63,7 @@ final class RoleThreads {
             if (e.getCause() instanceof RuntimeException failure) {
                 throw failure;
             }
-            throw new IllegalStateException("computing failed", e.getCause());
+            throw new IllegalStateException("computation failed", e.getCause());
         } finally {
             turn.release();
         }
@@ -68,10 +71,12 @@ final class RoleThreads {
 
     private ExecutorService thread(Optional<Caller> caller) {
         Role role = caller.map(Caller::role).orElse(Role.ADMIN);
-        return Objects.requireNonNull(threads.get(role), "every role has one");
+        return Objects.requireNonNull(threads.get(role), "every role has a thread");
     }
 
-    /** Throws if the present call's caller has given up, or its time is over: work in parts asks between them. */
+    /**
+     * Throws if the current call was cancelled or its deadline has passed. Long computations call this between steps.
+     */
     static void requireCaller() {
         if (Context.current().isCancelled()) {
             throw Refusals.cancelled();

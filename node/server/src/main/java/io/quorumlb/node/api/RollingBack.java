@@ -27,8 +27,8 @@ import java.util.SortedMap;
 import java.util.function.LongSupplier;
 
 /**
- * Configures a pool's members as they were when a generation was committed, as one change. Like Apply it says from which
- * revision it was found.
+ * Handles RollbackPool: restores the member settings of an earlier generation as one revision. As with Apply, the
+ * proposal is conditional on the revision that it was planned from.
  */
 final class RollingBack {
     private final StateWatch watch;
@@ -58,7 +58,7 @@ final class RollingBack {
         ClusterState cluster = state.cluster();
         Pool pool = Listings.pool(state, "pool", Commands.named("pool", request.getPool()));
         if (request.getGeneration() == 0) {
-            throw Refusals.invalid("generation", "generation is not set: the number of one that is kept expected");
+            throw Refusals.invalid("generation", "generation is required: give the number of a retained generation");
         }
         PoolGeneration target = GenerationDiff.generation(
                 cluster.history().getOrDefault(pool.id(), List.of()), pool, "generation", request.getGeneration());
@@ -95,8 +95,9 @@ final class RollingBack {
     private static void requirePossible(ClusterState cluster, Pool pool, PoolGeneration target) {
         SortedMap<Integer, PoolSettings.OfMember> then = target.settings().members();
         if (then.isEmpty()) {
-            throw impossible("the configuration of generation %d of pool '%s' was not kept, or it had no members"
-                    .formatted(target.number(), pool.name()));
+            throw impossible(
+                    "the configuration of generation %d of pool '%s' was not retained, or the pool had no members"
+                            .formatted(target.number(), pool.name()));
         }
         List<String> gone = then.entrySet().stream()
                 .filter(entry -> entry.getValue().admin() != AdminState.RETIRED)
@@ -108,8 +109,9 @@ final class RollingBack {
                 .map(entry -> name(cluster, target, entry.getKey()))
                 .toList();
         if (!gone.isEmpty()) {
-            throw impossible("members of generation %d of pool '%s' were deleted since: %s; choose a later generation"
-                    .formatted(target.number(), pool.name(), String.join(", ", gone)));
+            throw impossible(
+                    "members of generation %d of pool '%s' have been deleted since: %s; choose a later generation"
+                            .formatted(target.number(), pool.name(), String.join(", ", gone)));
         }
     }
 

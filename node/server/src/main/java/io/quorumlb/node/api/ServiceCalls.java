@@ -10,27 +10,30 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The calls of a service as they are answered: with a message, a refusal that names its objects, or a defect that is logged. */
+/**
+ * Collects the handlers of a gRPC service. A call ends with a response, an error with hints, or a logged internal
+ * error.
+ */
 final class ServiceCalls {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceCalls.class);
 
     private final ServerServiceDefinition.Builder service;
     private final Function<StatusRuntimeException, StatusRuntimeException> explained;
 
-    /** One call's work. */
+    /** The handler of a unary method. */
     interface Answer<Q, A> {
         A of(Q request) throws InterruptedException;
     }
 
-    /** One call that answers again and again. */
+    /** The handler of a server-streaming method. */
     interface Stream<Q, A> {
         void start(Q request, ServerCallStreamObserver<A> answers);
     }
 
     /**
-     * Makes a service without calls.
+     * Creates a registry without handlers.
      *
-     * @param explained adds what people need to know to a refusal
+     * @param explained adds hints to an error
      */
     ServiceCalls(ServiceDescriptor service, Function<StatusRuntimeException, StatusRuntimeException> explained) {
         this.service = ServerServiceDefinition.builder(service);
@@ -54,14 +57,14 @@ final class ServiceCalls {
     /**
      * Returns the service.
      *
-     * @throws IllegalStateException if one of its calls has no answer
+     * @throws IllegalStateException if one of its methods has no handler
      */
     ServerServiceDefinition bind() {
         return service.build();
     }
 
     private <Q, A> void answer(Q request, Answer<Q, A> answer, ServerCallStreamObserver<A> response) {
-        // With a handler, an answer to a caller that has given up is dropped instead of thrown back.
+        // With a cancel handler set, gRPC drops a response to a cancelled call instead of throwing.
         response.setOnCancelHandler(() -> {});
         try {
             response.onNext(ProbeSecrets.forCaller(answer.of(request)));
@@ -72,7 +75,7 @@ final class ServiceCalls {
             Thread.currentThread().interrupt();
             response.onError(Refusals.stopping());
         } catch (RuntimeException e) {
-            LOG.error("call failed by a defect", e);
+            LOG.error("call failed with an internal error", e);
             response.onError(Refusals.defect());
         }
     }

@@ -19,9 +19,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Says how much the clients of services send, by what all switches have counted. */
+/** Adds the client packet rates, summed over all switches, to a ListServices response. */
 final class ServiceRates {
-    /** The first thing that anybody asks at night comes at once, also when a node has just frozen. */
+    /** Short, because this is an on-call operator's first command and must be fast even if a node has just frozen. */
     private static final Duration LIMIT = Duration.ofMillis(250);
 
     private static final GetCountersRequest LISTENERS =
@@ -29,7 +29,7 @@ final class ServiceRates {
 
     private ServiceRates() {}
 
-    /** Returns the services with their rates. */
+    /** Returns the services with their packet rates. */
     static ListServicesResponse added(
             ListServicesResponse services, NodeState state, PeerLinks links, MonotonicTime now) {
         NodeId self = state.settings().self();
@@ -41,7 +41,7 @@ final class ServiceRates {
                 .filter(node -> !node.equals(self))
                 .forEach(node -> asked.add(links.ask(node, PeerQuestion.counters(LISTENERS), LIMIT)));
         SortedMap<Integer, Double> rates = new TreeMap<>();
-        // Each call ends by itself at the limit.
+        // Each future completes by its deadline.
         asked.stream()
                 .flatMap(counters -> counters.join().getListenersList().stream())
                 .forEach(listener -> rates.merge(

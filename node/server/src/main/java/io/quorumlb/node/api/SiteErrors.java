@@ -30,14 +30,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Adds the other errors of a rejected site to the first one. Validation stops at the first error, so the offending object
- * is set aside and the rest is validated again. Status code and message remain those of the first error.
+ * Adds the remaining errors of a rejected manifest to the first one. Validation stops at the first error, so the
+ * offending object is set aside and the rest is validated again. Status code and message remain those of the first
+ * error.
  */
 final class SiteErrors {
-    /** Limits the work for a large site: each round validates all of it. */
+    /** Limits the work for a large manifest, which each round validates completely. */
     private static final int OBJECTS_CHECKED_MAX = 100_000;
 
-    /** The list travels in gRPC trailers, of which clients accept 8 KiB in all. */
+    /** The list travels in gRPC trailers, which clients limit to 8 KiB in total. */
     private static final int LIST_BYTES_MAX = 2_300;
 
     private final ApplyRequest request;
@@ -52,7 +53,10 @@ final class SiteErrors {
         this.remaining = request.getSite().toBuilder();
     }
 
-    /** Returns the error with a BadRequest that lists all errors found; unchanged if it concerns no object of the site. */
+    /**
+     * Returns the error with a BadRequest that lists all errors found; unchanged if it concerns no object of the
+     * manifest.
+     */
     static StatusRuntimeException complete(StatusRuntimeException first, ApplyRequest request, NodeState state) {
         var errors = new SiteErrors(request, state);
         errors.collect(first);

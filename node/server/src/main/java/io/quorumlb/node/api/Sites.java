@@ -32,7 +32,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Converts sites. What a site leaves open is taken from what is there. */
+/** Converts manifests from and to their wire form. Fields that a manifest leaves unset keep their current values. */
 final class Sites {
     private final NodeState state;
     private final SortedMap<String, HashAlgoVersion> algorithms = new TreeMap<>();
@@ -58,9 +58,9 @@ final class Sites {
     }
 
     /**
-     * Returns what a message asks for.
+     * Converts a manifest message to the desired objects.
      *
-     * @param state of the answering node
+     * @param state the responding node's state
      * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT, naming the object and its field
      */
     static Site of(io.quorumlb.proto.v1.Site message, NodeState state) {
@@ -121,9 +121,9 @@ final class Sites {
                 throw Refusals.invalid(
                         path + ".admin",
                         path
-                                + ": admin ADMIN_STATE_RETIRED: enabled or drained expected, a member retires when it is deleted");
+                                + ": admin must be enabled or drained, not ADMIN_STATE_RETIRED; to retire a member, delete it");
             case ADMIN_STATE_ENABLED, ADMIN_STATE_DRAINED, UNRECOGNIZED -> {
-                // As it is; a value that nobody knows is the codec's to refuse.
+                // Unchanged; the codec rejects an unknown value.
             }
         }
         return new CreateMember(
@@ -171,7 +171,7 @@ final class Sites {
         }
     }
 
-    /** Returns the configuration by name, without what the cluster gives. */
+    /** Returns the configuration as a manifest, sorted by name and without cluster-assigned fields. */
     static io.quorumlb.proto.v1.Site message(Model model) {
         return message(Site.withCopies(model));
     }
@@ -188,7 +188,7 @@ final class Sites {
         return message.build();
     }
 
-    /** Returns the objects that are asked for, and the revision of the configuration. */
+    /** Returns the selected objects and the configuration revision. */
     static ExportResponse export(ClusterState cluster, ExportRequest request) {
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
         return ExportResponse.newBuilder()
@@ -197,7 +197,7 @@ final class Sites {
                 .build();
     }
 
-    /** Returns the name of the pool that a change is about; empty if it is about none. */
+    /** Returns the name of the pool that a change affects, if any. */
     static Optional<String> pool(SiteChange change) {
         return switch (change.kind()) {
             case POOL -> Optional.of(change.name());

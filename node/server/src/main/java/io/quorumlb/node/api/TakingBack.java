@@ -35,8 +35,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Takes one revision back, as one change. Like Apply it says from which revision that was found, and finds it anew if others
- * have changed the configuration by then.
+ * Handles Undo: reverts one revision by committing a new one. As with Apply, the proposal is conditional on the
+ * revision that it was planned from, and is planned again after a concurrent change.
  */
 final class TakingBack {
     private final StateWatch watch;
@@ -50,9 +50,9 @@ final class TakingBack {
     }
 
     /**
-     * What was found at one revision.
+     * An undo and its simulated result at one revision.
      *
-     * @param applied what would become of the state; the present one where something stands against it
+     * @param applied the resulting state; the current state if the undo is blocked
      */
     private record Found(NodeState state, Command.Requested write, Applied applied, List<Obstacle> obstacles) {
         List<String> warnings() {
@@ -87,7 +87,7 @@ final class TakingBack {
         if (request.getRevision() == 0) {
             throw Refusals.invalid(
                     "revision",
-                    "revision is not set: the number of the change to take back expected, as ListRevisions has it");
+                    "revision is required: give the number of the revision to revert, as listed by ListRevisions");
         }
         Commands.requireRevision("revision", request.getRevision());
     }
@@ -116,7 +116,7 @@ final class TakingBack {
                 if (refused.cause() == Cause.CHANGED) {
                     throw Refusals.refused(refused);
                 }
-                // For people as it is where a write is refused: who has what is taken.
+                // Adds the same hints as for a rejected write, such as the object that already uses a value.
                 String reason = Optional.ofNullable(NamedObjects.explained(Refusals.refused(refused), cluster.model())
                                 .getStatus()
                                 .getDescription())
@@ -126,7 +126,7 @@ final class TakingBack {
         };
     }
 
-    /** The replicated state does not know whose the addresses outside of segments are by now. */
+    /** Checks restored VIPs against node addresses outside segments, which the replicated state does not know. */
     private static List<Obstacle> takenVips(NodeState state, Model after) {
         Model now = state.cluster().model();
         Stream<String> ofListeners = after.listeners().changedSince(now.listeners()).stream()
@@ -170,7 +170,7 @@ final class TakingBack {
                                         .orElse(""));
     }
 
-    /** Members are deleted by operators, all else by administrators: taking back is no way around that. */
+    /** Operators may delete members; deleting any other object requires the admin role, also through an undo. */
     private static void requireRole(List<ObjectChange> changes) {
         boolean covered = AskedCall.author()
                 .map(author -> author.caller().role().covers(Role.ADMIN))
@@ -181,11 +181,11 @@ final class TakingBack {
                 .findFirst()
                 .ifPresent(change -> {
                     throw Refusals.roleMissing(
-                            "taking this back deletes %s: that takes the role admin".formatted(change.getName()));
+                            "this undo deletes %s, which requires the admin role".formatted(change.getName()));
                 });
     }
 
-    /** Says what would change, what would become of the tables of pools, and what stands against it. */
+    /** Returns the changes, their effect on the pools' slot tables, and any obstacles. */
     private UndoResponse foretold(Found found) {
         ClusterState cluster = found.state().cluster();
         var response = UndoResponse.newBuilder().setRevision(cluster.revision());
@@ -202,7 +202,7 @@ final class TakingBack {
                 case OBJECT_KIND_MEMBER ->
                     pools.add(change.getName().substring(0, change.getName().indexOf('/')));
                 default -> {
-                    // It has no table.
+                    // Other objects have no slot table.
                 }
             }
         });

@@ -20,7 +20,10 @@ import io.quorumlb.proto.v1.ReleaseMemberRequest;
 import io.quorumlb.proto.v1.SetMemberWeightRequest;
 import java.util.OptionalLong;
 
-/** What operators ask of members for a time or by a time, and what is left of it. */
+/**
+ * Converts member requests that may start a timer (hold, drain, enable, weight) to commands, and reports the remaining
+ * time.
+ */
 final class Timings {
     private static final int RAMP_STEPS_DEFAULT = 10;
 
@@ -36,12 +39,11 @@ final class Timings {
                 request.getReason());
     }
 
-    /** Refuses a reason that is not one short line. */
+    /** Rejects a reason that is not a single short line. */
     static void requireReason(String reason) {
         if (reason.length() > Hold.REASON_MAX) {
             throw Refusals.invalid(
-                    "reason",
-                    "reason has %d characters, at most %d are allowed".formatted(reason.length(), Hold.REASON_MAX));
+                    "reason", "reason has %d characters, the limit is %d".formatted(reason.length(), Hold.REASON_MAX));
         }
         reason.codePoints()
                 .filter(letter -> Character.isISOControl(letter) || letter == 0x2028 || letter == 0x2029)
@@ -49,7 +51,8 @@ final class Timings {
                 .ifPresent(letter -> {
                     throw Refusals.invalid(
                             "reason",
-                            "reason has the control character U+%04X: one line of text expected".formatted(letter));
+                            "reason contains the control character U+%04X: use a single line of text"
+                                    .formatted(letter));
                 });
     }
 
@@ -64,9 +67,7 @@ final class Timings {
         return switch (request.getFinalAction()) {
             case DRAIN_ACTION_UNSPECIFIED -> {
                 if (request.getDeadlineMillis() != 0) {
-                    throw Refusals.invalid(
-                            "final_action",
-                            "final_action must say what happens at the deadline: DRAIN_ACTION_DELETE expected");
+                    throw Refusals.invalid("final_action", "deadline_millis requires final_action DRAIN_ACTION_DELETE");
                 }
                 yield new Command.DrainMember(pool, member, OptionalLong.empty());
             }
@@ -76,7 +77,7 @@ final class Timings {
             case UNRECOGNIZED ->
                 throw Refusals.invalid(
                         "final_action",
-                        "final_action is unknown: %s expected".formatted(DrainAction.DRAIN_ACTION_DELETE));
+                        "final_action has an unknown value: use %s".formatted(DrainAction.DRAIN_ACTION_DELETE));
         };
     }
 
@@ -112,7 +113,7 @@ final class Timings {
 
     private static void withoutRamp(int steps) {
         if (steps != 0) {
-            throw Refusals.invalid("ramp_steps", "ramp_steps without ramp_millis: say how long the ramp is");
+            throw Refusals.invalid("ramp_steps", "ramp_steps requires ramp_millis");
         }
     }
 
@@ -138,7 +139,7 @@ final class Timings {
         return millis;
     }
 
-    /** Returns what is to become of a member, with the time that is left. */
+    /** Returns a member's timers with their remaining time. */
     static MemberTimers left(NodeState state, Member member, MonotonicTime now) {
         long time = state.logTime(now);
         ClusterState cluster = state.cluster();

@@ -18,17 +18,17 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Asks all nodes what they would do with a packet, and compares. */
+/** Handles TracePacket: traces a packet on every node and compares the results. */
 final class Tracing {
     private static final Duration LIMIT = Duration.ofSeconds(2);
 
     private Tracing() {}
 
     /**
-     * Returns what all nodes would do; those that do not answer within two seconds with the reason.
+     * Returns every node's trace. A node that does not respond within 2 s is listed with the reason.
      *
-     * @param own asks this node
-     * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT if there is no such packet
+     * @param own traces the packet on this node
+     * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT if the packet is invalid
      */
     static TracePacketResponse of(
             NodeSettings settings, PeerLinks links, Function<TracedPacket, NodeTrace> own, TracePacketRequest request) {
@@ -44,17 +44,17 @@ final class Tracing {
                 asked.put(node, links.ask(node, PeerQuestion.trace(packet), LIMIT));
             }
         }
-        // The last one, because it is waited for here.
+        // The local trace runs last because it blocks.
         asked.put(settings.self(), CompletableFuture.completedFuture(own.apply(packet)));
         var response =
                 TracePacketResponse.newBuilder().setAnsweredBy(settings.self().value());
-        // Each call ends by itself at the limit.
+        // Each future completes by its deadline.
         asked.values().forEach(trace -> response.addTraces(trace.join()));
         return response.addAllDisagreements(disagreements(response.getTracesList()))
                 .build();
     }
 
-    /** Returns in what switches differ from their nodes' reckoning, and nodes from the first one, in sentences. */
+    /** Describes the differences between each switch and its node's prediction, and between each node and the first. */
     static List<String> disagreements(List<NodeTrace> traces) {
         List<String> found = new ArrayList<>();
         for (NodeTrace trace : traces) {
@@ -62,7 +62,7 @@ final class Tracing {
                 String reckoned = way(trace.getPredicted()) + exit(trace.getPredicted());
                 String said = way(trace.getFound()) + exit(trace.getFound());
                 if (!reckoned.equals(said)) {
-                    found.add("%s: by its switch %s; by its table of generation %s %s"
+                    found.add("%s: the switch gives %s; the table of generation %s gives %s"
                             .formatted(trace.getNode(), said, generation(trace), reckoned));
                 }
             }
@@ -88,7 +88,10 @@ final class Tracing {
         return Long.toUnsignedString(trace.getGeneration());
     }
 
-    /** Ports and MAC addresses of the way out are each node's own; the rest is the same everywhere. */
+    /**
+     * Describes the part of a path that must be equal on all nodes. Output ports and MAC addresses differ between
+     * nodes.
+     */
     private static String way(PacketWay way) {
         return "listener %s, pool %s%s, slot %s, member %s"
                 .formatted(
@@ -100,6 +103,6 @@ final class Tracing {
     }
 
     private static String exit(PacketWay way) {
-        return way.hasPort() ? ", out of port %d to %s".formatted(way.getPort(), way.getMac()) : ", dropped";
+        return way.hasPort() ? ", output on port %d to %s".formatted(way.getPort(), way.getMac()) : ", dropped";
     }
 }

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** Gives a pool that runs another algorithm or number of slots, and says beforehand what that does. */
+/** Handles UpgradePool: changes a pool's algorithm or slot count online, and predicts the effect. */
 final class Upgrading {
     private final StateWatch watch;
     private final RoleThreads tables;
@@ -55,12 +55,11 @@ final class Upgrading {
         Pool pool = Listings.pool(state, "pool", Commands.named("pool", request.getPool()));
         boolean asks = request.getAlgorithm() != HashAlgorithm.HASH_ALGORITHM_UNSPECIFIED || request.getSlots() != 0;
         if (request.getCancel() && asks) {
-            throw Refusals.invalid("cancel", "cancel is set, so neither algorithm nor slots is expected");
+            throw Refusals.invalid("cancel", "cancel cannot be combined with algorithm or slots");
         }
         if (!asks && !request.getCancel() && !request.getDryRun()) {
             throw Refusals.invalid(
-                    "slots",
-                    "neither algorithm nor slots is set: what pool '%s' is to get expected".formatted(pool.name()));
+                    "slots", "algorithm or slots is required to upgrade pool '%s'".formatted(pool.name()));
         }
         Command command = request.getCancel() ? new Command.CancelPoolUpgrade(pool.name()) : asked(request, pool);
         Optional<PoolUpgradePlan> plan = tables.compute(() -> plan(state, pool, command, asks));
@@ -77,7 +76,7 @@ final class Upgrading {
         return new Found(command, response.build());
     }
 
-    /** What is not given stays as it was asked for last. */
+    /** Unset fields keep the values of the pending upgrade, or else the pool's. */
     private static Command.PreparePoolUpgrade asked(UpgradePoolRequest request, Pool pool) {
         HashAlgoVersion algorithm = request.getAlgorithm() == HashAlgorithm.HASH_ALGORITHM_UNSPECIFIED
                 ? pool.upgrade().map(PoolUpgrade::algorithm).orElse(pool.algorithm())
@@ -97,7 +96,7 @@ final class Upgrading {
         return new Command.PreparePoolUpgrade(pool.name(), algorithm, slots);
     }
 
-    /** Returns what becomes of the pool's table, or of the one that waits; empty if it stays as it is. */
+    /** Returns the plan of the requested or pending upgrade; empty if the table stays as it is. */
     private Optional<PoolUpgradePlan> plan(NodeState state, Pool pool, Command command, boolean asks) {
         ClusterState next = state.cluster();
         if (asks) {
@@ -126,13 +125,16 @@ final class Upgrading {
                 : Optional.of(UpgradePlan.of(cluster, generations, upgrade.algorithm(), upgrade.slots()));
     }
 
-    /** Returns true if a pool has this table, or is to get it. */
+    /** Returns true if the pool has this algorithm and slot count, or a pending upgrade to them. */
     static boolean isWanted(Pool pool, HashAlgoVersion algorithm, int slots) {
         return pool.upgrade().map(PoolUpgrade::algorithm).orElse(pool.algorithm()) == algorithm
                 && pool.upgrade().map(PoolUpgrade::slots).orElse(pool.slots()) == slots;
     }
 
-    /** Returns for each pool that is to get another table since what of its connections that breaks, and how it is done all the same. */
+    /**
+     * Returns a message for each newly requested upgrade that would break connections, including the command that
+     * forces it.
+     */
     static List<String> breaking(ClusterState before, ClusterState after) {
         List<String> reasons = new ArrayList<>();
         for (int id : after.model().pools().changedSince(before.model().pools())) {

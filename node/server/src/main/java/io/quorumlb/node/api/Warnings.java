@@ -23,7 +23,7 @@ final class Warnings {
 
     private Warnings() {}
 
-    /** Where clients reach a listener. One that is replaced under another name keeps it. */
+    /** The address and ports at which clients reach a listener. A renamed listener keeps its frontend. */
     private record Frontend(IpAddress vip, Traffic traffic) {
         static Frontend of(Listener listener) {
             return new Frontend(listener.vip(), listener.traffic());

@@ -25,10 +25,10 @@ import io.quorumlb.proto.v1.ServiceEvent;
 import io.quorumlb.proto.v1.TimedMember;
 import io.quorumlb.proto.v1.WatchResponse;
 
-/** Converts committed changes for those who follow them. */
+/** Converts committed changes to watch responses. */
 final class WatchCodec {
     private static final WireEnum<ClusterChange.Kind, ChangeKind> KIND =
-            WireEnum.of(ClusterChange.Kind.class, ChangeKind.class, "what became of an object");
+            WireEnum.of(ClusterChange.Kind.class, ChangeKind.class, "a kind of change");
 
     private WatchCodec() {}
 

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells those who follow the cluster what it commits. Each has a thread of its own and reads the journal at its own pace: one that
- * takes nothing loses its call, and no other notices.
+ * Handles Watch. Each watcher has its own thread and reads the journal at its own pace, so a watcher that stops reading
+ * is disconnected without affecting the others.
  */
 final class Watching {
     private static final Logger LOG = LoggerFactory.getLogger(Watching.class);
@@ -29,18 +29,18 @@ final class Watching {
         this(journal, SLOW_MAX);
     }
 
-    /** Follows with another patience. */
+    /** Creates a handler with a custom timeout for slow watchers. */
     Watching(ChangeJournal journal, Duration slowMax) {
         this.journal = journal;
         this.slowMax = slowMax;
     }
 
-    /** Returns how many follow now. */
+    /** Returns the current number of watchers. */
     int watchers() {
         return WATCHERS_MAX - free.availablePermits();
     }
 
-    /** Answers until the caller goes; returns at once. */
+    /** Starts streaming and returns immediately. The stream lasts until the caller cancels it. */
     void start(WatchRequest request, ServerCallStreamObserver<WatchResponse> response) {
         if (!free.tryAcquire()) {
             response.onError(Refusals.tooManyWatchers(WATCHERS_MAX));
@@ -50,7 +50,7 @@ final class Watching {
         Thread thread = Thread.ofVirtual().name("watch").unstarted(watcher);
         response.setOnReadyHandler(watcher.ready::release);
         response.setOnCancelHandler(thread::interrupt);
-        // Its caller may have lost the right to go on.
+        // The server closes the call when the caller's credentials expire.
         response.setOnCloseHandler(thread::interrupt);
         thread.start();
     }
@@ -59,7 +59,7 @@ final class Watching {
         private final WatchRequest request;
         private final ServerCallStreamObserver<WatchResponse> response;
 
-        /** Grows when the caller has taken what it was sent. */
+        /** Released when the transport is ready for more responses. */
         private final Semaphore ready = new Semaphore(0);
 
         Watcher(WatchRequest request, ServerCallStreamObserver<WatchResponse> response) {
@@ -74,10 +74,10 @@ final class Watching {
             } catch (StatusRuntimeException e) {
                 response.onError(e);
             } catch (InterruptedException _) {
-                // The caller has gone: nobody to tell.
+                // The call is closed, so there is no error to send.
                 Thread.currentThread().interrupt();
             } catch (RuntimeException e) {
-                LOG.error("a watch failed by a defect", e);
+                LOG.error("watch failed with an internal error", e);
                 response.onError(Refusals.defect());
             } finally {
                 free.release();

@@ -49,7 +49,7 @@ final class WriteExecutor {
         WritePlan plan(Q request, Origin origin) throws InterruptedException;
     }
 
-    /** Returns the response to a request, which is committed unless it was before. */
+    /** Commits a request, unless an earlier attempt did, and returns its response. */
     <Q extends Message, A> A execute(WriteMethod<Q, A> method, Q request, Planner<Q> planner)
             throws InterruptedException {
         WriteOptions options = method.options(request);
@@ -175,7 +175,7 @@ final class WriteExecutor {
                 : Optional.empty();
     }
 
-    /** Prefers the stored response, then this attempt's plan, then what the revision history has. */
+    /** Builds the response from the stored response, or else this attempt's plan, or else the revision history. */
     private <A> A response(WriteMethod<?, A> method, Origin origin, Outcome.Done done, Optional<WritePlan> plan) {
         ClusterState cluster = watch.current().cluster();
         Message body = cluster.requests()

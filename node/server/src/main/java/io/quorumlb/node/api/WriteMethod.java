@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** What all writing calls share: a request with {@code options}, and an answer with the {@code revision} and perhaps an {@code id}. */
+/**
+ * The common shape of a write RPC: a request with {@code options}, and a response with a {@code revision} and
+ * optionally an {@code id}.
+ */
 final class WriteMethod<Q extends Message, A> {
     /** The methods that nodes of feature level 1 identify by their request. */
     private static final Set<String> LEVEL_ONE_BY_REQUEST = Set.of(
@@ -48,7 +51,7 @@ final class WriteMethod<Q extends Message, A> {
 
     private static Message prototype(MethodDescriptor.Marshaller<?> marshaller) {
         return (Message) Objects.requireNonNull(
-                ((PrototypeMarshaller<?>) marshaller).getMessagePrototype(), "protobuf's has one");
+                ((PrototypeMarshaller<?>) marshaller).getMessagePrototype(), "a protobuf marshaller has a prototype");
     }
 
     private static Optional<FieldDescriptor> field(Message message, String name) {
@@ -63,7 +66,7 @@ final class WriteMethod<Q extends Message, A> {
         return field(request, "dry_run").filter(request::hasField).isPresent();
     }
 
-    /** Returns the digest that identifies a request and its method, whoever sends it and however often. */
+    /** Returns the digest that identifies a request and its method, independent of caller and attempt. */
     String digest(Q request) {
         return OriginCodec.content(Any.newBuilder()
                 .setTypeUrl(name)

@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a write request amounts to in the state of the answering node.
+ * A write request translated into a command, based on the responding node's state.
  *
- * @param command to commit
- * @param response the response apart from id and revision; empty if it has nothing else
- * @param basis the revision that the command is valid for; if another write comes first, the request is planned again. Empty if the
- *     command is valid for any revision
- * @param object the changed objects for the audit record; empty if the request names them
+ * @param command the command to commit
+ * @param response the response without id and revision; empty if it has no other fields
+ * @param basis the revision that the command is valid for; if another write commits first, the request is planned
+ *     again. Empty if the command is valid at any revision
+ * @param object the changed objects, for the audit record; empty if the request names them
  */
 record WritePlan(Command command, Optional<Message> response, OptionalLong basis, String object) {
     static WritePlan of(Command command) {

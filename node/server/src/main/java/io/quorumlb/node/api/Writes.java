@@ -17,23 +17,23 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Brings a command to the leader, whoever that is. */
+/** Proposes commands to the current leader, retrying across elections. */
 final class Writes {
-    /** How long a node that is told of a newer revision waits to apply it: a caller has time to ask another one. */
+    /** Maximum wait to apply a newer revision. Short enough to leave the caller time to try another node. */
     private static final Duration NEWS_MAX = Duration.ofSeconds(2);
 
-    /** So often others may change the configuration while one call is at it, or this node be late. */
+    /** Maximum number of plans per request, when concurrent writes or this node's lag invalidate them. */
     private static final int ATTEMPTS = 5;
 
     /** An election takes a second or two. */
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);
 
-    /** No attempt begins that has less time than this: its answer would come too late. */
+    /** No attempt starts with less time than this, because its response would be too late. */
     private static final Duration ATTEMPT_MIN = Duration.ofMillis(200);
 
     private static final Duration RETRY_PAUSE_MAX = Duration.ofMillis(50);
 
-    /** What an answer takes from here to its caller. */
+    /** Time reserved for the response to reach the caller. */
     private static final Duration ANSWER = Duration.ofMillis(200);
 
     private final StateWatch watch;
@@ -80,7 +80,7 @@ final class Writes {
                                     watch.current(), tooNew.needed(), new MonotonicTime(nanoTime.getAsLong())));
                 case ProposeOutcome.Unknown(String reason) -> doubt = Optional.of(reason);
                 case ProposeOutcome.NotLeader _ -> {
-                    // What an earlier leader may have written is still in doubt.
+                    // A proposal to an earlier leader may still commit.
                 }
             }
             if (end - nanoTime.getAsLong() < ATTEMPT_MIN.toNanos()) {
@@ -93,11 +93,13 @@ final class Writes {
     }
 
     /**
-     * Returns once this node knows a newer configuration than the one that a refused write was made from: then it can be made anew.
+     * Waits until this node has applied a newer revision than the one a rejected write was planned from, so that the
+     * write can be planned again.
      *
-     * @param revision that it was made from
-     * @param attempt from 1
-     * @throws io.grpc.StatusRuntimeException with the refusal if that does not help, or if there were attempts enough
+     * @param revision the revision that the write was planned from
+     * @param attempt the attempt number, starting at 1
+     * @throws io.grpc.StatusRuntimeException with the rejection if planning again cannot help or the attempts are used
+     *     up
      */
     void awaitNews(Outcome.Refused refused, Origin origin, long revision, int attempt) throws InterruptedException {
         if (refused.cause() != Outcome.Cause.CHANGED
@@ -110,7 +112,10 @@ final class Writes {
         }
     }
 
-    /** Returns when to give up: early enough that a caller who waits less than 5 s still hears why. */
+    /**
+     * Returns the time at which to give up: early enough that a caller with a deadline under 5 s still receives the
+     * error.
+     */
     private long end() {
         long patience = Optional.ofNullable(Context.current().getDeadline())
                 .map(deadline -> deadline.timeRemaining(TimeUnit.NANOSECONDS))
@@ -119,7 +124,7 @@ final class Writes {
         return nanoTime.getAsLong() + patience;
     }
 
-    /** Waits for news of the leader, or a moment. */
+    /** Waits briefly, or until the leadership changes. */
     private void pause(Leadership before) throws InterruptedException {
         if (Context.current().isCancelled()) {
             throw Refusals.cancelled();
@@ -130,9 +135,9 @@ final class Writes {
     private String nobodyAnswered() {
         NodeState state = watch.current();
         return state.leadership() instanceof Leadership.Following(long _, NodeId leader)
-                ? "leader %s did not answer this node, nor another node for it; nothing was written: try again"
+                ? "leader %s did not respond, directly or through another node; nothing was written: try again"
                         .formatted(leader)
-                : "no leader was found, nothing was written: a majority of the nodes %s must reach each other; try again"
+                : "no leader was found, nothing was written: a quorum of the nodes %s must be able to reach each other; try again"
                         .formatted(state.settings().voters());
     }
 }

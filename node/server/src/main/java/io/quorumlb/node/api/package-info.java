@@ -1,4 +1,4 @@
-/** The gRPC services for orchestration and the command line, and the servers that carry them. */
+/** The gRPC API for lbctl and orchestrators, and the servers that expose it. */
 @NullMarked
 package io.quorumlb.node.api;
 

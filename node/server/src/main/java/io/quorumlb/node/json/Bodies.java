@@ -5,27 +5,27 @@ import java.io.IOException;
 import java.util.concurrent.Semaphore;
 
 /**
- * Reads the bodies of requests, as long as gRPC takes them. A tree of JSON is many times as large as its text: long ones are made one
- * after the other.
+ * Reads request bodies up to gRPC's message size limit. A JSON tree is many times larger than its text, so large bodies
+ * are parsed one at a time.
  */
 final class Bodies {
-    /** What gRPC takes. */
+    /** The same limit as for gRPC messages. */
     static final int BYTES_MAX = 4 << 20;
 
-    /** Longer ones wait for their turn. */
+    /** Larger bodies are parsed one at a time. */
     private static final int SMALL = 64 << 10;
 
     private final Semaphore turns = new Semaphore(1, true);
 
-    /** What is made of a body. */
+    /** Parses a body. */
     interface Reading<T> {
         T of(byte[] body) throws Problem;
     }
 
     /**
-     * Reads the body.
+     * Reads and parses the body.
      *
-     * @throws Problem if it is too long, does not come whole, or nothing can be made of it
+     * @throws Problem if the body is too large, incomplete or malformed
      */
     <T> T read(Request request, Reading<T> reading) throws Problem, InterruptedException {
         byte[] body = body(request);
@@ -46,14 +46,14 @@ final class Bodies {
             body = request.body(BYTES_MAX + 1);
         } catch (IOException e) {
             throw Problem.unreadable(
-                    "the body did not come whole: %s".formatted(Problem.excerpt(String.valueOf(e.getMessage()))));
+                    "the body is incomplete: %s".formatted(Problem.excerpt(String.valueOf(e.getMessage()))));
         }
         if (body.length > BYTES_MAX) {
             throw Problem.above(
                     HttpStatus.CONTENT_TOO_LARGE,
                     "body",
                     BYTES_MAX,
-                    "the body is longer than %d bytes, the most this node takes".formatted(BYTES_MAX));
+                    "the body exceeds the limit of %d bytes".formatted(BYTES_MAX));
         }
         return body;
     }

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How requests and answers are written. */
+/** The encoding of request and response bodies. */
 enum BodyFormat {
     /** Proto3 JSON. */
     JSON("application/json") {
@@ -28,7 +28,7 @@ enum BodyFormat {
             return JsonText.of(problem).getBytes(StandardCharsets.UTF_8);
         }
     },
-    /** The binary form of protobuf; a refusal is a {@code google.rpc.Status}. */
+    /** Binary protobuf; an error is a {@code google.rpc.Status}. */
     PROTOBUF("application/x-protobuf") {
         @Override
         void read(byte[] body, Message.Builder into) throws Problem {
@@ -63,7 +63,9 @@ enum BodyFormat {
         this.mediaType = mediaType;
     }
 
-    /** Returns the format that a client which sends this type understands: JSON unless it sends protobuf. */
+    /**
+     * Returns the response format for a request's content type: protobuf if the request is protobuf, otherwise JSON.
+     */
     static BodyFormat ofAnswer(Optional<String> contentType) {
         return PROTOBUF.isNamed(contentType) ? PROTOBUF : JSON;
     }
@@ -71,7 +73,7 @@ enum BodyFormat {
     /**
      * Merges the body into an empty message.
      *
-     * @throws Problem if the body is not in this format or not of this message
+     * @throws Problem if the body is not this message in this format
      */
     abstract void read(byte[] body, Message.Builder into) throws Problem;
 
@@ -80,17 +82,17 @@ enum BodyFormat {
     abstract byte[] bytes(Problem problem);
 
     /**
-     * Checks that the client has said what it sends. A form of a web page cannot say so: no page makes its reader's
-     * browser write here.
+     * Checks that the request declares this content type. An HTML form cannot set it, which prevents cross-site request
+     * forgery.
      *
-     * @throws Problem if it has not
+     * @throws Problem if it does not
      */
     void check(Optional<String> contentType) throws Problem {
         if (!isNamed(contentType)) {
             throw Problem.of(
                             Code.INVALID_ARGUMENT,
                             "CONTENT_TYPE",
-                            "Content-Type '%s' is none of '%s', '%s'; with curl use --json"
+                            "Content-Type '%s' is not supported: use '%s' or '%s'; with curl use --json"
                                     .formatted(
                                             Problem.excerpt(contentType.orElse("")),
                                             JSON.mediaType,
@@ -106,12 +108,12 @@ enum BodyFormat {
                 .isPresent();
     }
 
-    /** Returns the answer of a call that went well. */
+    /** Returns the HTTP response for a successful call. */
     Answer answer(Message message) {
         return Answer.of(HttpStatus.OK, mediaType, bytes(message));
     }
 
-    /** Returns the answer of a call that was refused or failed. */
+    /** Returns the HTTP response for a rejected or failed call. */
     Answer refusal(Problem problem) {
         Answer answer = Answer.of(problem.httpStatus(), mediaType, bytes(problem));
         if (problem.httpStatus() == HttpStatus.METHOD_NOT_ALLOWED) {

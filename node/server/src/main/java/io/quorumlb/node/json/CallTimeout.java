@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How long a caller waits for an answer, in the form that gRPC itself gives it: {@code Grpc-Timeout: 1500m}. */
+/** Parses a call's timeout header, which uses gRPC's syntax: {@code Grpc-Timeout: 1500m}. */
 final class CallTimeout {
     static final String HEADER = "Grpc-Timeout";
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,8})([HMSmun])");
     private static final Duration OTHERWISE = Duration.ofSeconds(30);
-    /** No call of the API waits longer. */
+    /** No RPC waits longer than this. */
     private static final Duration MAX = Duration.ofMinutes(11);
 
     private CallTimeout() {}
 
     /**
-     * Returns the time for the call: thirty seconds if none is given, eleven minutes at most.
+     * Returns the call's timeout: 30 s by default, and at most 11 minutes.
      *
      * @throws Problem if the header is malformed
      */
@@ -32,7 +32,7 @@ final class CallTimeout {
             throw Problem.of(
                     Code.INVALID_ARGUMENT,
                     "INVALID",
-                    "%s '%s' must be a number above zero of at most 8 digits and one of H, M, S, m (ms), u, n, for example 1500m"
+                    "%s '%s' must be a positive number of at most 8 digits followed by one of H, M, S, m (ms), u, n, for example 1500m"
                             .formatted(HEADER, Problem.excerpt(header.get())));
         }
         Duration limit = Duration.of(Integer.parseInt(matcher.group(1)), unit(matcher.group(2)));

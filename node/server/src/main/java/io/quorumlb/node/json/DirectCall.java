@@ -15,14 +15,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The server's side of one call whose client is in the same process. */
+/** The server side of an in-process call. */
 final class DirectCall<Q extends Message, R extends Message> extends ServerCall<Q, R> {
     private final MethodDescriptor<Q, R> method;
     private final Attributes attributes;
     private final CompletableFuture<Ended<R>> ended = new CompletableFuture<>();
     private volatile Optional<R> message = Optional.empty();
 
-    /** How the call ended. */
+    /** The result of the call. */
     private sealed interface Ended<R> {
         record Answered<R>(R message) implements Ended<R> {}
 
@@ -34,7 +34,7 @@ final class DirectCall<Q extends Message, R extends Message> extends ServerCall<
         this.attributes = attributes;
     }
 
-    /** Returns why the call has ended, if it was refused already. */
+    /** Returns the error if the call has already been rejected. */
     Optional<Problem> refusal() {
         return ended.isDone()
                         && !ended.isCompletedExceptionally()
@@ -44,10 +44,10 @@ final class DirectCall<Q extends Message, R extends Message> extends ServerCall<
     }
 
     /**
-     * Returns the method's answer.
+     * Waits for the method's response.
      *
-     * @throws Problem if it ended with another status than OK
-     * @throws TimeoutException if it has not ended in time
+     * @throws Problem if the call ended with a status other than OK
+     * @throws TimeoutException if the call did not end in time
      */
     R answer(Duration limit) throws Problem, TimeoutException, InterruptedException {
         try {
@@ -60,19 +60,19 @@ final class DirectCall<Q extends Message, R extends Message> extends ServerCall<
         }
     }
 
-    /** Notes that the method threw instead of ending the call. */
+    /** Records that the method threw an exception instead of closing the call. */
     void failed(RuntimeException e) {
         ended.completeExceptionally(e);
     }
 
     @Override
     public void request(int numMessages) {
-        // The one message comes unasked.
+        // The single request message is delivered without flow control.
     }
 
     @Override
     public void sendHeaders(Metadata headers) {
-        // HTTP's own headers are sent instead.
+        // The gateway sends its own HTTP headers.
     }
 
     @Override
@@ -85,7 +85,7 @@ final class DirectCall<Q extends Message, R extends Message> extends ServerCall<
         if (status.isOk() && message.isPresent()) {
             ended.complete(new Ended.Answered<>(message.get()));
         } else if (status.isOk()) {
-            failed(new IllegalStateException("the method ended without an answer"));
+            failed(new IllegalStateException("the method completed without a response"));
         } else {
             ended.complete(new Ended.Refused<>(refused(status, trailers)));
         }

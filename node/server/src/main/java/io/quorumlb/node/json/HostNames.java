@@ -10,13 +10,14 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The names by which clients call this node. Where nobody is asked who it is, a web page could have its reader's browser call the
- * node, by a name of its own that leads here: such a call names the page's host, not the node's.
+ * Checks the Host and Origin headers against this node's names, to prevent DNS rebinding. Without authentication, a web
+ * page could point its own domain at the node and make a visitor's browser call the API; such a request carries the
+ * page's host name.
  */
 public final class HostNames {
     private static final String LOCALHOST = "localhost";
 
-    /** No page can give itself an address for a name. */
+    /** IP literals are safe: they cannot be rebound. */
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-f:.]+]");
 
     private static final Pattern PORT = Pattern.compile(":\\d*$");
@@ -24,37 +25,39 @@ public final class HostNames {
     private final SortedSet<String> names;
     private final Others others;
 
-    /** What becomes of calls by a name that is not known. */
+    /** The handling of requests for an unknown host name. */
     public enum Others {
         REFUSED,
-        /** Served, unless a browser makes them for a page. */
+        /** Served, unless they come from a browser (they have an Origin header). */
         SERVED
     }
 
     /**
-     * Makes the names.
+     * Creates the check.
      *
-     * @param names beside localhost and all addresses; in lower case
+     * @param names the allowed names in lower case, in addition to localhost and IP addresses
      */
     public HostNames(SortedSet<String> names, Others others) {
         this.names = Collections.unmodifiableSortedSet(new TreeSet<>(names));
         this.others = others;
     }
 
-    /** Refuses a call that a page of somebody else makes. */
+    /** Rejects cross-origin requests and requests for an unknown host name. */
     void check(Request request) throws Problem {
         Optional<String> host = request.header("Host").map(text -> text.toLowerCase(Locale.ROOT));
         Optional<String> origin = request.header("Origin").map(text -> text.toLowerCase(Locale.ROOT));
         if (origin.isPresent()
                 && !origin.equals(host.map(own -> (request.session().isPresent() ? "https://" : "http://") + own))) {
-            throw refused("ORIGIN", "a page of '%s' may not call this node".formatted(Problem.excerpt(origin.get())));
+            throw refused(
+                    "ORIGIN",
+                    "cross-origin requests from '%s' are not allowed".formatted(Problem.excerpt(origin.get())));
         }
-        // With TLS the certificate has the name, and callers say who they are.
+        // With TLS, the certificate binds the name and callers authenticate.
         boolean mustBeKnown = request.session().isEmpty() && (others == Others.REFUSED || origin.isPresent());
         if (mustBeKnown && host.filter(name -> !known(name)).isPresent()) {
             throw refused(
                     "HOST",
-                    "'%s' is no name of this node: call it by its address or localhost, or list the name under hostNames in its configuration"
+                    "'%s' is not a known name of this node: use its address or localhost, or add the name to hostNames in its configuration"
                             .formatted(Problem.excerpt(host.get())));
         }
     }

@@ -2,7 +2,7 @@ package io.quorumlb.node.json;
 
 import com.google.rpc.Code;
 
-/** HTTP's numbers for what a call can end with, as the comments of {@code google.rpc.Code} map them. */
+/** Maps gRPC status codes to HTTP status codes, as documented in {@code google.rpc.Code}. */
 final class HttpStatus {
     static final int OK = 200;
     static final int NOT_FOUND = 404;
@@ -12,7 +12,7 @@ final class HttpStatus {
 
     private HttpStatus() {}
 
-    /** Returns the status of a code, 200..599. */
+    /** Returns the HTTP status for a gRPC code, 200..599. */
     static int of(Code code) {
         return switch (code) {
             case OK -> OK;

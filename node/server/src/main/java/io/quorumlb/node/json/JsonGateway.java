@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The unary calls of a gRPC service over HTTP/1.1: {@code POST /<service>/<Method>} with the request as proto3 JSON, or
- * binary as {@code application/x-protobuf}, is answered in the same format. Each call goes to the very handlers that
- * serve gRPC, so a new method needs no line here.
+ * Serves the unary methods of a gRPC service over HTTP/1.1. A request is {@code POST /<service>/<Method>} with proto3
+ * JSON or {@code application/x-protobuf}, and the response uses the same format. Calls go to the gRPC handlers
+ * themselves, so a new method needs no change here.
  */
 public final class JsonGateway implements Function<Request, Answer> {
     private static final Logger LOG = LoggerFactory.getLogger(JsonGateway.class);
@@ -31,9 +31,9 @@ public final class JsonGateway implements Function<Request, Answer> {
     private final Executor threads = CallThreads.open("json-call-");
 
     /**
-     * Makes the gateway of all unary methods of a service whose messages are protobuf's.
+     * Creates a gateway for all unary methods of a protobuf service.
      *
-     * @param names by which clients may call it
+     * @param names the host names that clients may use
      */
     public JsonGateway(ServerServiceDefinition service, HostNames names) {
         this.names = names;
@@ -44,7 +44,7 @@ public final class JsonGateway implements Function<Request, Answer> {
                         methods.put(String.valueOf(method.getMethodDescriptor().getBareMethodName()), unary(method)));
     }
 
-    @SuppressWarnings("unchecked") // protobuf's marshallers make and read messages only
+    @SuppressWarnings("unchecked") // protobuf marshallers handle only messages
     private UnaryMethod<Message, Message> unary(ServerMethodDefinition<?, ?> method) {
         return new UnaryMethod<>((ServerMethodDefinition<Message, Message>) method, threads);
     }
@@ -58,11 +58,12 @@ public final class JsonGateway implements Function<Request, Answer> {
             return format.refusal(problem);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            return format.refusal(Problem.of(Code.UNAVAILABLE, "STOPPING", "this node is stopping: ask another node"));
+            return format.refusal(
+                    Problem.of(Code.UNAVAILABLE, "STOPPING", "this node is stopping: retry on another node"));
         } catch (RuntimeException e) {
-            LOG.error("call failed by a defect path={}", request.path(), e);
-            return format.refusal(Problem.of(
-                    Code.INTERNAL, "DEFECT", "the call failed by a defect of this node: its log says where"));
+            LOG.error("call failed with an internal error path={}", request.path(), e);
+            return format.refusal(
+                    Problem.of(Code.INTERNAL, "DEFECT", "internal error: see this node's log for details"));
         }
     }
 
@@ -97,7 +98,7 @@ public final class JsonGateway implements Function<Request, Answer> {
             throw Problem.of(
                             Code.UNIMPLEMENTED,
                             "UNKNOWN_PATH",
-                            "known here: POST /%s/METHOD, where METHOD is one of %s"
+                            "unknown path: use POST /%s/METHOD, where METHOD is one of %s"
                                     .formatted(service, String.join(", ", methods.keySet())))
                     .status(HttpStatus.NOT_FOUND);
         }
@@ -105,7 +106,7 @@ public final class JsonGateway implements Function<Request, Answer> {
             throw Problem.of(
                             Code.UNIMPLEMENTED,
                             "NOT_POST",
-                            "a call is a POST, not a %s".formatted(Problem.excerpt(request.method())))
+                            "the API accepts only POST, not %s".formatted(Problem.excerpt(request.method())))
                     .status(HttpStatus.METHOD_NOT_ALLOWED);
         }
         return method;

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Messages as proto3 JSON, default values too. */
+/** Prints messages as proto3 JSON, including default values. */
 final class JsonText {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer()
             .alwaysPrintFieldsWithNoPresence()
@@ -22,19 +22,19 @@ final class JsonText {
                     .add(ErrorDetailsProto.getDescriptor().getMessageTypes())
                     .build());
 
-    /** A backslash and what it escapes; the group is one of the characters that JSON need not escape. */
+    /** Matches an escape sequence. The group captures characters that JSON does not need to escape. */
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(0027|003c|003d|003e|0026)|.)");
 
     private static final int HEX = 16;
 
     private JsonText() {}
 
-    /** Returns the JSON of a message that holds no Any, and the end of its line. */
+    /** Returns the JSON of a message without Any fields, followed by a newline. */
     static String of(Message message) {
         return printed(message) + "\n";
     }
 
-    /** Returns what is answered instead: {@code {"error": {"code": ..., "status": ..., "message": ..., "details": [...]}}}. */
+    /** Returns an error body: {@code {"error": {"code": ..., "status": ..., "message": ..., "details": [...]}}}. */
     static String of(Problem problem) {
         Code code = Code.forNumber(problem.status().getCode());
         return "{\"error\": {\"code\": %d, \"status\": \"%s\", \"message\": %s, \"details\": [%s]}}\n"
@@ -47,7 +47,7 @@ final class JsonText {
                                 .collect(Collectors.joining(", ")));
     }
 
-    /** A detail of a type that nobody here knows is named only. */
+    /** Prints an error detail; only its type URL if the type is unknown. */
     private static String detail(Any detail) {
         try {
             return readable(PRINTER.print(detail));
@@ -56,7 +56,7 @@ final class JsonText {
         }
     }
 
-    /** Writes quotes and the like as they are: protobuf's printer escapes what would matter inside HTML. */
+    /** Reverts the HTML-safe escaping that protobuf's printer applies to quotes and similar characters. */
     private static String readable(String json) {
         Matcher escape = ESCAPE.matcher(json);
         return escape.replaceAll(found -> {
@@ -70,7 +70,7 @@ final class JsonText {
         try {
             return readable(PRINTER.print(message));
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("only Any can fail to print, and this has none", e);
+            throw new IllegalStateException("only an Any can fail to print, and this message has none", e);
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** One call whose caller has been let in; the request may come now. Closing it cancels what is still under way. */
+/** An authorised call that is waiting for its request message. Closing it cancels any work in progress. */
 final class OpenCall<Q extends Message, R extends Message> implements AutoCloseable {
     private final DirectCall<Q, R> call;
     private final ServerCall.Listener<Q> listener;
@@ -29,13 +29,13 @@ final class OpenCall<Q extends Message, R extends Message> implements AutoClosea
     }
 
     /**
-     * Hands the request to the method, on a thread of its own, and waits for the answer.
+     * Passes the request to the method on a separate thread and waits for the response.
      *
-     * @param request made by {@link UnaryMethod#newRequest}
-     * @param limit after this the call is cancelled
-     * @throws Problem if the call ended with another status than OK
+     * @param request created by {@link UnaryMethod#newRequest}
+     * @param limit the time after which the call is cancelled
+     * @throws Problem if the call ended with a status other than OK
      */
-    @SuppressWarnings("unchecked") // the builder is the prototype's
+    @SuppressWarnings("unchecked") // the builder comes from the method's prototype
     R answer(Message.Builder request, Duration limit) throws Problem, InterruptedException {
         handedOver = true;
         threads.execute(context.wrap(() -> run((Q) request.build())));
@@ -46,7 +46,7 @@ final class OpenCall<Q extends Message, R extends Message> implements AutoClosea
             throw Problem.of(
                     Code.DEADLINE_EXCEEDED,
                     "DEADLINE",
-                    "no answer within %d ms: a write may still be committed, read the object before repeating it"
+                    "no response within %d ms: a write may still be committed, read the object before retrying"
                             .formatted(TimeUnit.NANOSECONDS.toMillis(limit.toNanos())));
         }
     }

@@ -6,7 +6,7 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
 
-/** Why a request got no answer of its own: a {@code google.rpc.Status} and the HTTP status that says the same. */
+/** A failed gateway request: a {@code google.rpc.Status} and the corresponding HTTP status. */
 final class Problem extends Exception {
     private static final long serialVersionUID = 1L;
     private static final String DOMAIN = "quorumlb";
@@ -21,18 +21,18 @@ final class Problem extends Exception {
         this.httpStatus = httpStatus;
     }
 
-    /** Returns what a call itself ended with. */
+    /** Wraps the status that a call ended with. */
     static Problem of(Status status) {
-        // A number that this version does not know stays as it is in the body.
+        // A code unknown to this version stays unchanged in the body.
         Code code = Code.forNumber(status.getCode());
         return new Problem(status, HttpStatus.of(code == null ? Code.UNKNOWN : code));
     }
 
     /**
-     * Returns what the gateway itself refuses.
+     * Returns an error raised by the gateway itself.
      *
-     * @param reason for programs, in upper case
-     * @param message for people
+     * @param reason machine-readable, in upper case
+     * @param message human-readable
      */
     static Problem of(Code code, String reason, String message) {
         return of(Status.newBuilder()
@@ -42,7 +42,7 @@ final class Problem extends Exception {
                 .build());
     }
 
-    /** Returns the refusal of a body that does not say what the call needs. */
+    /** Returns the error for a body that cannot be parsed as the request message. */
     static Problem unreadable(String message) {
         return of(Status.newBuilder()
                 .setCode(Code.INVALID_ARGUMENT_VALUE)
@@ -56,7 +56,7 @@ final class Problem extends Exception {
                 .build());
     }
 
-    /** Returns the refusal of what is above a limit of the gateway. */
+    /** Returns the error for a request that exceeds a gateway limit. */
     static Problem above(int httpStatus, String field, long limit, String message) {
         ErrorInfo info = ErrorInfo.newBuilder()
                 .setReason("LIMIT")
@@ -73,7 +73,7 @@ final class Problem extends Exception {
                 httpStatus);
     }
 
-    /** Returns the same with an HTTP status of its own. */
+    /** Returns the same error with a different HTTP status. */
     Problem status(int other) {
         return new Problem(status, other);
     }
@@ -83,7 +83,7 @@ final class Problem extends Exception {
                 ErrorInfo.newBuilder().setReason(reason).setDomain(DOMAIN).build());
     }
 
-    /** Returns the first line of what somebody else wrote, not much of it, without control characters. */
+    /** Makes untrusted text safe to quote: its first line, truncated and without control characters. */
     static String excerpt(String text) {
         String line = text.lines().findFirst().orElse("").replaceAll("\\p{Cntrl}", "?");
         return line.length() > EXCERPT_MAX ? line.substring(0, EXCERPT_MAX) + "..." : line;

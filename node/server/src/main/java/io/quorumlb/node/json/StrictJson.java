@@ -16,8 +16,8 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads proto3 JSON. Protobuf's own reader forgives what is not JSON and whatever follows it, and builds a tree many
- * times the size of the text: so the text is read by a strict parser first, which builds nothing and counts.
+ * Parses proto3 JSON strictly. Protobuf's parser accepts invalid JSON and trailing data, and builds a tree many times
+ * the size of the text. So a strict streaming parser first checks the syntax, depth and token count.
  */
 final class StrictJson {
     static final int DEPTH_MAX = 64;
@@ -38,8 +38,8 @@ final class StrictJson {
     /**
      * Merges JSON into an empty message.
      *
-     * @param body text in UTF-8
-     * @throws Problem if it is not one JSON value, or not of this message; says where
+     * @param body UTF-8 text
+     * @throws Problem with the location, if the body is not a single JSON value of this message type
      */
     static void merge(byte[] body, Message.Builder into) throws Problem {
         String name = into.getDescriptorForType().getName();
@@ -53,7 +53,7 @@ final class StrictJson {
         }
     }
 
-    /** A limit that is passed has no place. */
+    /** Formats the error's location. An exceeded limit has none. */
     private static String place(JacksonException e) {
         return Optional.ofNullable(e.getLocation())
                 .map(at -> ", line %d, column %d".formatted(at.getLineNr(), at.getColumnNr()))
@@ -67,7 +67,7 @@ final class StrictJson {
                     .decode(ByteBuffer.wrap(body))
                     .toString();
         } catch (CharacterCodingException _) {
-            throw Problem.unreadable("the body is not text in UTF-8");
+            throw Problem.unreadable("the body is not valid UTF-8");
         }
     }
 

@@ -11,22 +11,23 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** One method of a gRPC service, called in this process: no channel, no marshalling between. */
+/** A unary gRPC method that is called in-process, without a channel or marshalling. */
 final class UnaryMethod<Q extends Message, R extends Message> {
     private final ServerMethodDefinition<Q, R> method;
     private final Q prototype;
     private final Executor threads;
 
     /**
-     * Makes the way to a method whose request is a protobuf message.
+     * Wraps a method whose request is a protobuf message.
      *
-     * @param threads run the method
+     * @param threads the executor that runs the method
      */
     UnaryMethod(ServerMethodDefinition<Q, R> method, Executor threads) {
         this.threads = threads;
         this.method = method;
         var marshaller = (PrototypeMarshaller<Q>) method.getMethodDescriptor().getRequestMarshaller();
-        this.prototype = Objects.requireNonNull(marshaller.getMessagePrototype(), "protobuf's marshaller has one");
+        this.prototype =
+                Objects.requireNonNull(marshaller.getMessagePrototype(), "a protobuf marshaller has a prototype");
     }
 
     /** Returns an empty request. */
@@ -35,11 +36,11 @@ final class UnaryMethod<Q extends Message, R extends Message> {
     }
 
     /**
-     * Begins a call. Whoever guards the method looks at its caller now, before the request is read.
+     * Starts a call. Interceptors authenticate and authorise the caller now, before the request is read.
      *
-     * @param headers that came with it
-     * @param attributes of its connection
-     * @throws Problem if the caller may not call
+     * @param headers the request's headers
+     * @param attributes the connection's attributes
+     * @throws Problem if the caller is rejected
      */
     OpenCall<Q, R> open(Metadata headers, Attributes attributes) throws Problem {
         var call = new DirectCall<>(method.getMethodDescriptor(), attributes);

@@ -1,4 +1,4 @@
-/** The unary calls of a gRPC service over HTTP/1.1, as proto3 JSON or binary. */
+/** An HTTP/1.1 gateway for the unary methods of a gRPC service, with proto3 JSON or binary bodies. */
 @NullMarked
 package io.quorumlb.node.json;
 

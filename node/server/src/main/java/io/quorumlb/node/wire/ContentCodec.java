@@ -12,7 +12,7 @@ import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.ObservationRecord;
 import io.quorumlb.proto.v1.PoolReport;
 
-/** Converts the entries of records; keeps what it does not understand as it came. */
+/** Converts the entries of gossip records. Content that this version does not understand is preserved byte for byte. */
 final class ContentCodec {
     private ContentCodec() {}
 
@@ -57,7 +57,7 @@ final class ContentCodec {
                 default -> new EntryContent.Foreign();
             };
         } catch (UnknownValueException _) {
-            // A later version's word: not for us, but for those we relay it to.
+            // An enum value of a later version: unusable here, but still relayed.
             return new EntryContent.Foreign();
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(

@@ -13,11 +13,11 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Adds up what several nodes have counted. */
+/** Sums the counters of several nodes. */
 public final class CounterSum {
     private CounterSum() {}
 
-    /** Returns the sum over the nodes that answered; what only some of them know counts as they say. */
+    /** Returns the sum over the nodes that responded. A counter that only some nodes report is summed over those. */
     public static NodeCounters of(List<NodeCounters> nodes) {
         var sum = NodeCounters.newBuilder()
                 .setAnswered(nodes.stream().anyMatch(NodeCounters::getAnswered))
@@ -63,7 +63,7 @@ public final class CounterSum {
                 .build();
     }
 
-    /** Merges what has one key, in the order in which the keys come first. */
+    /** Merges elements with equal keys, keeping the order of first occurrence. */
     private static <T, K> Collection<T> merged(Stream<T> all, Function<T, K> key, BinaryOperator<T> merge) {
         Map<K, T> byKey = new LinkedHashMap<>();
         all.forEach(one -> byKey.merge(key.apply(one), one, merge));

@@ -23,17 +23,20 @@ import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.VipCounters;
 import java.util.Optional;
 
-/** Converts what a node's switch has counted. Nobody reads it back into records: nodes only hand on what others say. */
+/**
+ * Converts a node's switch counters to their wire form. There is no reverse conversion, because nodes relay other
+ * nodes' counters unchanged.
+ */
 public final class CountersCodec {
     private static final WireEnum<DropCause, io.quorumlb.proto.v1.DropCause> DROP_CAUSE =
-            WireEnum.of(DropCause.class, io.quorumlb.proto.v1.DropCause.class, "why a packet was dropped");
+            WireEnum.of(DropCause.class, io.quorumlb.proto.v1.DropCause.class, "a drop cause");
 
     private CountersCodec() {}
 
     /**
-     * Returns what this node's switch has counted; with a reason instead before it was read for the first time.
+     * Returns this node's switch counters, or only a reason if the switch has not been read yet.
      *
-     * @param wanted names of the pool and the listener that are asked about; empty ones and unknown ones are no error
+     * @param wanted the pool and listener to filter by; empty or unknown names are not an error
      */
     public static NodeCounters toWire(NodeState state, GetCountersRequest wanted, MonotonicTime now) {
         var counters = NodeCounters.newBuilder()
@@ -41,7 +44,7 @@ public final class CountersCodec {
                 .setAnswered(true);
         Optional<TrafficView> view = TrafficCounting.view(state, now);
         if (view.isEmpty()) {
-            return counters.setReason("the switch was not read yet").build();
+            return counters.setReason("the switch has not been read yet").build();
         }
         Model model = state.cluster().model();
         TrafficView traffic = view.get();
@@ -89,7 +92,7 @@ public final class CountersCodec {
                 .build();
     }
 
-    /** Returns the ports of a listener for people: {@code 80}, {@code 9000-9100}, {@code all}. */
+    /** Formats a listener's ports: {@code 80}, {@code 9000-9100} or {@code all}. */
     private static String ports(Traffic traffic) {
         return switch (traffic) {
             case Traffic.Ports(var _, PortRange ports, var _) -> ports.toString();

@@ -15,20 +15,23 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Finds the fields in which two messages of one type differ. It follows their descriptors, so it knows every field there is. */
+/**
+ * Compares two messages of the same type field by field. It walks their descriptors, so it covers new fields
+ * automatically.
+ */
 public final class FieldChanges {
     private final List<FieldChange> found = new ArrayList<>();
 
     private FieldChanges() {}
 
-    /** Returns the fields that differ, in the order of the message; those of messages inside it one by one. */
+    /** Returns the differing fields in declaration order. Nested messages are compared field by field. */
     public static List<FieldChange> between(Message before, Message after) {
         var changes = new FieldChanges();
         changes.compare("", before, after);
         return List.copyOf(changes.found);
     }
 
-    /** Returns the change as a text, for example {@code weight 100 -> 50}. */
+    /** Formats a change, for example {@code weight 100 -> 50}. */
     public static String text(FieldChange change) {
         return "%s %s -> %s".formatted(change.getField(), shown(change.getBefore()), shown(change.getAfter()));
     }
@@ -80,7 +83,7 @@ public final class FieldChanges {
     }
 
     private static String text(Message message, FieldDescriptor field, Object value) {
-        // Where there is no telling a default from nothing, it stands for nothing: port 0 is no port.
+        // For a field without presence, the default value means unset: port 0 is no port.
         boolean set = field.hasPresence()
                 ? message.hasField(field)
                 : field.isRepeated() || !value.equals(field.getDefaultValue());

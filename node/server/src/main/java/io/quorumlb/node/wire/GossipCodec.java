@@ -20,14 +20,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Converts gossip messages; see {@link GossipParts} for the other way. {@code fromWire} throws
- * IllegalArgumentException that names the field and its value. Times are whole milliseconds on the wire, rounded up: each
- * hop may make a record look older than it is, never fresher.
+ * Decodes gossip messages; {@link GossipParts} encodes them. {@code fromWire} throws an IllegalArgumentException that
+ * names the field and its value. Durations are rounded up to whole milliseconds on the wire, so a hop can make a record
+ * look older but never fresher.
  */
 public final class GossipCodec {
     private GossipCodec() {}
 
-    /** Returns the content of a message. */
+    /** Decodes a gossip message. */
     public static GossipMessage fromWire(GossipRequest message) {
         return new GossipMessage(
                 WireField.distinct(
@@ -59,7 +59,7 @@ public final class GossipCodec {
                             UnknownFieldSet.parseFrom(beat.extra().copy()))
                     .build();
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("what was a beat's unknown fields is not any more", e);
+            throw new IllegalStateException("a heartbeat's stored unknown fields are unparsable", e);
         }
     }
 

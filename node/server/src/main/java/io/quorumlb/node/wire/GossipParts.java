@@ -14,14 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One message of the core as messages of bounded size. Beats, and what is asked for, are in the first; the entries of a
- * large delta go on from part to part.
+ * Splits one gossip message of the core into wire messages of bounded size. Heartbeats and version stamps go into the
+ * first part; the entries of a large delta span several parts.
  */
 public final class GossipParts {
-    /** Largest message in bytes, unless one entry alone is larger. */
+    /** Maximum message size in bytes, unless a single entry is larger. */
     public static final int BYTES_MAX = 256 << 10;
 
-    /** Room for the caller, the beats and stamps, and the frame of a delta. */
+    /** Space reserved for the caller and the framing of a delta. */
     private static final int FRAME_BYTES = 128;
 
     private final int bytesMax;
@@ -32,13 +32,13 @@ public final class GossipParts {
     private boolean filled;
 
     /**
-     * One message, complete but for the caller and the ages of its beats.
+     * One wire message, complete except for the caller and the heartbeats' ages.
      *
-     * @param beats with ages as of the making of the message
-     * @param rest all else
+     * @param beats the heartbeats, with their ages at the time the message was built
+     * @param rest all other fields
      */
     public record Part(List<Heartbeat> beats, GossipRequest rest) {
-        /** Returns the message as it is sent now, the time since its making added to all ages. */
+        /** Returns the message to send, with the time since it was built added to all ages. */
         public GossipRequest toWire(Caller caller, Duration waited) {
             var message = rest.toBuilder().setCaller(caller);
             beats.forEach(beat -> message.addBeats(GossipCodec.toWire(beat.older(waited))));
@@ -61,7 +61,7 @@ public final class GossipParts {
                 || !message.wanted().isEmpty();
     }
 
-    /** Returns the message in parts of at most {@link #BYTES_MAX} bytes, at least one. */
+    /** Splits the message into one or more parts of at most {@link #BYTES_MAX} bytes. */
     public static List<Part> of(GossipMessage message) {
         return of(message, BYTES_MAX);
     }

@@ -4,11 +4,11 @@ import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.GetMembershipResponse;
 
-/** Says who belongs to the cluster. */
+/** Builds the response to GetMembership. */
 public final class MembershipCodec {
     private MembershipCodec() {}
 
-    /** Returns what a node has applied of it. */
+    /** Returns the membership that this node has applied. */
     public static GetMembershipResponse toWire(NodeState state) {
         var answer = GetMembershipResponse.newBuilder()
                 .setIndex(state.appliedIndex())

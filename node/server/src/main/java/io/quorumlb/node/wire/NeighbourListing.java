@@ -18,17 +18,17 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Where the answering node sends packets to. */
+/** Builds the response to ListNeighbours: the MAC addresses that the responding node forwards to. */
 public final class NeighbourListing {
     private static final WireEnum<NeighbourView.Source, NeighbourSource> SOURCE = WireEnum.withUnsaid(
-            NeighbourView.Source.class, NeighbourSource.class, NeighbourView.Source.NOBODY, "who knows the address");
+            NeighbourView.Source.class, NeighbourSource.class, NeighbourView.Source.NOBODY, "a neighbour source");
 
     private static final WireEnum<NeighbourView.State, NeighbourState> STATE =
-            WireEnum.of(NeighbourView.State.class, NeighbourState.class, "how it answers");
+            WireEnum.of(NeighbourView.State.class, NeighbourState.class, "a neighbour state");
 
     private NeighbourListing() {}
 
-    /** Returns the answer of this node. */
+    /** Returns this node's neighbours. */
     public static ListNeighboursResponse of(NodeState state, MonotonicTime now) {
         SortedMap<IpAddress, List<String>> members =
                 membersByAddress(state.cluster().model());

@@ -19,16 +19,16 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** Says what a plan would make of the slots of a pool's members, and which listeners would notice. */
+/** Computes a plan's effect on the slots of a pool's members, and the affected listeners. */
 public final class PlannedSlots {
     private PlannedSlots() {}
 
     /**
-     * Returns what becomes of the slots of each member, by name; as they are if nothing would be committed.
+     * Returns each member's slots before and after the plan, sorted by name; unchanged if the plan commits nothing.
      *
-     * @param present the pool's generation; empty before the first
-     * @param planned what the plan was made from
-     * @param name returns the name of a member by its id
+     * @param present the pool's current generation; empty before the first
+     * @param planned the state that the plan was made from
+     * @param name maps a member ID to its name
      */
     public static List<MemberSlots> of(
             Optional<PoolGeneration> present, ClusterState planned, Plan plan, IntFunction<String> name) {
@@ -42,7 +42,7 @@ public final class PlannedSlots {
         return listed(before, slots(next), commit.movement()::of, name, planned.model());
     }
 
-    /** Returns the slots of the members of a pool that goes. */
+    /** Returns the slots that the members of a deleted pool lose. */
     public static List<MemberSlots> gone(Optional<PoolGeneration> present, IntFunction<String> name) {
         SortedMap<Integer, Integer> before = slots(present);
         return listed(
@@ -53,7 +53,7 @@ public final class PlannedSlots {
                 Model.empty());
     }
 
-    /** Returns the names of the listeners that reach the members of a pool. */
+    /** Returns the names of the listeners that send traffic to a pool's members. */
     public static SortedSet<String> listeners(Model model, int poolId) {
         return model.listenersReaching(poolId).stream()
                 .map(Listener::name)
@@ -79,7 +79,7 @@ public final class PlannedSlots {
         ids.addAll(after.keySet());
         List<MemberSlots> members = new ArrayList<>();
         for (int id : ids) {
-            // A deleted member stays in the table's base until that is compacted; without slots it is of no interest.
+            // A deleted member stays in the base table until compaction. It is listed only while it owns slots.
             boolean deleted =
                     model.members().find(id).filter(member -> !member.retired()).isEmpty();
             if (deleted && before.getOrDefault(id, 0) == 0) {

@@ -7,11 +7,11 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.ProbeOutcome;
 
-/** Says what a node's own probes have found of a member. */
+/** Converts a node's own probe results for a member to their wire form. */
 public final class ProbesCodec {
     private ProbesCodec() {}
 
-    /** Returns what the node has found; without results if it does not probe the member. */
+    /** Returns the node's probe results; none if it does not probe the member. */
     public static NodeProbes toWire(NodeState state, int memberId, MonotonicTime now) {
         var message =
                 NodeProbes.newBuilder().setNode(state.settings().self().value()).setAnswered(true);

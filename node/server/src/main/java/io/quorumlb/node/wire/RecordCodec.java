@@ -11,15 +11,15 @@ import io.quorumlb.proto.v1.ObservationRecord;
 import java.time.Duration;
 
 /**
- * Converts what nodes have found of members.
+ * Converts health observations.
  *
- * <p>Every {@code fromWire} throws IllegalArgumentException that names the field and its value. Times are whole
- * milliseconds on the wire, rounded up.
+ * <p>Every {@code fromWire} throws an IllegalArgumentException that names the field and its value. Durations are
+ * rounded up to whole milliseconds on the wire.
  */
 public final class RecordCodec {
-    /** What a node doubts. */
+    /** The wire mapping of {@link Suspicion}. */
     public static final WireEnum<Suspicion, io.quorumlb.proto.v1.Suspicion> SUSPICION = WireEnum.withUnsaid(
-            Suspicion.class, io.quorumlb.proto.v1.Suspicion.class, Suspicion.NONE, "whether a node doubts");
+            Suspicion.class, io.quorumlb.proto.v1.Suspicion.class, Suspicion.NONE, "a suspicion state");
 
     private RecordCodec() {}
 
@@ -39,14 +39,14 @@ public final class RecordCodec {
                 WireEnums.HEALTH
                         .value(message.getHealth())
                         .orElseThrow(() -> WireField.unknownEnum("observation.health", message.getHealth())),
-                // A kind of doubt that this version does not know changes no vote: it is none here.
+                // Suspicion does not affect votes, so an unknown value is read as none.
                 SUSPICION.value(message.getSuspicion()).orElse(Suspicion.NONE),
                 Duration.ZERO,
                 message.getDetail());
         return new EntryContent.OfMember(seen, WireField.duration(message.getIntervalMillis()));
     }
 
-    /** Returns the duration in whole milliseconds, rounded up and kept within 0..4294967295, as unsigned. */
+    /** Returns the duration in milliseconds as an unsigned int, rounded up and clamped to 0..4294967295. */
     public static int millis(Duration duration) {
         return WireField.millis(duration);
     }

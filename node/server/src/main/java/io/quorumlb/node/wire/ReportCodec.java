@@ -31,7 +31,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Converts what a node says of itself; as {@link RecordCodec} in all else. */
+/** Converts node status reports, with the same conventions as {@link RecordCodec}. */
 public final class ReportCodec {
     private static final String KNOWN = "a value that this version knows";
 
@@ -43,7 +43,7 @@ public final class ReportCodec {
 
     private ReportCodec() {}
 
-    /** Returns the report as a message. */
+    /** Encodes a node report. */
     public static io.quorumlb.proto.v1.NodeReport toWire(NodeReport report) {
         var message = io.quorumlb.proto.v1.NodeReport.newBuilder()
                 .setTerm(report.leadership().term())
@@ -86,7 +86,7 @@ public final class ReportCodec {
         return message.build();
     }
 
-    /** Returns the report of a message. */
+    /** Decodes a node report. */
     public static NodeReport fromWire(io.quorumlb.proto.v1.NodeReport message) {
         WireField.require("report.datapath", message.hasDatapath());
         List<PoolReport> pools =
@@ -109,7 +109,7 @@ public final class ReportCodec {
                 new CertificateReport(
                         instant("report.certificate_end_seconds", message.getCertificateEndSeconds()),
                         instant("report.peer_certificate_end_seconds", message.getPeerCertificateEndSeconds()),
-                        // What a later version says of itself must not keep this one from hearing it.
+                        // An unknown value from a later version must not make the report unreadable.
                         PEER_TLS.value(message.getPeerTls()).orElse(PeerTls.OFF)),
                 WireField.number("report.feature_level", message.getFeatureLevel(), 0, Integer.MAX_VALUE),
                 message.getDisk(),
@@ -125,7 +125,7 @@ public final class ReportCodec {
         long known = WireField.number(field, seconds);
         if (known > Instant.MAX.getEpochSecond()) {
             throw new IllegalArgumentException(
-                    "%s is %d, a time in seconds since 1970 expected".formatted(field, known));
+                    "%s is %d, expected seconds since the Unix epoch".formatted(field, known));
         }
         return known == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(known));
     }
@@ -258,7 +258,7 @@ public final class ReportCodec {
                 .build();
     }
 
-    /** Returns the hold as a message. */
+    /** Encodes a guard hold. */
     public static io.quorumlb.proto.v1.Hold toWire(Hold hold) {
         return io.quorumlb.proto.v1.Hold.newBuilder()
                 .setCode(hold.code())

@@ -25,9 +25,11 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Says what one configuration has other than an earlier one: each object, and each of its fields before and after. */
+/**
+ * Computes the difference between two configurations: each changed object, with the old and new value of each field.
+ */
 public final class RevisionChanges {
-    /** What every object has and nobody asks for. */
+    /** Fields that identify an object or that the cluster assigns. */
     private static final SortedSet<String> GIVEN =
             new TreeSet<>(List.of("id", "name", "revision", "upgrade.revision", "upgrade.until_millis"));
 
@@ -40,7 +42,7 @@ public final class RevisionChanges {
         this.after = after;
     }
 
-    /** Returns the changes by kind, those that were deleted first. */
+    /** Returns the changes, grouped by object kind. */
     public static List<ObjectChange> between(Configuration before, Configuration after) {
         var changes = new RevisionChanges(before, after);
         Model old = before.model();
@@ -70,7 +72,7 @@ public final class RevisionChanges {
         }
     }
 
-    /** A retired member is nobody's any more; what is to become of one by time is told with it. */
+    /** Adds the member changes. A retired member counts as deleted, and timer changes are reported as member fields. */
     private void members() {
         IdMap<Member> old = before.model().members();
         IdMap<Member> now = after.model().members();
@@ -86,7 +88,7 @@ public final class RevisionChanges {
             if (copy
                     && (is.isEmpty()
                             || before.timers().of(id).equals(after.timers().of(id)))) {
-                // What became of it is told with the member that it is a copy of.
+                // The change is reported for the source pool's member.
                 continue;
             }
             add(
@@ -101,7 +103,7 @@ public final class RevisionChanges {
         }
     }
 
-    /** Returns true if the member's pool follows another one now, or did until it was deleted. */
+    /** Returns true if the member belongs to a linked pool, or did until that pool was deleted. */
     private boolean copied(Member member) {
         return after.model()
                 .pools()

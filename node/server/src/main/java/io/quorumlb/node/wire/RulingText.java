@@ -4,57 +4,57 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.proto.v1.Ruling;
 
-/** Says what decides about a member: for programs and for people. */
+/** Converts a member's eligibility reason to its API enum value and to a readable message. */
 public final class RulingText {
-    /** The words of the API. */
+    /** The wire mapping of eligibility reasons. */
     public static final WireEnum<io.quorumlb.consensus.plan.Ruling, Ruling> WORDS =
-            WireEnum.of(io.quorumlb.consensus.plan.Ruling.class, Ruling.class, "what decides about a member");
+            WireEnum.of(io.quorumlb.consensus.plan.Ruling.class, Ruling.class, "an eligibility reason");
 
     private RulingText() {}
 
     /**
-     * Returns a sentence for a member whose table still differs from its ruling because the disruption guard holds the
-     * pool's configuration back.
+     * Returns the message for a member whose share does not match its eligibility yet, because the disruption guard
+     * holds back the pool's configuration.
      */
     public static String held(io.quorumlb.consensus.plan.Ruling ruling, Pool pool) {
         return "%s, but the disruption guard holds the change back: 'lbctl pool plan %s' shows it"
                 .formatted(of(ruling, pool).split(": ", 2)[0], pool.name());
     }
 
-    /** Returns a sentence: the cause, a colon, and the effect. */
+    /** Returns a message of the form "cause: effect". */
     public static String of(io.quorumlb.consensus.plan.Ruling ruling, Pool pool) {
         return switch (ruling) {
-            case GONE -> "it was deleted";
+            case GONE -> "the member was deleted";
             case DRAINED ->
                 pool.follow()
                         .map(followed ->
-                                "an operator has drained it in pool '%s', which this one follows: it takes no traffic until it is enabled there"
+                                "drained by an operator in source pool '%s': takes no traffic until it is enabled there"
                                         .formatted(followed.name()))
-                        .orElse("an operator has drained it: it takes no traffic until it is enabled");
-            case WEIGHT_ZERO -> "its weight is 0: it takes no traffic";
-            case CEILING_ZERO -> "its ceiling is 0: it takes no traffic until the ceiling is raised";
-            case MAJORITY_UP -> "a majority of all nodes sees it up: it takes traffic";
-            case MAJORITY_DOWN -> "a majority of all nodes sees it down: it takes no traffic";
-            case NO_MAJORITY -> "neither up nor down has a majority of all nodes: it stays as it was committed";
-            case SETTLING -> "the leader is new and does not hear a majority yet: it stays as it was committed";
+                        .orElse("drained by an operator: takes no traffic until it is enabled");
+            case WEIGHT_ZERO -> "weight is 0: takes no traffic";
+            case CEILING_ZERO -> "ceiling is 0: takes no traffic until the ceiling is raised";
+            case MAJORITY_UP -> "a majority of all nodes sees it up: takes traffic";
+            case MAJORITY_DOWN -> "a majority of all nodes sees it down: takes no traffic";
+            case NO_MAJORITY -> "no majority for up or down: keeps its committed state";
+            case SETTLING -> "the new leader has no observations from a majority yet: keeps its committed state";
             case DISPUTED ->
                 pool.monitorUntried()
-                        ? "the changed health monitor fails it: it stays as it was committed until the others have been probed too"
-                        : "a majority sees it down and another node sees it up: it stays as it was committed, for a moment";
+                        ? "fails the changed health monitor: keeps its committed state until the other members have been probed"
+                        : "a majority sees it down but another node sees it up: briefly keeps its committed state";
             case MASS_FAILURE ->
                 pool.monitorUntried()
-                        ? "the changed health monitor fails more than %d %% of the pool: the mass-failure guard keeps it in until it passes, the monitor is changed again or the guard is overridden"
+                        ? "more than %d %% of the pool fails the changed health monitor: the mass-failure guard keeps the member in until it passes, the monitor changes again or the guard is overridden"
                                 .formatted(pool.guards().massFailure())
-                        : "more than %d %% of the pool would be down and not every fresh node agrees: it stays as it was committed"
+                        : "more than %d %% of the pool would be down and not every fresh node agrees: keeps its committed state"
                                 .formatted(pool.guards().massFailure());
             case FLAPPING ->
-                "it is up and has changed too often: it stays out until its penalty is below %d"
+                "up but flapping: stays out until its penalty is below %d"
                         .formatted(pool.guards().flapping().reuse());
             case PANIC ->
-                "less than %d %% of the pool is healthy: all enabled members take traffic, this one too"
+                "less than %d %% of the pool is healthy: all enabled members take traffic, including this one"
                         .formatted(pool.guards().panic());
-            case HELD_DOWN -> "an operator holds it down: it takes no traffic, whatever the nodes see";
-            case HELD_UP -> "an operator holds it up: it takes traffic, whatever the nodes see";
+            case HELD_DOWN -> "held down by an operator: takes no traffic, regardless of health checks";
+            case HELD_UP -> "held up by an operator: takes traffic, regardless of health checks";
         };
     }
 }

@@ -14,14 +14,14 @@ import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
 
-/** Says whose clients are served. */
+/** Builds the response to ListServices: the service status of each listener. */
 public final class ServiceAnswers {
     private static final WireEnum<ServiceStanding.State, ServiceState> STATE =
-            WireEnum.of(ServiceStanding.State.class, ServiceState.class, "how a listener serves");
+            WireEnum.of(ServiceStanding.State.class, ServiceState.class, "a service state");
 
     private ServiceAnswers() {}
 
-    /** Returns the answer of this node. */
+    /** Returns the services as this node sees them. */
     public static ListServicesResponse of(NodeState state, MonotonicTime now) {
         ClusterView view = ClusterViews.of(state, now);
         var response = ListServicesResponse.newBuilder()

@@ -8,14 +8,17 @@ import io.quorumlb.proto.v1.SlotChange;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Says whose slots a pool's were: before the last change, and for the connections that are older than the handover. */
+/**
+ * Reports earlier owners of a pool's slots: those before the last change, and those that keep connections during a
+ * handover.
+ */
 public final class SlotSuccession {
     private SlotSuccession() {}
 
     /**
-     * Adds it to the answer.
+     * Adds the earlier owners to the response.
      *
-     * @param generations of the pool, oldest first; empty before its first
+     * @param generations the pool's generations, oldest first; empty before the first
      */
     public static void add(GetPoolSlotsResponse.Builder response, List<PoolGeneration> generations) {
         if (generations.isEmpty()) {

@@ -11,10 +11,10 @@ import io.quorumlb.proto.v1.PacketWay;
 import io.quorumlb.proto.v1.SlotSource;
 import io.quorumlb.proto.v1.TracedPacket;
 
-/** Converts packets to trace, and what became of them. */
+/** Converts packets to be traced, and their traces. */
 public final class TraceCodec {
     private static final WireEnum<PacketPath.Source, SlotSource> SLOT_SOURCE =
-            WireEnum.of(PacketPath.Source.class, SlotSource.class, "who has said the slot");
+            WireEnum.of(PacketPath.Source.class, SlotSource.class, "a slot source");
 
     private static final int PROTOCOL_MAX = 255;
     private static final int PORT_MAX = 65_535;
@@ -22,7 +22,7 @@ public final class TraceCodec {
     private TraceCodec() {}
 
     /**
-     * Returns the packet of a message.
+     * Decodes a packet.
      *
      * @throws IllegalArgumentException naming the field, its value and the limit
      */
@@ -41,13 +41,13 @@ public final class TraceCodec {
 
     private static int port(String field, int value, int protocol) {
         if (!Tuple.hasPorts(protocol) && value != 0) {
-            throw new IllegalArgumentException("%s must be 0, is %s: protocol %d has no ports"
+            throw new IllegalArgumentException("%s must be 0, got %s: protocol %d has no ports"
                     .formatted(field, Integer.toUnsignedString(value), protocol));
         }
         return WireField.number(field, value, 0, PORT_MAX);
     }
 
-    /** Returns what a node says as a message, with the names that the model has for the numbers. */
+    /** Encodes a node's trace, adding the object names from the model. */
     public static io.quorumlb.proto.v1.NodeTrace toWire(NodeTrace trace, Model model) {
         var message = io.quorumlb.proto.v1.NodeTrace.newBuilder()
                 .setNode(trace.node().value())

@@ -19,18 +19,18 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Says what another algorithm or number of slots does to a pool. */
+/** Describes the effect of a different algorithm or slot count on a pool. */
 public final class UpgradeCodec {
     private static final int ALL = 100;
 
     private UpgradeCodec() {}
 
     /**
-     * Returns the plan as a message.
+     * Encodes an upgrade plan.
      *
-     * @param after the configuration that asks for it
-     * @param pool as it is now
-     * @param nodes how far they are, if it waits
+     * @param after the configuration that requests the upgrade
+     * @param pool the pool before the request
+     * @param nodes each node's progress, if the upgrade is pending
      */
     public static PoolUpgradePlan toWire(UpgradePlan plan, Model after, Pool pool, List<PoolUpgrades.Standing> nodes) {
         int sets = after.listenersOf(pool.id()).stream()
@@ -64,7 +64,7 @@ public final class UpgradeCodec {
         return message.build();
     }
 
-    /** While an upgrade waits the larger of both tables counts. */
+    /** While an upgrade is pending, the larger of the two tables counts against the slot limit. */
     private static int counted(Model after, Pool pool) {
         return after.pools()
                 .find(pool.id())
@@ -102,12 +102,12 @@ public final class UpgradeCodec {
                 .toList();
     }
 
-    /** Returns a sentence for people: how many connections break, and how it is done all the same. */
+    /** Returns a message with the share of connections that would break and the command that forces the upgrade. */
     public static String breaking(String pool, PoolUpgradePlan plan) {
         String algorithm = plan.getAlgorithm() == plan.getAlgorithmBefore()
                 ? ""
                 : " --algorithm " + plan.getAlgorithm().getNumber();
-        return "%d slots in place of %d break about %d %% of the connections of pool '%s': 'lbctl pool upgrade %s --slots %d%s --yes' does it all the same"
+        return "%d slots instead of %d break about %d %% of the connections of pool '%s': run 'lbctl pool upgrade %s --slots %d%s --yes' to proceed anyway"
                 .formatted(
                         plan.getSlots(),
                         plan.getSlotsBefore(),

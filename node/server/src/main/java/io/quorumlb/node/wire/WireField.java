@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Reads and makes single fields of wire messages; every error names the field and its value. */
+/** Encodes and decodes single fields of wire messages. Every error names the field and its value. */
 final class WireField {
     private static final long MILLIS_MAX = 0xffff_ffffL;
 
     private WireField() {}
 
-    /** Returns what the parser makes of the text; its complaint is put behind the field's name. */
+    /** Parses the text, prefixing any error message with the field name. */
     static <T> T parse(String field, String text, Function<String, T> parser) {
         try {
             return parser.apply(text);
@@ -23,7 +23,7 @@ final class WireField {
         }
     }
 
-    /** Returns an unsigned field as a number min..max. */
+    /** Returns an unsigned field, checking that it is in min..max. */
     static int number(String field, int value, int min, int max) {
         long unsigned = Integer.toUnsignedLong(value);
         if (unsigned < min || unsigned > max) {
@@ -32,7 +32,7 @@ final class WireField {
         return value;
     }
 
-    /** Returns an unsigned field as a number 0..9223372036854775807. */
+    /** Returns an unsigned field, checking that it is in 0..9223372036854775807. */
     static long number(String field, long value) {
         if (value < 0) {
             throw new IllegalArgumentException(
@@ -41,19 +41,19 @@ final class WireField {
         return value;
     }
 
-    /** Returns the digest of 64 hexadecimal digits; an empty text is no digest. */
+    /** Parses a digest of 64 hexadecimal digits; empty for the empty string. */
     static Optional<Digest> digest(String field, String text) {
         return text.isEmpty() ? Optional.empty() : Optional.of(parse(field, text, Digest::new));
     }
 
-    /** Returns an unsigned number of milliseconds as a duration. */
+    /** Converts unsigned milliseconds to a duration. */
     static Duration duration(int millis) {
         return Duration.ofMillis(Integer.toUnsignedLong(millis));
     }
 
     /**
-     * Returns the duration in whole milliseconds, rounded up: each hop may make a record look older than it is, never
-     * fresher. What does not fit 32 bits (49 days) stays at the largest value, what is negative at 0.
+     * Returns the duration in milliseconds, rounded up so that a hop can make a record look older but never fresher.
+     * The result is clamped to an unsigned 32-bit value (49 days).
      */
     static int millis(Duration duration) {
         long millis = duration.toMillis();
@@ -61,7 +61,7 @@ final class WireField {
         return (int) Math.clamp(up, 0L, MILLIS_MAX);
     }
 
-    /** Checks that no key is given twice, and returns the items. */
+    /** Returns the items, checking that their keys are distinct. */
     static <T, K extends Comparable<K>> List<T> distinct(String field, Collection<T> items, Function<T, K> key) {
         TreeSet<K> seen = new TreeSet<>();
         for (T item : items) {
@@ -72,9 +72,9 @@ final class WireField {
         return List.copyOf(items);
     }
 
-    /** Returns the error of an enum field that is unset or holds a value this version does not know. */
+    /** Returns the error for an enum field that is unset or has a value unknown to this version. */
     static IllegalArgumentException unknownEnum(String field, Enum<?> value) {
-        String message = "%s is %s: a value that this version knows expected".formatted(field, value);
+        String message = "%s is %s: expected a value that this version knows".formatted(field, value);
         return value.name().equals("UNRECOGNIZED")
                 ? new UnknownValueException(message)
                 : new IllegalArgumentException(message);

@@ -1,4 +1,4 @@
-/** What nodes say of themselves, to wire messages and back. */
+/** Converts node reports, gossip and API views between core records and protobuf messages. */
 @NullMarked
 package io.quorumlb.node.wire;
 

@@ -35,7 +35,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Node n2 as another one sees it: its log answers as a test says, and all else it is asked for is here. */
+/** The peer service of node n2. The test scripts its proposal outcomes; all other responses are defined here. */
 final class AnsweringPeer implements AutoCloseable {
     static final NodeCounters COUNTERS = NodeCounters.newBuilder()
             .addDrops(DropCounters.newBuilder()

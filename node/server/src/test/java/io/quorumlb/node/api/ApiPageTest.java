@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The examples of docs/api.md, run as they stand there, one after the other. */
+/** Runs the examples of the API reference verbatim, in order. */
 class ApiPageTest {
     private static final Pattern SECTION = Pattern.compile("(?s)\n## JSON over HTTP\n(.*?)(\n## |$)");
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```sh\n(.*?)```\n```json\n(.*?)```");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A site is applied while others write: nobody undoes unknowingly what somebody else has done. */
+/** Applying a manifest never silently overwrites a concurrent write. */
 @Tag("slow")
 class ApplyConflictsTest {
     private final LoneSite site = new LoneSite();

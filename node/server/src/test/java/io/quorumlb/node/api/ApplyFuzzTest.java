@@ -32,7 +32,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** Sample sites in plain proto3 JSON spelling, and whatever becomes of them by bending: applied whole, or refused without a trace. */
+/**
+ * Sample manifests in proto3 JSON, and random mutations of them, are either applied completely or rejected without
+ * effect.
+ */
 @Tag("slow")
 class ApplyFuzzTest {
     private static final Path EXAMPLES = Path.of("src", "test", "resources", "sites");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The bounds on the work that one manifest can cause. */
+/** The limits on the work that one manifest can cause. */
 class ApplyLimitsTest {
     private final NodeState node = LargeManifest.emptyNode();
 

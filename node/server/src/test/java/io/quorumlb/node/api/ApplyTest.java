@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What applying a site changes, deletes, leaves alone and refuses. */
+/** The objects that Apply changes, deletes, keeps and rejects. */
 @Tag("slow")
 class ApplyTest {
     private final LoneSite site = new LoneSite();

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 
-/** What tests say of calls that must fail. */
+/** Assertions for calls that must fail. */
 final class CallAssertions {
     private CallAssertions() {}
 

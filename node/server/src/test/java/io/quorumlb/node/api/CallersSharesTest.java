@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What callers with few rights, or none, can keep from others. */
+/** Unauthenticated and low-privilege callers cannot exhaust the resources of other callers. */
 @Tag("slow")
 class CallersSharesTest {
     /** Of a revision that never comes. */

@@ -25,7 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
-/** Pages of a journal, and of a node's own. */
+/** ListChanges paging, on a standalone journal and on a node. */
 class ChangePagesTest {
     private final ChangeJournal journal = new ChangeJournal();
     private final ChangePages pages = new ChangePages(journal);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The clients of docs/api.md: those of the page's text are run as they stand there, one after the other. */
+/** Runs the client examples of the API reference verbatim, in order. */
 @Tag("slow")
 class ClientsPageTest {
     private static final Pattern SECTION = Pattern.compile("(?s)\n## Clients in other languages\n(.*?)(\n## |$)");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A dry run says what would follow of a site, and changes nothing. */
+/** A dry run predicts the effect of a manifest and changes nothing. */
 @Tag("slow")
 class DryRunTest {
     private final LoneSite site = new LoneSite();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a pool was: who changed it, how two generations differ, and the way back to one. */
+/** A pool's generation history: listing, diffing and rolling back. */
 @Tag("slow")
 class GenerationHistoryTest {
     private final LoneSite site = LoneSite.serving();

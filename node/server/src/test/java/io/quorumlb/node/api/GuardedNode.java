@@ -43,7 +43,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** A node on loopback that serves clients over TLS on both ports, and only those who say who they are. */
+/** A node on loopback that serves both ports over TLS and requires authentication. */
 public final class GuardedNode implements AutoCloseable {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);

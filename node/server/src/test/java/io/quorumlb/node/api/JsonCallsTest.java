@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The node's own calls through its JSON port. */
+/** Calls a node's API through its JSON port. */
 class JsonCallsTest {
     private final LoneNode node = LoneNode.leading();
     private final HttpEndpoint json = HttpEndpoint.start(

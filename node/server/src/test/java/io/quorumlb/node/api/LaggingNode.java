@@ -13,7 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** A second API on the Raft log of a {@link LoneNode}. Its state stands still until the test publishes another. */
+/** A second API on the Raft log of a {@link LoneNode}. Its state is frozen until the test publishes a new one. */
 final class LaggingNode implements AutoCloseable {
     final StateWatch watch;
     final ManagedChannel channel;

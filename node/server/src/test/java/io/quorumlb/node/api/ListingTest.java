@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lists: their pages, what a selector chooses, and one object by its name. */
+/** List RPCs: paging, label selectors and lookup by name. */
 class ListingTest {
     private static final int MEMBERS = 25;
 

@@ -66,8 +66,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A node with the real loop, core, servers and state machine, without real neighbours: its log commits at once, its
- * switch is a map, its members answer as told.
+ * A node with the real loop, core, servers and state machine but a fake environment: its Raft log commits immediately,
+ * its switch is a map, and the test scripts its probe results.
  */
 final class LoneNode implements AutoCloseable {
     static final NodeId N1 = new NodeId("n1");

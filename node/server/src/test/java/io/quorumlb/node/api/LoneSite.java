@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A node that leads alone, for a site of one pool {@code web} with the members {@code be1} and {@code be2}. */
+/** A single-node cluster for a manifest with one pool {@code web} and the members {@code be1} and {@code be2}. */
 final class LoneSite implements AutoCloseable {
     static final Site SITE = Site.newBuilder()
             .addSegments(io.quorumlb.node.api.Site.SEGMENT.getSegment())

@@ -31,7 +31,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What operators ask of the nodes of a cluster that is one node so far. */
+/** Membership RPCs on a cluster that starts with one node. */
 class NodeCallsTest {
     private final LoneNode node = LoneNode.leading();
 

@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A program for Node, run to its end. Where it cannot run its test is skipped, or fails if QUORUMLB_REQUIRE_NODE is 1. */
+/**
+ * The result of running a Node.js program. If Node.js is not available, its test is skipped, or fails if
+ * QUORUMLB_REQUIRE_NODE is 1.
+ */
 public record NodeProgram(int status, String output) {
     /** The programs and what they import. */
     static final Path CLIENT = Repository.path("verify", "js-client");

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What single objects may have: labels, weights, monitors, load balancers; and that a write meets the object that was seen. */
+/** Writes to single objects: labels, weights, monitors, load balancers, and object revision preconditions. */
 class ObjectWritesTest {
     private final LoneNode node = LoneNode.leading();
 

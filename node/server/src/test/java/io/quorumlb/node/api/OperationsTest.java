@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What operators ask of members for a time, and why a member takes the traffic that it takes. */
+/** Timed member operations (hold, drain, ramp) and ExplainMember. */
 @Tag("slow")
 class OperationsTest {
     private final LoneSite site = LoneSite.serving();

@@ -51,8 +51,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node with the product's memory, and callers with a viewer's rights or none who go ten times over each limit that they reach, all at
- * once. It must live, and what has to go on in it must go on as when as much of the processor is taken by somebody else.
+ * Runs a node with the production heap size while viewers and unauthenticated clients exceed every limit they can reach
+ * tenfold, all at once. The node must survive, and its essential work must be as timely as under an equal unrelated CPU
+ * load.
  */
 @Tag("slow")
 @Timeout(180)

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** What a real browser shows of a node, whose cluster is as the test makes it. */
+/** Renders the web UI in a real browser, for cluster states that the test sets up. */
 @Tag("slow")
 class PageInBrowserTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";

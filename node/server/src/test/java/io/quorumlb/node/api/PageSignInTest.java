@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How somebody with a real browser says to a node who it is. */
+/** Signs in to the web UI with a real browser. */
 @Tag("slow")
 class PageSignInTest {
     private static final String TOKEN = "look";

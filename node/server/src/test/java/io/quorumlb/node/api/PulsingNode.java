@@ -44,9 +44,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A node in a process of its own, in which what must go on does so twenty times a second: a probe, a message of a peer, a step of the
- * loop with a small file written after it, as the lease is, and a write of an administrator. It says how long each took since it was
- * due, for every line that it reads.
+ * A node in its own process that does its essential work 20 times per second: a probe, a peer message, a loop step
+ * followed by a small file write like that of the route lease, and an administrator's write. For each line on standard
+ * input, it prints the latency of each task, measured from its due time.
  */
 final class PulsingNode {
     private static final Duration PERIOD = Duration.ofMillis(50);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What each node knows of itself is asked of all, and who does not answer is named. */
+/** RPCs that query every node, and report the nodes that do not respond. */
 @Tag("slow")
 class QuestionsToOthersTest {
     private final AnsweringPeer peer = new AnsweringPeer();

@@ -24,7 +24,7 @@ import java.io.InputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Requests of a permitted length that would take many times as much in memory, and some that are none. */
+/** Requests within the size limit that would expand to many times that size in memory, and malformed requests. */
 class RequestPartsTest {
     private final LoneNode node = LoneNode.leading();
 

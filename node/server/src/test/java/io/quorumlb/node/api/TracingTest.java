@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One node with a switch that answers as told, and what the answers of several nodes make together. */
+/** TracePacket on one node with a scripted switch, and the comparison of several nodes' traces. */
 @Tag("slow")
 class TracingTest {
     private static final TracedPacket PACKET = TracedPacket.newBuilder()

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What has changed the configuration, and taking it back. */
+/** The revision history and Undo. */
 @Tag("slow")
 class UndoTest {
     private final LoneNode node = LoneNode.leading();

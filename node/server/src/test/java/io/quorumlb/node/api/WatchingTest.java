@@ -48,7 +48,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Following what the cluster commits, over a real connection. */
+/** Watch over a real connection. */
 @Tag("slow")
 class WatchingTest {
     private static final Pool POOL = Plain.pool(

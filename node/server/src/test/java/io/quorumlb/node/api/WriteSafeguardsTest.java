@@ -13,7 +13,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Writes that would hit another team's objects are rejected, and those that end a service say so. */
+/**
+ * Writes that would affect another team's objects are rejected, and writes that take a service down return a warning.
+ */
 @Tag("slow")
 class WriteSafeguardsTest {
     private static final String POOL =

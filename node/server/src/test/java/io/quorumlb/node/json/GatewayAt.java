@@ -34,8 +34,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A gateway on loopback in front of a service that lists pools as told, takes segments, never answers for segments, and
- * knows no other call.
+ * A gateway on loopback in front of a stub service: ListPools is scripted, CreateSegment succeeds, ListSegments never
+ * responds, and other methods are unknown.
  */
 final class GatewayAt implements AutoCloseable {
     static final String SERVICE = "/quorumlb.v1.ControlService/";

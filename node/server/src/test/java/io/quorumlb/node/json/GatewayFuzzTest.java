@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Bytes of any kind: an answer or a closed connection, never a wait, a defect or memory without bound. */
+/**
+ * Arbitrary bytes produce a response or a closed connection, never a hang, an internal error or unbounded memory use.
+ */
 class GatewayFuzzTest {
     private static final int SEEDS = 10;
     private static final int REQUESTS = 30;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What one client can hold of the node. */
+/** The limits on the resources that one client can hold. */
 @Tag("slow")
 class GatewayLimitsTest {
     private static final String HEAD = "POST " + GatewayAt.SERVICE + "ListPools HTTP/1.1\r\nHost: localhost\r\n";

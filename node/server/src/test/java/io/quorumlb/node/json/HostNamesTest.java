@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node without TLS, which knows itself as n1.site. */
+/** Host and Origin checks on a node named n1.site, without TLS. */
 class HostNamesTest {
     private GatewayAt gateway;
 

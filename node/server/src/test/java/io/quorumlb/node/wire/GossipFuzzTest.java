@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Anything a peer may send is a message, or refused as unreadable or with the name of a field. */
+/** Any bytes from a peer either decode, or are rejected as unparsable or with the name of a field. */
 @Tag("slow")
 class GossipFuzzTest {
     private static final List<byte[]> REAL = LongStream.range(0, 12)

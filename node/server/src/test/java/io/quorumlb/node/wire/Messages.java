@@ -41,7 +41,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/** Gossip messages for tests: any that a node could send. */
+/** Generates arbitrary valid gossip messages for tests. */
 public final class Messages {
     private static final long COUNT_MAX = 1L << 40;
 

@@ -7,7 +7,7 @@ import io.quorumlb.proto.v1.Member;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Measures how long it takes to turn all pages of 10,000 members in 500 pools; run by hand. */
+/** Measures the time to page through 10,000 members in 500 pools; run manually. */
 final class PagingMeasurement {
     private static final int POOLS = 500;
     private static final int EACH = 20;
