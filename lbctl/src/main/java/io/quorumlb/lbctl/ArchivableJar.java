@@ -15,9 +15,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Gives the classes of a jar a newer version and the stack maps that belong to it. The JVM puts no class of a version
- * before Java 6 into its AOT cache, and picocli's are such: loading and verifying them anew took a fifth of the
- * processor time of a command.
+ * Upgrades the class files of a jar to a newer version and adds stack maps. The JVM excludes classes older than Java 6,
+ * such as picocli's, from the AOT cache. Loading and verifying them on every start took a fifth of a command's CPU
+ * time.
  */
 final class ArchivableJar {
     private static final int VERSION = ClassFile.JAVA_17_VERSION;
@@ -25,15 +25,15 @@ final class ArchivableJar {
     private ArchivableJar() {}
 
     /**
-     * Rewrites the jar in its place; its classes must be on the class path too.
+     * Rewrites the jar in place. Its classes must also be on the class path.
      *
-     * @param args the jar
+     * @param args the path of the jar
      */
     public static void main(String[] args) throws IOException {
         rewrite(Path.of(args[0]));
     }
 
-    /** Rewrites the jar; done twice it is the same as once. */
+    /** Rewrites the jar. Idempotent. */
     static void rewrite(Path jar) throws IOException {
         Path rewritten = jar.resolveSibling(jar.getFileName() + ".new");
         ClassFile classes = ClassFile.of(ClassFile.StackMapsOption.GENERATE_STACK_MAPS);

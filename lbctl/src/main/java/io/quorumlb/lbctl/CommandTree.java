@@ -103,21 +103,21 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The words that lead to commands. picocli reads the annotations of each command that is added to a line, which takes longer
- * than most calls do: only those that a line names are.
+ * The hierarchy of lbctl's commands. picocli reads the annotations of every registered command, which takes longer than
+ * most RPCs, so only the commands named on the command line are registered.
  */
 final class CommandTree {
-    /** A word of a command line. */
+    /** A command or a group of commands. */
     private sealed interface Word {
         String name();
     }
 
     /**
-     * A word that is a command.
+     * A runnable command.
      *
-     * @param command makes what picocli fills in
-     * @param description of one without options of its own, which is not searched for annotations: the first of a process cost as much
-     *     as asking a node; else empty
+     * @param command creates the object that picocli populates
+     * @param description the help text of a command without options, or empty. Such a command skips annotation
+     *     scanning, whose first use in a process costs as much as an RPC.
      */
     private record Verb(String name, Supplier<SessionCommand> command, List<String> description) implements Word {
         Verb(String name, Supplier<SessionCommand> command) {
@@ -126,9 +126,9 @@ final class CommandTree {
     }
 
     /**
-     * A word that a verb follows.
+     * A group of commands for one kind of object.
      *
-     * @param description for its help
+     * @param description the help text
      */
     private record Noun(String name, String description, List<Verb> verbs) implements Word {
         Noun(String name, String description, Verb... verbs) {
@@ -142,7 +142,7 @@ final class CommandTree {
             new Verb("status", Status::new, Status.DESCRIPTION),
             new Noun(
                     "cluster",
-                    "The cluster as a whole.",
+                    "Inspect and manage the cluster.",
                     new Verb("status", ClusterStatus::new, ClusterStatus.DESCRIPTION),
                     new Verb("slot-function", ClusterSlotFunction::new),
                     new Verb("nodes", ClusterNodes::new),
@@ -151,7 +151,7 @@ final class CommandTree {
                     new Verb("transfer-leader", ClusterTransferLeader::new)),
             new Noun(
                     "pool",
-                    "Pools: members that share one slot table.",
+                    "Manage pools and their slot tables.",
                     new Verb("list", PoolList::new),
                     new Verb("slots", PoolSlots::new),
                     new Verb("create", PoolCreate::new),
@@ -170,13 +170,13 @@ final class CommandTree {
                     new Verb("upgrade", PoolUpgrade::new)),
             new Noun(
                     "monitor",
-                    "Health monitors: how the members of each pool are probed.",
+                    "Manage health monitors.",
                     new Verb("list", MonitorList::new),
                     new Verb("show", MonitorShow::new),
                     new Verb("set", MonitorSet::new)),
             new Noun(
                     "member",
-                    "Members: addresses and ports that serve.",
+                    "Manage pool members (backend servers).",
                     new Verb("list", MemberList::new),
                     new Verb("stats", MemberStats::new),
                     new Verb("drain", MemberDrain::new),
@@ -194,7 +194,7 @@ final class CommandTree {
                     new Verb("release", MemberRelease::new)),
             new Noun(
                     "segment",
-                    "Segments: networks with members.",
+                    "Manage segments (member networks).",
                     new Verb("list", SegmentList::new),
                     new Verb("create", SegmentCreate::new),
                     new Verb("delete", SegmentDelete::new),
@@ -202,7 +202,7 @@ final class CommandTree {
                     new Verb("set", SegmentSet::new)),
             new Noun(
                     "listener",
-                    "Listeners: where clients connect.",
+                    "Manage listeners (VIP, protocol and port).",
                     new Verb("list", ListenerList::new),
                     new Verb("stats", ListenerStats::new),
                     new Verb("create", ListenerCreate::new),
@@ -212,7 +212,7 @@ final class CommandTree {
                     new Verb("set", ListenerSet::new)),
             new Noun(
                     "lb",
-                    "Load balancers: owners of VIPs.",
+                    "Manage load balancers (named groups of VIPs).",
                     new Verb("list", LbList::new),
                     new Verb("show", LbShow::new),
                     new Verb("create", LbCreate::new),
@@ -220,7 +220,7 @@ final class CommandTree {
                     new Verb("delete", LbDelete::new)),
             new Noun(
                     "node",
-                    "Nodes: a controller and its switch.",
+                    "Manage cluster nodes.",
                     new Verb("list", ClusterNodes::new),
                     new Verb("add", NodeAdd::new),
                     new Verb("remove", NodeRemove::new),
@@ -235,17 +235,14 @@ final class CommandTree {
             new Verb("export", Export::new),
             new Verb("backup", Backup::new),
             new Verb("schema", Schema::new),
-            new Noun(
-                    "neigh",
-                    "Neighbours: where packets for members and next hops go.",
-                    new Verb("list", NeighList::new)),
-            new Noun("maglev", "Slot tables, without a cluster.", new Verb("simulate", MaglevSimulate::new)),
+            new Noun("neigh", "Inspect ARP/ND neighbours.", new Verb("list", NeighList::new)),
+            new Noun("maglev", "Analyse slot tables offline.", new Verb("simulate", MaglevSimulate::new)),
             new Verb("history", History::new),
             new Verb("undo", Undo::new),
             new Verb("audit", Audit::new),
             new Noun(
                     "config",
-                    "Contexts: ways to clusters, kept under names.",
+                    "Manage saved cluster connections.",
                     new Verb("set-context", ConfigSetContext::new),
                     new Verb("use-context", ConfigUseContext::new),
                     new Verb("list", ConfigList::new),
@@ -253,14 +250,14 @@ final class CommandTree {
                     new Verb("delete-context", ConfigDeleteContext::new)),
             new Noun(
                     "ca",
-                    "Certificates of nodes and clients, and who signs them.",
+                    "Manage the CA and issue certificates.",
                     new Verb("init", CaInit::new),
                     new Verb("issue", CaIssue::new),
                     new Verb("renew", CaRenew::new),
                     new Verb("request", CaRequest::new)),
             new Noun(
                     "dev",
-                    "A cluster of 'lbnode dev': what fails in it.",
+                    "Inject faults into an 'lbnode dev' cluster.",
                     new Verb("fail", DevFail::new),
                     new Verb("freeze", DevFreeze::new),
                     new Verb("heal", DevHeal::new),
@@ -272,15 +269,15 @@ final class CommandTree {
 
     private CommandTree() {}
 
-    /** Says whether a line begins to lead anywhere: one of its words is a noun, or a verb that needs none. */
+    /** Returns true if any argument is the name of a top-level command. */
     static boolean knowsOneOf(String... line) {
         SortedSet<String> words = new TreeSet<>(List.of(line));
         return WORDS.stream().anyMatch(word -> words.contains(word.name()));
     }
 
     /**
-     * Returns the line with {@code --help} where it asks for help by a word: 'help member list' and 'member help list' are 'member
-     * list --help'. One that asks for the help of what there is not only names that: the answer is what there is.
+     * Rewrites 'help member list' and 'member help list' to 'member list --help'. Drops the help option after an
+     * unknown command, so that the error lists the valid commands.
      */
     static String[] helped(String... line) {
         List<String> words = new ArrayList<>(List.of(line));
@@ -316,12 +313,12 @@ final class CommandTree {
                 .findFirst();
     }
 
-    /** Adds all commands. */
+    /** Registers all commands. */
     static void addAll(CommandLine root) {
         add(root, _ -> true);
     }
 
-    /** Adds the commands that a line can mean. */
+    /** Registers only the commands named in the arguments. */
     static void addNamed(CommandLine root, String... line) {
         add(root, new TreeSet<>(List.of(line))::contains);
     }
@@ -341,7 +338,7 @@ final class CommandTree {
         CommandSpec spec = CommandSpec.create().name(noun.name());
         spec.usageMessage().description(noun.description());
         CommandLine line = new CommandLine(spec);
-        // None is named: the line is wrong, or asks what there is.
+        // Without a verb the arguments are either invalid or a help request. Both need the full list.
         boolean all = noun.verbs().stream().map(Verb::name).noneMatch(named);
         noun.verbs().stream().filter(verb -> all || named.test(verb.name())).forEach(verb -> add(line, verb));
         return line;

@@ -10,19 +10,19 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Writes a script that completes command lines. */
+/** Prints a shell completion script. */
 @Command(
         description = {
-            "Write a script that completes command lines: source <(lbctl completion bash)",
-            "zsh takes the same script, by its completion for bash."
+            "Print a shell completion script.",
+            "zsh runs the same script through its bash completion support."
         })
 final class Completion implements SessionCommand {
-    /** Who is to read the script. */
+    /** The supported shells. */
     enum Shell {
         BASH,
         ZSH;
 
-        /** Returns the word as it is typed, which is also what is completed. */
+        /** Returns the name as typed on the command line. */
         @Override
         public String toString() {
             return EnumWord.lower(name());
@@ -31,13 +31,13 @@ final class Completion implements SessionCommand {
 
     private final Supplier<CommandLine> whole;
 
-    @Parameters(paramLabel = "SHELL", description = "bash or zsh.")
+    @Parameters(paramLabel = "SHELL", description = "Shell: bash or zsh.")
     private Shell shell = Shell.BASH;
 
     /**
      * Creates the command.
      *
-     * @param whole builds the command line with all its commands; called only when a script is wanted
+     * @param whole builds the command line with all commands; called only when the command runs
      */
     Completion(Supplier<CommandLine> whole) {
         this.whole = whole;
@@ -49,7 +49,7 @@ final class Completion implements SessionCommand {
         session.copy(
                 switch (shell) {
                     case BASH -> script;
-                    // Only zsh knows the first line, by which an autoloaded file says what it is for.
+                    // zsh needs this first line to autoload the file.
                     case ZSH -> "#compdef lbctl\n" + script;
                 });
         return ExitCode.YES;

@@ -21,34 +21,37 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** Looks at a cluster and changes it, through any of its nodes. */
+/** The entry point of the quorumlb command-line client. */
 final class Lbctl {
     private static final int HELP_WIDTH = 100;
 
     private Lbctl() {}
 
-    /** Returns the line without its commands; like the {@linkplain GlobalOptions#specs() options} without annotations. */
+    /**
+     * Returns the root command without subcommands. Like the {@linkplain GlobalOptions#specs() global options}, it
+     * avoids annotations.
+     */
     private static CommandLine line(GlobalOptions options) {
         CommandSpec line = CommandSpec.create().name("lbctl").versionProvider(new Version());
         line.usageMessage()
-                .description("Look at a quorumlb cluster and change it, through any of its nodes.")
-                .footer("%n'lbctl help COMMAND' shows what a command takes, as 'lbctl COMMAND --help' does.%n")
+                .description("Inspect and manage a quorumlb cluster through any of its nodes.")
+                .footer("%nRun 'lbctl COMMAND --help' for more information on a command.%n")
                 .exitCodeListHeading("%nExit status:%n")
                 .exitCodeList(UsageMessageSpec.keyValuesMap(
-                        "0:true, or done",
-                        "1:answered, but not so: not converged, refused, not proven in time",
-                        "2:not known: nobody answered, too few nodes are known, outcome of a write open",
-                        "64:usage"));
+                        "0:success, or the condition is true",
+                        "1:failure: not converged, rejected, or not verified in time",
+                        "2:unknown: no response, too few nodes reporting, or the outcome of a write is unknown",
+                        "64:usage error"));
         options.specs().forEach(line::addOption);
         line.addOption(OptionSpec.builder("-V", "--version")
                 .type(boolean.class)
                 .versionHelp(true)
-                .description("Show the version.")
+                .description("Print the version.")
                 .build());
         return new CommandLine(line);
     }
 
-    /** Runs one command and ends the process with its exit status. */
+    /** Runs one command and exits with its status. */
     public static void main(String[] args) {
         Console console = Console.ofProcess();
         System.exit(run(args, console));
@@ -57,8 +60,8 @@ final class Lbctl {
     /**
      * Runs one command.
      *
-     * @param args command line without the program's name
-     * @return exit status: 0 true or done, 1 answered but not so, 2 unknown, 64 usage
+     * @param args the arguments, without the program name
+     * @return the exit status: 0 success, 1 failure, 2 unknown, 64 usage error
      */
     static int run(String[] args, Console console) {
         int status = runOnce(CommandTree.helped(args), console);
@@ -66,7 +69,7 @@ final class Lbctl {
             return status;
         }
         if (!(console.out() instanceof StandardOutput output && output.readerHasLeft())) {
-            console.say("standard output cannot be written (is its disk full?): what is there is not whole");
+            console.say("cannot write to standard output (disk full?); the output is incomplete");
         }
         return status == ExitCode.YES.status() ? ExitCode.UNKNOWN.status() : status;
     }
@@ -74,7 +77,7 @@ final class Lbctl {
     private static int runOnce(String[] args, Console console) {
         List<String> words = List.of(args);
         return CommandTree.knowsOneOf(args) && !words.contains("-h") && !words.contains("--help")
-                // A line that is wrong is read again by all commands, which say what there is.
+                // Parse invalid arguments again with all commands registered, so that the error can list them.
                 ? execute(args, console, line -> CommandTree.addNamed(line, args), _ -> runWithAll(args, console))
                 : runWithAll(args, console);
     }
@@ -83,7 +86,7 @@ final class Lbctl {
         return execute(args, console, CommandTree::addAll, failure -> misused(failure, console));
     }
 
-    /** Returns the command line with all its commands, to look at. */
+    /** Returns the command line with all commands registered, for inspection. */
     static CommandLine whole() {
         CommandLine line = line(new GlobalOptions());
         CommandTree.addAll(line);
@@ -99,7 +102,7 @@ final class Lbctl {
         return line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8))
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                // A reason may begin with @.
+                // A --reason may start with @.
                 .setExpandAtFiles(false)
                 .setUsageHelpWidth(HELP_WIDTH)
                 .setParameterExceptionHandler((failure, _) -> misused.applyAsInt(failure))
@@ -114,7 +117,7 @@ final class Lbctl {
         }
         CommandLine last = parsed.asCommandLineList().getLast();
         if (!(last.getCommand() instanceof SessionCommand command)) {
-            throw new ParameterException(last, "Missing required subcommand");
+            throw new ParameterException(last, "missing command");
         }
         try {
             return command.run(session).status();
@@ -122,19 +125,19 @@ final class Lbctl {
             known.lines().forEach(console::say);
             return known.code().status();
         } catch (RuntimeException defect) {
-            console.say("defect in lbctl: %s; report it together with the command line".formatted(defect));
+            console.say("internal error: %s; please report it together with the command line".formatted(defect));
             return ExitCode.UNKNOWN.status();
         }
     }
 
     private static int misused(ParameterException failure, Console console) {
         console.say(UsageProblem.sentence(failure));
-        console.say("'%s --help' shows how it is used"
+        console.say("run '%s --help' for usage"
                 .formatted(failure.getCommandLine().getCommandSpec().qualifiedName()));
         return ExitCode.USAGE.status();
     }
 
-    /** Reads the version that the build wrote into the jar. */
+    /** Reads the version from the jar manifest. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {

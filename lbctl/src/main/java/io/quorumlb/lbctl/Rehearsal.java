@@ -3,16 +3,16 @@ package io.quorumlb.lbctl;
 import io.quorumlb.lbctl.run.Console;
 
 /**
- * Runs several command lines in one process. An AOT cache is made of one run: made of this one it has what each of the lines needs, be
- * it by the unix socket or over TLS.
+ * The training run for the AOT cache. The cache is built from a single process, so this class runs several command
+ * lines in one to cover both the unix socket and TLS.
  */
 final class Rehearsal {
     private Rehearsal() {}
 
     /**
-     * Runs the lines one after the other, whatever becomes of each.
+     * Runs the command lines in order and ignores their results.
      *
-     * @param args a line each, its words divided by single spaces
+     * @param args one command line each, with arguments separated by single spaces
      */
     public static void main(String[] args) {
         for (String line : args) {

@@ -12,18 +12,23 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Says in one sentence what is wrong with a command line, and what is right. */
+/** Builds one-line messages for invalid command lines. */
 final class UsageProblem {
     private UsageProblem() {}
 
-    /** Returns the sentence: option or parameter, its value, what is allowed. */
+    /** Returns a message with the option or parameter, its value and the allowed values. */
     static String sentence(ParameterException failure) {
         if (failure instanceof UnmatchedArgumentException unmatched) {
             String word = unmatched.getUnmatched().getFirst();
             boolean tooMany = !word.startsWith("-")
                     && failure.getCommandLine().getSubcommands().isEmpty();
-            return "'%s' is %s%s"
-                    .formatted(word, tooMany ? "one word too many" : "not known here", meant(word, unmatched));
+            return "%s '%s'%s"
+                    .formatted(
+                            tooMany
+                                    ? "unexpected argument"
+                                    : word.startsWith("-") ? "unknown option" : "unknown command",
+                            word,
+                            meant(word, unmatched));
         }
         ArgSpec argument = failure.getArgSpec();
         if (argument != null && failure.getCause() instanceof TypeConversionException wrong) {
@@ -33,7 +38,7 @@ final class UsageProblem {
         String what = String.valueOf(failure.getMessage());
         return argument != null || at.getSubcommands().isEmpty()
                 ? what
-                : "%s; one of: %s"
+                : "%s; expected one of: %s"
                         .formatted(what, String.join(", ", at.getSubcommands().keySet()));
     }
 
@@ -45,7 +50,7 @@ final class UsageProblem {
         }
         return Nearest.of(word, commands)
                 .map("; did you mean '%s'?"::formatted)
-                .orElseGet(() -> "; one of: " + String.join(", ", commands));
+                .orElseGet(() -> "; expected one of: " + String.join(", ", commands));
     }
 
     private static String name(ArgSpec argument) {
@@ -56,7 +61,7 @@ final class UsageProblem {
         Iterable<String> words = argument.completionCandidates();
         return words == null
                 ? String.valueOf(wrong.getMessage())
-                : "'%s' is none of [%s]"
+                : "'%s' is not one of [%s]"
                         .formatted(
                                 value,
                                 String.join(

@@ -1,4 +1,4 @@
-/** The entry: finds the command that a line names, and completes lines. Each noun has a package of its own below. */
+/** The entry point: command dispatch, help and shell completion. Each command group has its own subpackage. */
 @NullMarked
 package io.quorumlb.lbctl;
 

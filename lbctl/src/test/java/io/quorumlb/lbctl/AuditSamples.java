@@ -5,7 +5,7 @@ import io.quorumlb.proto.v1.ListAuditRecordsResponse;
 import io.quorumlb.proto.v1.Role;
 import io.quorumlb.proto.v1.SilentNode;
 
-/** An answer to 'lbctl audit'. */
+/** A sample response for 'lbctl audit'. */
 final class AuditSamples {
     private static final long MILLIS = 1_796_000_000_000L;
 

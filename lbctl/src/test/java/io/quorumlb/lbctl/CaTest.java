@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What 'lbctl ca' writes, and what it leaves alone. Whether nodes take it is asked by {@link CaTrustTest}. */
+/** Tests the files that 'lbctl ca' writes and preserves. {@link CaTrustTest} checks that nodes accept them. */
 class CaTest {
     @TempDir
     private Path directory;

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What 'lbctl ca' signs is taken by the classes by which nodes know each other and their clients, and nothing else is. */
+/** Checks that the nodes' peer and client authentication accepts certificates from 'lbctl ca' and no others. */
 @Tag("slow")
 class CaTrustTest {
     private static final NodeId N1 = new NodeId("n1");

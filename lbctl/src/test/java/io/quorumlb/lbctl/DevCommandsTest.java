@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The commands of {@code lbctl dev}, and others, at a real cluster of {@code lbnode dev}. */
+/** Runs {@code lbctl dev} and other commands against a real {@code lbnode dev} cluster. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DevCommandsTest {

@@ -5,7 +5,7 @@ import io.quorumlb.proto.v1.Finding;
 import io.quorumlb.proto.v1.FindingSeverity;
 import io.quorumlb.proto.v1.UnexaminedNode;
 
-/** What nodes find wrong with themselves. */
+/** Sample doctor findings. */
 final class DoctorSamples {
     private DoctorSamples() {}
 

@@ -42,8 +42,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * A node's JSON port on loopback whose service gives the answers it was told to and can fail on request. Answers of one
- * call are given in order; the last is repeated.
+ * A node's JSON port on loopback, with scripted responses and failures. Each RPC returns its responses in order and
+ * repeats the last one.
  */
 final class FakeNode implements AutoCloseable {
     private static final Metadata.Key<String> AUTHORIZATION =

@@ -38,7 +38,9 @@ import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** events and watch. A node that no longer has the next changes ends a watch of a test. */
+/**
+ * Tests events and watch. A test ends its watch by having the node report that the next events are no longer retained.
+ */
 class FollowCommandsTest {
     private static final String LIST = "ListChanges";
     private static final Status GONE = Status.OUT_OF_RANGE.withDescription("changes after index 9 are no longer kept");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script that starts lbctl, in a distribution folder without jars. */
+/** Tests the launcher script in a distribution directory without jars. */
 class LauncherTest {
     private static final Path LAUNCHER = Path.of("src", "main", "launcher", "lbctl");
 

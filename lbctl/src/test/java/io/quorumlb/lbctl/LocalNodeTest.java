@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The node of this machine, by its unix socket. */
+/** Tests connecting to the local node through its unix socket. */
 class LocalNodeTest {
     @TempDir
     private Path directory;

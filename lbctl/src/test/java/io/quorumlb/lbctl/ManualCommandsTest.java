@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 
-/** The commands that the manuals have operators type are commands. */
+/** Checks that every lbctl command line in the documentation parses. */
 class ManualCommandsTest {
     private static final Path MANUALS = Repository.path("docs");
     private static final List<String> PAGES =

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Health monitors: listed, shown, changed. */
+/** Tests listing, showing and updating health monitors. */
 class MonitorCommandsTest {
     private static final String HTTP = """
             type: MONITOR_TYPE_HTTP path: "/health" interval_millis: 1000 timeout_millis: 500 rise: 2 fall: 3

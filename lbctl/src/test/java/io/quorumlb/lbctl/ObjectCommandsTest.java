@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Lists in pages, selectors, wide tables, show and set. */
+/** Tests paged lists, selectors, wide tables, show and set. */
 class ObjectCommandsTest {
     private static final ApplyResponse DONE = ApplyResponse.newBuilder()
             .setRevision(18)

@@ -30,7 +30,7 @@ import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.Suspicion;
 
-/** Lists of the site's objects as a node answers them. */
+/** Sample list responses for the lab's objects. */
 final class ObjectSamples {
     private ObjectSamples() {}
 

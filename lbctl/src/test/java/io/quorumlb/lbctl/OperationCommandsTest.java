@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Commands of a day's operations. */
+/** Tests the commands for day-to-day operations. */
 class OperationCommandsTest {
     private final FakeNode node = new FakeNode();
 

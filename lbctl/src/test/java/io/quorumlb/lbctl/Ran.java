@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** What one run of the command line ended with and wrote. */
+/** The exit status and output of one lbctl run. */
 record Ran(int status, String out, String err) {
     /** Runs against the node, with the words of a line. */
     static Ran at(FakeNode node, String line) {

@@ -19,7 +19,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Command lines that a released version took are taken: the same words, options and values, and nothing more is asked for. */
+/** Checks that every command line accepted by a released version still parses, with no new required arguments. */
 class ReleasedCommandsTest {
     private static final String NEEDED = " is needed";
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Files that released versions have written or read; the README beside them says how they were recorded. */
+/** Locates the files recorded from released versions. The README next to them describes the recording. */
 final class ReleasedFiles {
     /** Has a directory for each released format. */
     static final Path ALL = Path.of("src", "test", "resources", "released");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Files that released versions wrote or took are read, and mean what they meant. */
+/** Checks that files from released versions are still read with the same meaning. */
 class ReleasedFilesTest {
     private static final Path FORMAT_1 = ReleasedFiles.ALL.resolve("format-1");
 

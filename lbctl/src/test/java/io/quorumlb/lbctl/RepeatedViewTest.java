@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node that refuses ends the redrawing of a test. */
+/** Tests {@code --watch}. A test ends the refresh loop by having the node reject a request. */
 class RepeatedViewTest {
     private static final Status REFUSED = Status.NOT_FOUND.withDescription("there is nothing");
 

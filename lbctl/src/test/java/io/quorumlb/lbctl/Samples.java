@@ -23,7 +23,7 @@ import io.quorumlb.proto.v1.VotingRole;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Responses of a small cluster. */
+/** Sample responses of a small cluster. */
 final class Samples {
     static final List<String> ADDRESSES =
             List.of("10.20.0.2:8080", "10.30.0.2:8080", "10.20.0.3:8080", "10.30.0.3:8080");

@@ -7,7 +7,7 @@ import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
 import java.util.List;
 
-/** Answers about services. */
+/** Sample service status responses. */
 final class ServiceSamples {
     private static final Listener WEB = Listener.newBuilder()
             .setName("web-http")

@@ -7,7 +7,7 @@ import java.net.spi.InetAddressResolver.LookupPolicy;
 import java.net.spi.InetAddressResolverProvider;
 import java.util.stream.Stream;
 
-/** Knows a name with two addresses, as DNS has them; at the first nobody listens. Found by its name in META-INF/services. */
+/** Resolves one name to two addresses, of which the first has no listener. Registered in META-INF/services. */
 public final class SeveralAddresses extends InetAddressResolverProvider {
     static final String NAME = "several.test";
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
 
-/** An authority, a node of 127.0.0.1 and a client. */
+/** A CA, a node certificate for 127.0.0.1 and a client certificate. */
 final class TlsFiles {
     private final Path directory;
     private final X509Bundle authority;

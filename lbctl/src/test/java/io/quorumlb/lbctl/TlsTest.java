@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Over TLS, with certificates and tokens, and by contexts. */
+/** Tests TLS connections with certificates, tokens and contexts. */
 @Tag("slow")
 class TlsTest {
     private static final String TOKEN = "s3cret-token-of-nobody";

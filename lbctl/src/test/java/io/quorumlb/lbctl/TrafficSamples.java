@@ -14,7 +14,7 @@ import io.quorumlb.proto.v1.SlotSource;
 import io.quorumlb.proto.v1.TracePacketResponse;
 import io.quorumlb.proto.v1.VipCounters;
 
-/** What nodes have counted, and where they would send a packet. */
+/** Sample counters and packet traces. */
 final class TrafficSamples {
     private TrafficSamples() {}
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each command that writes makes one call, and says what was written. */
+/** Checks that each write command makes one call and prints its result. */
 class WriteCommandsTest {
     private final FakeNode node = new FakeNode();
 

@@ -10,7 +10,7 @@ import io.quorumlb.proto.v1.DeleteListenerResponse;
 import io.quorumlb.proto.v1.ListAuditRecordsResponse;
 import org.junit.jupiter.api.Test;
 
-/** lbctl prints the warnings of a write, and what its audit record changed. */
+/** Checks that lbctl prints a write's warnings and the changes in its audit record. */
 class WriteFeedbackTest {
     @Test
     void warningsGoToStandardErrorAndLeaveTheExitCode() {

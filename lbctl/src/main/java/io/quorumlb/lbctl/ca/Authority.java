@@ -41,7 +41,7 @@ import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Who signs certificates: its own certificate, and the key of it. */
+/** A CA: its certificate and private key. */
 final class Authority {
     private static final int SERIAL_BITS = 127;
     private static final List<ASN1ObjectIdentifier> OF_THE_SIGNER =
@@ -59,7 +59,7 @@ final class Authority {
         this.key = key;
     }
 
-    /** Makes an authority that signs itself. */
+    /** Creates a self-signed CA. */
     static Authority make(KeyPair pair, X500Principal name, Period period) {
         return attempt(() -> {
             var builder = new JcaX509v3CertificateBuilder(
@@ -75,21 +75,21 @@ final class Authority {
     }
 
     /**
-     * Reads an authority, perhaps one that was not made here.
+     * Reads a CA, which may have been created by another tool.
      *
-     * @throws CommandFailure naming the file that does not fit
+     * @throws CommandFailure with the name of the invalid file
      */
     static Authority read(Path certificate, Path key) {
         var file = new InputFile("--ca", certificate.toString());
         List<X509Certificate> bundle = PemFile.certificates(file);
         X509Certificate own = bundle.getFirst();
         if (own.getBasicConstraints() < 0) {
-            throw file.unfit("it is not the certificate of an authority");
+            throw file.unfit("the certificate is not a CA certificate");
         }
         var keyFile = new InputFile("--ca", key.toString());
         var authority = new Authority(bundle, PemFile.key(keyFile));
         if (!authority.isPair()) {
-            throw keyFile.unfit("the key is not that of " + certificate);
+            throw keyFile.unfit("the key does not match " + certificate);
         }
         return authority;
     }
@@ -150,18 +150,18 @@ final class Authority {
                 && List.of(listed.getNames()).containsAll(List.of(hosts(subject).getNames()));
     }
 
-    /** Fails if the authority has ended: what it signs now would be good for nobody. */
+    /** Fails if the CA has expired, because no peer would accept its new certificates. */
     void requireGood(Instant now) {
         Instant end = certificate.getNotAfter().toInstant();
         if (end.isBefore(now)) {
             throw new CommandFailure(
                     ExitCode.NO,
-                    "the authority has ended at %s: 'lbctl ca renew' with its own ca.crt makes it good again; then give that file to all nodes and clients"
+                    "the CA certificate expired at %s; renew its ca.crt with 'lbctl ca renew', then distribute that file to all nodes and clients"
                             .formatted(end));
         }
     }
 
-    /** Returns a certificate for the owner of a key; it ends with the authority at the latest. */
+    /** Issues a certificate for a public key. It expires no later than the CA. */
     X509Certificate certify(Subject subject, PublicKey owner, Period period) {
         return attempt(() -> {
             X509v3CertificateBuilder builder = builder(subject.principal(), owner, period);
@@ -176,16 +176,16 @@ final class Authority {
     }
 
     /**
-     * Returns a certificate that says the same of the same key, for another time.
+     * Reissues a certificate with the same subject, key and extensions for a new validity period.
      *
-     * @throws CommandFailure if the authority has not signed the one before
+     * @throws CommandFailure if this CA did not sign the certificate
      */
     X509Certificate renew(InputFile file, X509Certificate before, Period period) {
         boolean itself = before.getPublicKey().equals(certificate.getPublicKey());
         try {
             before.verify(certificate.getPublicKey());
         } catch (GeneralSecurityException _) {
-            throw file.unfit("it is signed by %s, not by this authority, %s: name another --ca"
+            throw file.unfit("the certificate is signed by %s, not by this CA (%s); specify another --ca"
                     .formatted(
                             before.getIssuerX500Principal().getName(),
                             certificate.getSubjectX500Principal().getName()));
@@ -221,7 +221,7 @@ final class Authority {
         return builder;
     }
 
-    /** By the key alone, so that what was signed stays good when the authority itself is renewed. */
+    /** Identifies the CA only by its key, so that issued certificates stay valid when the CA certificate is renewed. */
     private AuthorityKeyIdentifier ownIdentifier(JcaX509ExtensionUtils identifiers) throws IOException {
         byte[] own = certificate.getExtensionValue(Extension.subjectKeyIdentifier.getId());
         return own == null
@@ -231,7 +231,7 @@ final class Authority {
                                 .getKeyIdentifier());
     }
 
-    /** Nodes call each other. */
+    /** Returns the extended key usage. Nodes are both servers and clients, because they call each other. */
     static ExtendedKeyUsage purposes(CertificateUse use) {
         return new ExtendedKeyUsage(
                 use == CertificateUse.NODE
@@ -267,7 +267,7 @@ final class Authority {
         };
     }
 
-    /** Work of the library, and all the ways in which it says that something failed. */
+    /** A Bouncy Castle or JCA operation and its checked exceptions. */
     interface Work<T> {
         T done() throws GeneralSecurityException, OperatorCreationException, IOException;
     }
@@ -276,7 +276,7 @@ final class Authority {
         try {
             return work.done();
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
-            throw new CommandFailure(ExitCode.USAGE, "this cannot be signed: " + e.getMessage());
+            throw new CommandFailure(ExitCode.USAGE, "signing failed: " + e.getMessage());
         }
     }
 }

@@ -13,10 +13,10 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Where an authority is kept, and the form of the files that commands write. */
+/** The directory of a CA, and the format of the files that the ca commands write. */
 record AuthorityFolder(Path folder) {
     static final String USUAL = "quorumlb-ca";
-    static final String OPTION = "Folder of the authority, with ca.crt and ca.key. Default: " + USUAL + ".";
+    static final String OPTION = "CA directory, containing ca.crt and ca.key. Default: " + USUAL + ".";
 
     private static final String CURVE = "secp256r1";
 
@@ -52,7 +52,7 @@ record AuthorityFolder(Path folder) {
         try {
             return PemFile.text("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("it was decoded before", e);
+            throw new IllegalStateException("a decoded certificate must be encodable", e);
         }
     }
 }

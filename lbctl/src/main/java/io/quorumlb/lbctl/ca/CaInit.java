@@ -16,31 +16,31 @@ import javax.security.auth.x500.X500Principal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Makes an authority. */
+/** Creates a CA. */
 @Command(
         description = {
-            "Make an authority that signs the certificates of nodes and clients: ca.crt, which all of them get, and ca.key, "
-                    + "which nobody gets. Asks no cluster.",
+            "Create a CA for node and client certificates. Writes ca.crt, which every node and client needs,"
+                    + " and ca.key, which must stay secret. Does not contact a cluster.",
             "",
-            "Whoever has ca.key can make a node or an administrator: keep the folder where your backups are, not on a node."
+            "Anyone with ca.key can issue node and admin certificates. Store the directory with your backups, not on a node."
         })
 public final class CaInit implements SessionCommand {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9 ._-]{0,62}[A-Za-z0-9]");
 
-    @Option(names = "--ca", paramLabel = "DIR", description = "Folder to make. Default: " + AuthorityFolder.USUAL + ".")
+    @Option(
+            names = "--ca",
+            paramLabel = "DIR",
+            description = "Directory to create. Default: " + AuthorityFolder.USUAL + ".")
     private Path folder = Path.of(AuthorityFolder.USUAL);
 
-    @Option(
-            names = "--name",
-            paramLabel = "NAME",
-            description = "Its name in certificates. Default: quorumlb authority.")
+    @Option(names = "--name", paramLabel = "NAME", description = "Common name of the CA. Default: quorumlb authority.")
     private String name = "quorumlb authority";
 
     @Option(
             names = "--days",
             paramLabel = "N",
             converter = CountConverter.Days.class,
-            description = "How long it is good, 1..36500 days. Default: 3650.")
+            description = "Validity in days, 1..36500. Default: 3650.")
     private int days = 3650;
 
     @Override
@@ -48,7 +48,7 @@ public final class CaInit implements SessionCommand {
         if (!NAME.matcher(name).matches()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--name '%s': 2 to 64 letters, digits, spaces and . _ -, a letter or digit first and last, expected"
+                    "--name '%s': expected 2..64 letters, digits, spaces and . _ -, starting and ending with a letter or digit"
                             .formatted(name));
         }
         var place = new AuthorityFolder(folder);
@@ -61,7 +61,7 @@ public final class CaInit implements SessionCommand {
                 WholeFiles.Existing.KEPT);
         var view = new CertificatesView(Map.of(place.certificate(), made.certificate()));
         session.print(view.data(), view);
-        session.say("keep %s to yourself; next, for each node: lbctl ca issue NODE --for node --address ADDRESS"
+        session.say("keep %s secret; next, for each node: lbctl ca issue NODE --for node --address ADDRESS"
                 .formatted(place.key()));
         return ExitCode.YES;
     }

@@ -20,13 +20,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Signs a certificate for a node or a client. */
+/** Issues a certificate for a node or a client. */
 @Command(
         description = {
-            "Make a key and a certificate for a node or a client, in a folder of its own with the authority's ca.crt: "
-                    + "node.crt and node.key, or client.crt and client.key. Asks no cluster.",
+            "Issue a key and certificate for a node or client. Writes node.crt and node.key, or client.crt and"
+                    + " client.key, to a separate directory together with ca.crt. Does not contact a cluster.",
             "",
-            "A node's one certificate serves its clients and the other nodes."
+            "A node uses one certificate for both clients and peers."
         })
 public final class CaIssue implements SessionCommand {
     @Mixin
@@ -35,25 +35,28 @@ public final class CaIssue implements SessionCommand {
     @Option(names = "--ca", paramLabel = "DIR", description = AuthorityFolder.OPTION)
     private Path folder = Path.of(AuthorityFolder.USUAL);
 
-    @Option(names = "--out", paramLabel = "DIR", description = "Folder to write to. Default: NAME in that of --ca.")
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            description = "Output directory. Default: NAME inside the CA directory.")
     private Optional<Path> out = Optional.empty();
 
     @Option(
             names = "--days",
             paramLabel = "N",
             converter = CountConverter.Days.class,
-            description = "How long it is good, 1..36500 days, and no longer than the authority. Default: 365.")
+            description = "Validity in days, 1..36500, limited by the CA's expiry. Default: 365.")
     private int days = 365;
 
     @Option(
             names = "--csr",
             paramLabel = "FILE",
             description =
-                    "Certify the key of this request (PKCS #10, PEM) instead of making one. Of the request only its "
-                            + "key counts: who it is for is said by this line.")
+                    "Sign this certificate request (PKCS #10, PEM) instead of generating a key. Only its public key is"
+                            + " used; the subject comes from the command line.")
     private Optional<String> request = Optional.empty();
 
-    @Option(names = "--replace", description = "Replace files that are there: the old key is lost.")
+    @Option(names = "--replace", description = "Overwrite existing files. The old key is lost.")
     private boolean replace;
 
     @Override
@@ -90,7 +93,7 @@ public final class CaIssue implements SessionCommand {
 
     private static String next(Subject wanted, Path place) {
         return wanted.use() == CertificateUse.NODE
-                ? "next: copy the files of %s to /etc/quorumlb/access of node %s, where 'lbnode init' expects them"
+                ? "next: copy the files in %s to /etc/quorumlb/access on node %s, where 'lbnode init' expects them"
                         .formatted(place, wanted.name())
                 : "next: lbctl config set-context NAME --endpoints https://NODE:7403,... --tls-ca %1$s --tls-cert %2$s --tls-key %3$s"
                         .formatted(place.resolve("ca.crt"), place.resolve("client.crt"), place.resolve("client.key"));

@@ -19,16 +19,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Makes certificates good for another time. */
+/** Renews certificates. */
 @Command(
         description = {
-            "Make certificates of the authority good for another time, in their places. Asks no cluster.",
+            "Renew certificates in place. Does not contact a cluster.",
             "",
-            "The key stays, so only the certificate has to get to its node, which takes it up by itself within seconds. "
-                    + "The authority's own ca.crt is renewed in the same way; what it has signed stays good."
+            "The key does not change, so only the certificate must be copied to its node, which reloads it within"
+                    + " seconds. ca.crt is renewed in the same way, and the certificates it signed stay valid."
         })
 public final class CaRenew implements SessionCommand {
-    @Parameters(arity = "1..*", paramLabel = "FILE", description = "Certificates, for example quorumlb-ca/*/node.crt.")
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "FILE",
+            description = "Certificate files, for example quorumlb-ca/*/node.crt.")
     private List<Path> files = new ArrayList<>();
 
     @Option(names = "--ca", paramLabel = "DIR", description = AuthorityFolder.OPTION)
@@ -38,7 +41,7 @@ public final class CaRenew implements SessionCommand {
             names = "--days",
             paramLabel = "N",
             converter = CountConverter.Days.class,
-            description = "How long they are good, 1..36500 days. Default: 365; of an authority 3650.")
+            description = "Validity in days, 1..36500. Default: 365, or 3650 for a CA.")
     private int days;
 
     @Override
@@ -66,8 +69,8 @@ public final class CaRenew implements SessionCommand {
         session.print(view.data(), view);
         session.say(
                 renewed.values().stream().anyMatch(one -> one.getBasicConstraints() >= 0)
-                        ? "next: the authority's new certificate belongs to all nodes and clients, in place of the old one"
-                        : "next: copy each to its owner, in place of the old one; a running node takes it up by itself");
+                        ? "next: replace the old CA certificate on all nodes and clients"
+                        : "next: replace the old certificate on each node or client; a running node reloads it automatically");
         return ExitCode.YES;
     }
 }

@@ -14,19 +14,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Makes a key, and a request that another authority signs. */
+/** Creates a key and a certificate request for an external CA. */
 @Command(
         description = {
-            "Make a key and a request for its certificate, which an authority of your own signs: node.key and node.csr, or "
-                    + "client.key and client.csr. Asks no cluster.",
+            "Create a key and a CSR for an external CA. Writes node.key and node.csr, or"
+                    + " client.key and client.csr. Does not contact a cluster.",
             "",
-            "The authority has to leave the subject as it is: nodes read from it who somebody is."
+            "The CA must not change the subject, because nodes read the identity and role from it."
         })
 public final class CaRequest implements SessionCommand {
     @Mixin
     private SubjectOptions subject = new SubjectOptions();
 
-    @Option(names = "--out", paramLabel = "DIR", description = "Folder to write to. Default: NAME.")
+    @Option(names = "--out", paramLabel = "DIR", description = "Output directory. Default: NAME.")
     private Optional<Path> out = Optional.empty();
 
     @Override
@@ -43,7 +43,7 @@ public final class CaRequest implements SessionCommand {
                 WholeFiles.Existing.KEPT);
         session.copy(request + "\n");
         session.say(
-                "next: have %s signed, with the subject %s and both ways of use for a node; put the certificate, its chain behind it, beside the key"
+                "next: have %s signed with subject %s (a node needs both serverAuth and clientAuth); save the certificate, followed by its chain, next to the key"
                         .formatted(request, wanted.principal().getName()));
         return ExitCode.YES;
     }

@@ -3,9 +3,9 @@ package io.quorumlb.lbctl.ca;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Whom a certificate is for. Nodes read it from the organisational unit: a client's role, or that it is a node. */
+/** The holder of a certificate: a node, or a client with a role. Nodes read it from the organisational unit. */
 enum CertificateUse {
-    NODE("[a-z0-9][a-z0-9-]{0,62}", "the node's id: 1 to 63 of a-z, 0-9 and -, not starting with -"),
+    NODE("[a-z0-9][a-z0-9-]{0,62}", "a node ID of 1..63 characters from a-z, 0-9 and -, not starting with -"),
     VIEWER,
     OPERATOR,
     ADMIN;
@@ -16,7 +16,7 @@ enum CertificateUse {
     private final String nameInWords;
 
     CertificateUse() {
-        this("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}", "1 to 64 letters, digits and . _ @ -, a letter or digit first");
+        this("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}", "1..64 letters, digits and . _ @ -, starting with a letter or digit");
     }
 
     CertificateUse(String name, String nameInWords) {
@@ -24,7 +24,7 @@ enum CertificateUse {
         this.nameInWords = nameInWords;
     }
 
-    /** Returns the word for it, as in options. */
+    /** Returns the value of {@code --for}. */
     String word() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -38,12 +38,12 @@ enum CertificateUse {
         return name.matcher(common).matches();
     }
 
-    /** Returns which names are allowed. */
+    /** Describes the valid names. */
     String nameInWords() {
         return nameInWords;
     }
 
-    /** Returns what the certificate's files are called, without their ending. */
+    /** Returns the base name of the certificate and key files. */
     String fileName() {
         return this == NODE ? "node" : "client";
     }

@@ -21,18 +21,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which certificates were written, read from them: whom they are for, and until when they are good.
+ * Shows the holder and expiry date of the certificates that were written.
  *
- * @param byFile in the order in which they are shown
+ * @param byFile the certificates, in display order
  */
 record CertificatesView(Map<Path, X509Certificate> byFile) implements View<Struct> {
-    /** Number of that kind of name. */
+    /** The subject alternative name type of an IP address. */
     private static final Integer ADDRESS = 7;
 
     private static final Pattern NAME = Pattern.compile("(?:^|,)CN=([^,]+)");
     private static final Pattern USE = Pattern.compile("(?:^|,)OU=quorumlb-(node|viewer|operator|admin)(?:,|$)");
 
-    /** Returns the same for programs. */
+    /** Returns the same data for JSON and YAML output. */
     Struct data() {
         var all = ListValue.newBuilder();
         byFile.forEach((file, certificate) -> all.addValues(Value.newBuilder()
@@ -101,7 +101,7 @@ record CertificatesView(Map<Path, X509Certificate> byFile) implements View<Struc
         }
     }
 
-    /** The JDK writes out all zeros of an IPv6 address. */
+    /** Compresses IPv6 addresses, which the JDK prints with all zeros. */
     private static String host(List<?> name) {
         String text = String.valueOf(name.getLast());
         return name.getFirst().equals(ADDRESS) ? IpAddress.parse(text).toString() : text;

@@ -22,15 +22,15 @@ import java.util.Optional;
 public record NodeCredentials(NewFile certificate, NewFile key, NewFile authority) {
     /** Help text of the option that names the CA's directory. */
     public static final String OPTION =
-            "Directory of the CA that signs its certificate, and keeps it for 'ca renew'. Default: quorumlb-ca, if it is there.";
+            "Directory of the CA that issues the node's certificate and keeps it for 'ca renew'. Default: quorumlb-ca, if it exists.";
 
     private static final int DAYS = 365;
 
     /**
-     * Issues a certificate for a node, without writing it. A key that is kept for the same node and address is reused, because a host may
-     * already have it. If the directory {@code NODE} holds other files, the paths are in {@code NODE@ADDRESS}.
+     * Issues a certificate for a node without writing it. Reuses a saved key for the same node and address, because a
+     * host may already have it. If the directory {@code NODE} holds other files, the paths are in {@code NODE@ADDRESS}.
      *
-     * @param folder of the CA; if it is not named and the default does not exist, the result is empty
+     * @param folder the CA directory; if it is omitted and the default does not exist, the result is empty
      */
     public static Optional<NodeCredentials> make(Optional<Path> folder, String node, String address) {
         Path ca = folder.orElse(Path.of(AuthorityFolder.USUAL));

@@ -5,18 +5,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** When a certificate is good. */
+/** The validity period of a certificate. */
 record Period(Instant from, Instant until) {
-    /** Clocks of machines differ: who is behind takes the certificate as well. */
+    /** Certificates are backdated, so that a host with a slow clock accepts them too. */
     private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
 
-    /** Returns so many days from now on. */
+    /** Returns a period of the given number of days, starting now. */
     static Period days(Instant now, int days) {
         Instant second = now.truncatedTo(ChronoUnit.SECONDS);
         return new Period(second.minus(CLOCKS_DIFFER), second.plus(Duration.ofDays(days)));
     }
 
-    /** Returns the part in which the signer is good as well. */
+    /** Returns this period limited to the validity of the signer. */
     Period within(X509Certificate signer) {
         Instant first = signer.getNotBefore().toInstant();
         Instant last = signer.getNotAfter().toInstant();

@@ -15,19 +15,20 @@ import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
-/** Requests for a certificate (PKCS #10): the key stays with who has made it. */
+/** Reads and creates certificate signing requests (PKCS #10), which keep the private key with its owner. */
 final class SigningRequest {
     private static final String KIND = "CERTIFICATE REQUEST";
 
     private SigningRequest() {}
 
     /**
-     * Returns the key that is to be certified.
+     * Returns the public key of a request.
      *
-     * @throws io.quorumlb.lbctl.run.CommandFailure if the request cannot be read, or was not made by who has the key
+     * @throws io.quorumlb.lbctl.run.CommandFailure if the request is unreadable or its signature is invalid
      */
     static PublicKey owner(InputFile file) {
-        byte[] encoded = PemFile.block(file, KIND, "it has no request (-----BEGIN %s-----)".formatted(KIND));
+        byte[] encoded = PemFile.block(
+                file, KIND, "the file contains no certificate request (-----BEGIN %s-----)".formatted(KIND));
         try {
             var request = new JcaPKCS10CertificationRequest(encoded);
             PublicKey owner = request.getPublicKey();
@@ -35,12 +36,12 @@ final class SigningRequest {
                 return owner;
             }
         } catch (IOException | GeneralSecurityException | OperatorCreationException | PKCSException e) {
-            throw file.unfit("the request cannot be read: " + e.getMessage());
+            throw file.unfit("cannot parse the certificate request: " + e.getMessage());
         }
-        throw file.unfit("the request is not signed by its own key");
+        throw file.unfit("the certificate request is not signed by its own key");
     }
 
-    /** Returns a request as text, with all that the certificate is to say. */
+    /** Returns a PEM request with the subject and all extensions. */
     static String text(Subject subject, KeyPair pair) {
         return Authority.attempt(() -> {
             var wanted = new ExtensionsGenerator();

@@ -9,10 +9,10 @@ import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Who is certified.
+ * The subject of a certificate.
  *
- * @param name a node's id, or a client's name
- * @param hosts addresses and names of hosts by which a node is called, sorted; of clients none
+ * @param name a node ID or a client name
+ * @param hosts the sorted addresses and host names of a node; empty for a client
  */
 record Subject(String name, CertificateUse use, List<String> hosts) {
     private static final Pattern HOST = Pattern.compile(
@@ -20,21 +20,20 @@ record Subject(String name, CertificateUse use, List<String> hosts) {
     private static final List<String> OF_EVERY_NODE = List.of("localhost", "127.0.0.1", "::1");
 
     /**
-     * Makes the subject; a node is always called by its id, and from its own machine.
+     * Creates a subject. A node's hosts always include its ID and the loopback names.
      *
-     * @throws CommandFailure naming the word of the line that does not fit
+     * @throws CommandFailure with the invalid argument
      */
     static Subject of(String name, CertificateUse use, List<String> addresses) {
         if (!use.allows(name)) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "NAME '%s': %s, expected with --for %s".formatted(name, use.nameInWords(), use.word()));
+                    "NAME '%s': expected %s with --for %s".formatted(name, use.nameInWords(), use.word()));
         }
         if (use != CertificateUse.NODE) {
             if (!addresses.isEmpty()) {
                 throw new CommandFailure(
-                        ExitCode.USAGE,
-                        "--address is for nodes, which are called: leave it out with --for " + use.word());
+                        ExitCode.USAGE, "--address applies only to nodes; omit it with --for " + use.word());
             }
             return new Subject(name, use, List.of());
         }
@@ -53,7 +52,7 @@ record Subject(String name, CertificateUse use, List<String> hosts) {
         } catch (IllegalArgumentException _) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--address '%s' is neither an address nor the name of a host: for example 192.0.2.11 or lb1.example.org"
+                    "--address '%s' is neither an IP address nor a host name, for example 192.0.2.11 or lb1.example.org"
                             .formatted(text));
         }
     }
@@ -62,7 +61,7 @@ record Subject(String name, CertificateUse use, List<String> hosts) {
         return !HOST.matcher(host).matches();
     }
 
-    /** Returns the name in the certificate. */
+    /** Returns the distinguished name. */
     X500Principal principal() {
         return new X500Principal("CN=%s, OU=%s".formatted(name, use.unit()));
     }

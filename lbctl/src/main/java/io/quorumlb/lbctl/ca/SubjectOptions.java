@@ -5,28 +5,29 @@ import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Says who is to be certified. */
+/** The arguments that define a certificate's subject. */
 final class SubjectOptions {
     @Parameters(
             paramLabel = "NAME",
-            description = "The node's id as in its node.yaml, or the client's name as in the audit.")
+            description = "Node ID as in node.yaml, or the client name to record in the audit log.")
     private String name = "";
 
     @Option(
             names = "--for",
             required = true,
-            paramLabel = "WHOM",
-            description = "node, or the role of a client: viewer, operator, admin.")
+            paramLabel = "ROLE",
+            description = "Holder of the certificate: node, or a client role (viewer, operator or admin).")
     private CertificateUse use = CertificateUse.VIEWER;
 
     @Option(
             names = "--address",
             split = ",",
             paramLabel = "ADDRESS",
-            description = "Addresses and names by which clients call the node, beside NAME and localhost.")
+            description =
+                    "Addresses and host names at which clients reach the node, in addition to NAME and localhost.")
     private List<String> addresses = new ArrayList<>();
 
-    /** Returns who it is. */
+    /** Returns the subject. */
     Subject read() {
         return Subject.of(name, use, addresses);
     }

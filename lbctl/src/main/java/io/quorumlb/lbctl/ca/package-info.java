@@ -1,4 +1,4 @@
-/** Certificates: an authority of the cluster's own, and what it signs. */
+/** A built-in CA and the commands that issue certificates. */
 @NullMarked
 package io.quorumlb.lbctl.ca;
 

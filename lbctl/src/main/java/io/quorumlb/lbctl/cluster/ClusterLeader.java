@@ -10,8 +10,8 @@ import io.quorumlb.proto.v1.RaftRole;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
-/** Names the leader. */
-@Command(description = "Name the leader; status 2 if none is known.")
+/** Prints the current leader. */
+@Command(description = "Show the current leader. Exits with 2 if no leader is known.")
 public final class ClusterLeader implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
@@ -19,13 +19,13 @@ public final class ClusterLeader implements SessionCommand {
         var status = session.show(
                 stub -> stub.getClusterStatus(request),
                 (answer, page) -> page.line(leader(answer)
-                        .map(node -> "%s leads in term %d"
+                        .map(node -> "%s is the leader in term %d"
                                 .formatted(node.getNode(), node.getReport().getTerm()))
-                        .orElse("no leader is known to " + answer.getAnsweredBy())));
+                        .orElse("node %s knows of no leader".formatted(answer.getAnsweredBy()))));
         return leader(status).isPresent() ? ExitCode.YES : ExitCode.UNKNOWN;
     }
 
-    /** An old leader that is out of reach may not have heard of its successor. */
+    /** Picks the highest term, because a deposed leader may not know its successor yet. */
     private static Optional<NodeStatus> leader(GetClusterStatusResponse status) {
         return status.getNodesList().stream()
                 .filter(node -> node.getReachable() && node.getReport().getRole() == RaftRole.RAFT_ROLE_LEADER)

@@ -18,11 +18,10 @@ import picocli.CommandLine.Parameters;
 /** Lists the nodes. */
 @Command(
         description =
-                "List the nodes, or one with its problems: role, term, log index, switch, route, how fresh that is,"
-                        + " and until when its certificate is good (UTC). Exits with 1 if one is not reachable that is not"
-                        + " in maintenance.")
+                "List nodes, or show one node and its problems. Shows role, term, Raft log index, switch, routes,"
+                        + " report age and certificate expiry (UTC). Exits with 1 if a node outside maintenance is unreachable.")
 public final class ClusterNodes implements SessionCommand {
-    @Parameters(arity = "0..1", paramLabel = "NODE", description = "Name of the only one to show.")
+    @Parameters(arity = "0..1", paramLabel = "NODE", description = "Show only this node.")
     private Optional<String> node = Optional.empty();
 
     @Override

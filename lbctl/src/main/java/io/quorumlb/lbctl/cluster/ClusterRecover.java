@@ -14,13 +14,13 @@ import java.util.Comparator;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
-/** Leads through the end of a cluster whose majority does not come back. */
+/** Prints the recovery procedure for a cluster that has permanently lost quorum. */
 @Command(
         description = {
-            "Say what to do when the majority of the nodes is lost for good: which of those that are left has the most, and the commands for"
-                    + " it. Changes nothing.",
+            "Show how to recover from a permanent loss of quorum. Names the surviving node with the most recent"
+                    + " Raft log and prints the commands to run on it. Changes nothing.",
             "",
-            "Exit status 0 if there is something to recover, 1 if the cluster has a leader."
+            "Exits with 0 if recovery is needed, and with 1 if the cluster has a leader."
         })
 public final class ClusterRecover implements SessionCommand {
     @Override
@@ -36,12 +36,11 @@ public final class ClusterRecover implements SessionCommand {
 
     private static void view(GetClusterStatusResponse status, Page page) {
         if (!frozen(status)) {
-            page.line(
-                    "The cluster has a leader, or elects one: there is nothing to recover. 'lbctl cluster status' says more.");
+            page.line("Nothing to recover: the cluster has a leader or is electing one. See 'lbctl cluster status'.");
             return;
         }
         page.line(new Cell(
-                "No majority for %s. Forwarding goes on; nothing can be changed."
+                "No quorum for %s. Forwarding continues, but the configuration cannot change."
                         .formatted(Age.ofMillis(status.getLeaderlessMillis())),
                 Cell.Tone.BAD));
         Table table = new Table("NODE", "HEARD", ">ENTRY");
@@ -53,13 +52,13 @@ public final class ClusterRecover implements SessionCommand {
         page.gap().table(table);
         page.gap()
                 .line(
-                        "Can a lost node come back with its disk? Then start it: with a majority all goes on by itself, and nothing is lost.");
+                        "If a lost node still has its disk, start it: the cluster resumes without data loss once it has quorum.");
         Optional<NodeStatus> most = status.getNodesList().stream()
                 .filter(NodeStatus::getReachable)
                 .max(Comparator.comparingLong(node -> node.getReport().getAppliedIndex()));
         most.ifPresent(node -> {
             page.line(
-                    "If the majority is lost for good, node %s has the most. Stop the others that are left, then on it:"
+                    "If quorum is lost permanently, node %s has the most recent state. Stop the other surviving nodes, then run on it:"
                             .formatted(node.getNode()));
             page.line("  lbctl backup before-recovery.backup");
             page.line("  systemctl stop quorumlb-node");

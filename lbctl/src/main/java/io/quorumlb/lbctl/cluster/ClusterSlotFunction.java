@@ -9,15 +9,16 @@ import io.quorumlb.proto.v1.SlotFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Chooses the hash that TCP connections get their slots by. */
+/** Sets the hash function that maps TCP connections to slots. */
 @Command(
-        description = "Choose the hash that TCP connections get their slots by, on all nodes at once. Most established "
-                + "connections move to another member and break.")
+        description = "Set the hash that maps TCP connections to slots. All nodes switch at once. Most established"
+                + " connections move to another member and break.")
 public final class ClusterSlotFunction implements SessionCommand {
     @Parameters(
             paramLabel = "FUNCTION",
-            description = "multipath: works everywhere, one datapath entry for each connection. dp-hash: at most one "
-                    + "for each slot of a listener; refused unless every node's switch has proven it.")
+            description =
+                    "multipath: works everywhere and uses one datapath flow per connection. dp-hash: uses at most one"
+                            + " per listener slot; rejected unless every node has verified it on its switch.")
     private String function = "";
 
     @Override

@@ -9,10 +9,10 @@ import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.NodeStatus;
 import java.util.List;
 
-/** Shows what every node says of itself and whether the cluster has converged. */
+/** Shows every node's report and whether the cluster has converged. */
 public final class ClusterStatus implements SessionCommand {
-    /** What its help says. */
-    public static final List<String> DESCRIPTION = List.of("Show every node and whether the cluster has converged.");
+    /** The help text. */
+    public static final List<String> DESCRIPTION = List.of("Show all nodes and whether the cluster has converged.");
 
     @Override
     public ExitCode run(Session session) {

@@ -7,10 +7,10 @@ import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Has another node lead. */
-@Command(description = "Have another node lead: the one that is named, or any other. Nothing else changes.")
+/** Transfers Raft leadership. */
+@Command(description = "Transfer leadership to another node. The configuration and forwarding do not change.")
 public final class ClusterTransferLeader implements SessionCommand {
-    @Parameters(arity = "0..1", paramLabel = "NODE", description = "Who is to lead.")
+    @Parameters(arity = "0..1", paramLabel = "NODE", description = "New leader. Default: any other node.")
     private String node = "";
 
     @Override
@@ -20,8 +20,8 @@ public final class ClusterTransferLeader implements SessionCommand {
                 stub -> stub.transferLeadership(request),
                 (answer, page) -> page.line(
                         answer.getLeader().isEmpty()
-                                ? "nobody leads yet: an election is under way"
-                                : "%s leads".formatted(answer.getLeader())));
+                                ? "no leader yet: an election is in progress"
+                                : "%s is the leader".formatted(answer.getLeader())));
         return ExitCode.YES;
     }
 }

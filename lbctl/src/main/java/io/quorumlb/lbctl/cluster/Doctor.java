@@ -12,14 +12,14 @@ import io.quorumlb.proto.v1.Finding;
 import io.quorumlb.proto.v1.FindingSeverity;
 import picocli.CommandLine.Command;
 
-/** Shows what is wrong with the nodes and their surroundings, and what to do about it. */
+/** Diagnoses the nodes and their hosts, and suggests fixes. */
 @Command(
         description = {
-            "Show what is wrong with the nodes and their surroundings, and what to do about it.",
-            "Every node examines itself: offloads, guard, forwarding, clock, disk, BIRD, switch; then they are"
-                    + " compared.",
-            "Exit status 0 and 'healthy' if nothing is found, 1 with findings, 2 if nothing is found but not all were"
-                    + " asked."
+            "Diagnose the nodes and their hosts, and suggest fixes.",
+            "Each node checks its offloads, nftables guard, IP forwarding, clock, disk, BIRD and switch."
+                    + " The results are then compared across nodes.",
+            "Prints 'healthy' and exits with 0 if there are no findings. Exits with 1 if there are findings, and"
+                    + " with 2 if there are none but a node could not be checked."
         })
 public final class Doctor implements SessionCommand {
     @Override
@@ -52,7 +52,8 @@ public final class Doctor implements SessionCommand {
         }
         response.getUnexaminedList()
                 .forEach(node -> page.line(new Cell(
-                        "%s was not examined: %s".formatted(node.getNode(), node.getReason()), Cell.Tone.DOUBTFUL)));
+                        "node %s was not checked: %s".formatted(node.getNode(), node.getReason()),
+                        Cell.Tone.DOUBTFUL)));
         MaintenanceText.lines(response.getMaintenanceList(), page);
         if (exitCode(response) == ExitCode.YES) {
             page.line(new Cell("healthy", Cell.Tone.GOOD));

@@ -15,10 +15,10 @@ import io.quorumlb.proto.v1.NeighbourSource;
 import io.quorumlb.proto.v1.NeighbourState;
 import picocli.CommandLine.Command;
 
-/** Shows where a node sends packets for members and next hops to. */
+/** Lists the MAC addresses that a node uses for members and next hops. */
 @Command(
         description =
-                "Show where the answering node sends packets for members and next hops to; choose it by --endpoints.")
+                "List the MAC addresses of members and next hops. Shows the responding node's table; select the node with --endpoints.")
 public final class NeighList implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

@@ -16,8 +16,8 @@ import io.quorumlb.proto.v1.NodeCounters;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** Shows what the nodes' switches dropped, and why. */
-@Command(description = "Show the packets that the switches dropped, by cause, of all nodes and of each.")
+/** Shows the drop counters of the switches. */
+@Command(description = "Show dropped packets by cause, in total and per node.")
 public final class NodeDrops implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

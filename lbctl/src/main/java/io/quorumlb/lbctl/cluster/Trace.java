@@ -15,22 +15,22 @@ import io.quorumlb.proto.v1.TracePacketResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows what every node would do with one packet of a client. */
+/** Traces one client packet through every node. */
 @Command(
         description = {
-            "Show what every node would do with one packet of a client: listener, slot, member.",
-            "Each node asks its own switch and compares with its tables. The slot is 'traced' by the switch, or, where the"
-                    + " datapath's hash decides, that of a real packet that is 'sent' to nobody.",
-            "Exit status 1 if two nodes, or a switch and its node, disagree."
+            "Trace a client packet to its listener, slot and member.",
+            "Each node queries its switch and compares the result with its tables. The slot is either 'traced' by the"
+                    + " switch or, if the datapath hash selects it, taken from a real packet that is 'sent' and then discarded.",
+            "Exits with 1 if two nodes disagree, or a switch disagrees with its node."
         })
 public final class Trace implements SessionCommand {
-    @Parameters(index = "0", paramLabel = "PROTOCOL", description = "tcp, udp, sctp or a number, 1..255.")
+    @Parameters(index = "0", paramLabel = "PROTOCOL", description = "Protocol: tcp, udp, sctp or a number, 1..255.")
     private String protocol = "";
 
-    @Parameters(index = "1", paramLabel = "CLIENT[:PORT]", description = "Where the packet comes from.")
+    @Parameters(index = "1", paramLabel = "CLIENT[:PORT]", description = "Source address and port.")
     private String client = "";
 
-    @Parameters(index = "2", paramLabel = "VIP[:PORT]", description = "Where it goes to.")
+    @Parameters(index = "2", paramLabel = "VIP[:PORT]", description = "Destination address and port.")
     private String vip = "";
 
     @Override
@@ -58,7 +58,7 @@ public final class Trace implements SessionCommand {
         response.getTracesList().stream()
                 .filter(trace -> !trace.hasFound())
                 .forEach(trace -> page.line(new Cell(
-                        "%s did not ask its switch: %s".formatted(trace.getNode(), trace.getTrouble()),
+                        "node %s could not query its switch: %s".formatted(trace.getNode(), trace.getTrouble()),
                         Cell.Tone.DOUBTFUL)));
         response.getDisagreementsList().forEach(sentence -> page.line(new Cell("DISAGREE " + sentence, Cell.Tone.BAD)));
     }

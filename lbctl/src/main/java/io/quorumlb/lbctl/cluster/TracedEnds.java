@@ -6,7 +6,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.TracedPacket;
 
-/** Reads the packet of a command line. */
+/** Parses the arguments of {@code lbctl trace}. */
 final class TracedEnds {
     private static final int TCP = 6;
     private static final int UDP = 17;
@@ -17,23 +17,23 @@ final class TracedEnds {
 
     private TracedEnds() {}
 
-    /** An address with its port, 0 if none is given. */
+    /** An address and a port; the port is 0 if omitted. */
     private record End(IpAddress address, int port) {}
 
     /**
-     * Returns the packet.
+     * Returns the packet to trace.
      *
      * @param protocol tcp, udp, sctp or a number
-     * @param client address, or address and port; an IPv6 address with a port in brackets
-     * @param vip the same
-     * @throws CommandFailure naming what is wrong
+     * @param client an address with an optional port; an IPv6 address with a port needs brackets
+     * @param vip in the same format
+     * @throws CommandFailure if an argument is invalid
      */
     static TracedPacket packet(String protocol, String client, String vip) {
         int number = protocol(protocol);
         End from = end("CLIENT", client, number);
         End to = end("VIP", vip, number);
         if (from.address().family() != to.address().family()) {
-            throw usage("%s and %s must be of one version of IP".formatted(from.address(), to.address()));
+            throw usage("%s and %s must have the same address family".formatted(from.address(), to.address()));
         }
         return TracedPacket.newBuilder()
                 .setProtocol(number)
@@ -52,7 +52,7 @@ final class TracedEnds {
             default -> number(text, PROTOCOL_MAX);
         };
         if (number == NONE) {
-            throw usage("PROTOCOL must be tcp, udp, sctp or 1..%d, is '%s'".formatted(PROTOCOL_MAX, text));
+            throw usage("PROTOCOL must be tcp, udp, sctp or 1..%d, got '%s'".formatted(PROTOCOL_MAX, text));
         }
         return number;
     }
@@ -61,11 +61,11 @@ final class TracedEnds {
         End end = end(what, text);
         boolean ports = protocol == TCP || protocol == UDP || protocol == SCTP;
         if (ports && end.port() == 0) {
-            throw usage("%s: '%s' must name a port, 1..%d, as in 10.40.0.9:12345 or [fd00:40::9]:12345"
+            throw usage("%s: '%s' must include a port, 1..%d, as in 10.40.0.9:12345 or [fd00:40::9]:12345"
                     .formatted(what, text, PORT_MAX));
         }
         if (!ports && end.port() != 0) {
-            throw usage("%s: '%s' must be an address only: protocol %d has no ports".formatted(what, text, protocol));
+            throw usage("%s: '%s' must not include a port: protocol %d has no ports".formatted(what, text, protocol));
         }
         return end;
     }
@@ -97,12 +97,12 @@ final class TracedEnds {
     private static int port(String what, String text) {
         int port = number(text, PORT_MAX);
         if (port == NONE) {
-            throw usage("%s: the port must be 1..%d, is '%s'".formatted(what, PORT_MAX, text));
+            throw usage("%s: the port must be 1..%d, got '%s'".formatted(what, PORT_MAX, text));
         }
         return port;
     }
 
-    /** Returns the number, 1 to the limit, or that there is none. */
+    /** Parses a number from 1 to {@code max}; returns {@link #NONE} for any other text. */
     private static int number(String text, int max) {
         boolean digits = !text.isEmpty() && text.length() <= 9 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         int number = digits ? Integer.parseInt(text) : 0;

@@ -1,4 +1,4 @@
-/** The commands that look at nodes and the cluster. */
+/** The commands that inspect the cluster and its nodes. */
 @NullMarked
 package io.quorumlb.lbctl.cluster;
 

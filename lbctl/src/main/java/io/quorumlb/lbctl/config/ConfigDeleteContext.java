@@ -7,10 +7,10 @@ import io.quorumlb.lbctl.session.SessionCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Forgets a context. */
-@Command(description = "Forget a context; the files that it names stay.")
+/** Deletes a context. */
+@Command(description = "Delete a context. Its certificate, key and token files are kept.")
 public final class ConfigDeleteContext implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the context.")
+    @Parameters(paramLabel = "NAME", description = "Context name.")
     private String name = "";
 
     @Override

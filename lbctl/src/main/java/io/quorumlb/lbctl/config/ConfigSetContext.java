@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Keeps a way to a cluster under a name. */
+/** Saves connection settings as a context. */
 @Command(
         description =
-                "Keep --endpoints, --tls-ca, --tls-cert, --tls-key, --tls-server-name and --token-file of this line "
-                        + "under a name; what the line does not give stays as it was. The first context becomes the current one.")
+                "Create or update a context. Saves the given --endpoints, --tls-ca, --tls-cert, --tls-key,"
+                        + " --tls-server-name and --token-file; omitted options keep their values. The first context becomes current.")
 public final class ConfigSetContext implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the context.")
+    @Parameters(paramLabel = "NAME", description = "Context name.")
     private String name = "";
 
     @Override
@@ -26,11 +26,13 @@ public final class ConfigSetContext implements SessionCommand {
         if (!ContextText.NAME.matcher(name).matches()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "NAME '%s': 1..63 letters, digits and . _ - expected, a letter or digit first".formatted(name));
+                    "NAME '%s': expected 1..63 letters, digits and . _ -, starting with a letter or digit"
+                            .formatted(name));
         }
         ConnectionSettings given = session.given();
         if (given.values().isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, "nothing to keep: give --endpoints, or another of the options");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "nothing to save: specify --endpoints or another connection option");
         }
         given.get(ConnectionSettings.ENDPOINTS).ifPresent(text -> Endpoint.parseAll(text, "--endpoints"));
         Contexts contexts = session.contexts();

@@ -12,15 +12,14 @@ import io.quorumlb.lbctl.session.SessionCommand;
 import picocli.CommandLine.Command;
 
 /** Shows one context. */
-@Command(description = "Show what a context keeps: that of --context, or the current one.")
+@Command(description = "Show the current context, or the one given by --context.")
 public final class ConfigShow implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         Contexts contexts = session.contexts();
         String name = session.context(contexts)
                 .orElseThrow(() -> new CommandFailure(
-                        ExitCode.USAGE,
-                        "there is no current context: name one with --context, or 'lbctl config use-context'"));
+                        ExitCode.USAGE, "no current context; specify --context, or run 'lbctl config use-context'"));
         ConnectionSettings settings = contexts.get(name);
         session.print(ContextTree.of(settings), (_, page) -> {
             Table table = new Table("SETTING", "VALUE");

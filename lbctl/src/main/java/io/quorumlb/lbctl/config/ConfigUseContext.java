@@ -7,17 +7,17 @@ import io.quorumlb.lbctl.session.SessionCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Makes a context the current one. */
-@Command(description = "Make a context the one that is used unless --context names another.")
+/** Sets the current context. */
+@Command(description = "Set the current context. Commands use it unless --context is given.")
 public final class ConfigUseContext implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the context.")
+    @Parameters(paramLabel = "NAME", description = "Context name.")
     private String name = "";
 
     @Override
     public ExitCode run(Session session) {
         Contexts contexts = session.contexts();
         var _ = contexts.get(name);
-        session.keep(contexts.using(name), "context %s is current".formatted(name));
+        session.keep(contexts.using(name), "switched to context %s".formatted(name));
         return ExitCode.YES;
     }
 }

@@ -1,4 +1,4 @@
-/** The commands for contexts. */
+/** The commands that manage contexts. */
 @NullMarked
 package io.quorumlb.lbctl.config;
 

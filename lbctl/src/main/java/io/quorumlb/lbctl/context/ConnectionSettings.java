@@ -10,10 +10,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How a cluster is reached, by the names that options, variables and contexts share. Secrets are not among them, only the files
- * that they are in.
+ * The settings for connecting to a cluster, under the keys shared by options, environment variables and contexts. Holds
+ * the paths of secrets, never the secrets.
  *
- * @param values by key, one of {@link #KEYS}
+ * @param values the settings, by key from {@link #KEYS}
  */
 public record ConnectionSettings(SortedMap<String, String> values) {
     public static final String ENDPOINTS = "endpoints";
@@ -23,10 +23,10 @@ public record ConnectionSettings(SortedMap<String, String> values) {
     public static final String TLS_SERVER_NAME = "tls-server-name";
     public static final String TOKEN_FILE = "token-file";
 
-    /** Everything that can be said. */
+    /** All keys. */
     static final List<String> KEYS = List.of(ENDPOINTS, TLS_CA, TLS_CERT, TLS_KEY, TLS_SERVER_NAME, TOKEN_FILE);
 
-    /** Those of them that name files. */
+    /** The keys whose values are file paths. */
     private static final List<String> FILES = List.of(TLS_CA, TLS_CERT, TLS_KEY, TOKEN_FILE);
 
     /** Copies the map. */
@@ -34,7 +34,7 @@ public record ConnectionSettings(SortedMap<String, String> values) {
         values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
     }
 
-    /** Returns what the variables of the process say: LBCTL_TLS_CA is tls-ca. */
+    /** Reads the settings from environment variables: LBCTL_TLS_CA sets tls-ca. */
     public static ConnectionSettings of(Map<String, String> environment) {
         SortedMap<String, String> values = new TreeMap<>();
         for (String key : KEYS) {
@@ -46,7 +46,7 @@ public record ConnectionSettings(SortedMap<String, String> values) {
         return new ConnectionSettings(values);
     }
 
-    /** Returns the variable that says the same as a key. */
+    /** Returns the environment variable for a key. */
     static String variable(String key) {
         return "LBCTL_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
     }
@@ -56,7 +56,7 @@ public record ConnectionSettings(SortedMap<String, String> values) {
         return Optional.ofNullable(values.get(key));
     }
 
-    /** Returns these with files that are found from any folder. */
+    /** Returns a copy with absolute file paths. */
     public ConnectionSettings located() {
         SortedMap<String, String> all = new TreeMap<>(values);
         FILES.forEach(key -> all.computeIfPresent(
@@ -64,7 +64,7 @@ public record ConnectionSettings(SortedMap<String, String> values) {
         return new ConnectionSettings(all);
     }
 
-    /** Returns these, and where they say nothing what the others say. */
+    /** Returns a copy in which missing keys take their values from the defaults. */
     public ConnectionSettings over(ConnectionSettings others) {
         SortedMap<String, String> all = new TreeMap<>(others.values);
         all.putAll(values);

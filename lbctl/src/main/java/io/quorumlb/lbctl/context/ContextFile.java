@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Where contexts are kept: the user's own file, or the machine's if the user has none. */
+/** Reads and writes the contexts file: the user's own, or the system-wide file if the user has none. */
 public final class ContextFile {
     private static final Path OF_MACHINE = Path.of("/etc/lbctl/config.yaml");
     private static final Path NAME = Path.of("lbctl", "config.yaml");
@@ -23,7 +23,7 @@ public final class ContextFile {
     /**
      * Reads the contexts.
      *
-     * @throws CommandFailure naming the file, and the line that is wrong
+     * @throws CommandFailure with the file and line, if the file is invalid
      */
     public static Contexts read(Map<String, String> environment) {
         for (Path file :
@@ -49,7 +49,7 @@ public final class ContextFile {
         }
     }
 
-    /** Returns the user's own file; empty without a home. */
+    /** Returns the user's file; empty without a home directory. */
     private static Optional<Path> own(Map<String, String> environment) {
         String configured = environment.getOrDefault("XDG_CONFIG_HOME", "");
         String home = environment.getOrDefault("HOME", "");
@@ -62,15 +62,15 @@ public final class ContextFile {
     }
 
     /**
-     * Writes the user's own file, all of it or nothing; nobody else may read it.
+     * Writes the user's file atomically, readable only by its owner.
      *
      * @return the file
-     * @throws CommandFailure if it cannot be written
+     * @throws CommandFailure if the write fails
      */
     public static Path write(Contexts contexts, Map<String, String> environment) {
         Path file = own(environment)
-                .orElseThrow(() -> new CommandFailure(
-                        ExitCode.USAGE, "there is no place for contexts: set HOME or XDG_CONFIG_HOME"));
+                .orElseThrow(
+                        () -> new CommandFailure(ExitCode.USAGE, "cannot save contexts: set HOME or XDG_CONFIG_HOME"));
         WholeFiles.write(
                 List.of(new WholeFiles.NewFile(file, ContextText.write(contexts), WholeFiles.Readers.NONE)),
                 WholeFiles.Existing.REPLACED);

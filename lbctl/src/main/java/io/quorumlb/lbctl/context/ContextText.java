@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The written form of contexts, a small part of YAML. It is read here, since a reader of all of YAML takes longer to load than
- * most commands last:
+ * Parses and formats the contexts file, a small subset of YAML. A full YAML parser takes longer to load than most
+ * commands take to run.
  *
  * <pre>{@code
  * current: site
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * }</pre>
  */
 public final class ContextText {
-    /** Form of a context's name. */
+    /** The valid context names. */
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
     private static final Pattern LINE = Pattern.compile("( *)([A-Za-z0-9._-]+):(?: +(\\S(?:.*\\S)?))? *");
@@ -34,9 +34,9 @@ public final class ContextText {
     private ContextText() {}
 
     /**
-     * Reads the contexts.
+     * Parses the contexts.
      *
-     * @throws IllegalArgumentException naming the line that is wrong
+     * @throws IllegalArgumentException with the line number, if the text is invalid
      */
     public static Contexts parse(String text) {
         var reader = new ContextText();
@@ -55,7 +55,7 @@ public final class ContextText {
         SortedMap<String, ConnectionSettings> byName = new TreeMap<>();
         reader.contexts.forEach((name, values) -> byName.put(name, new ConnectionSettings(values)));
         reader.current.filter(name -> !byName.containsKey(name)).ifPresent(name -> {
-            throw new IllegalArgumentException("current: there is no context '%s'".formatted(name));
+            throw new IllegalArgumentException("current: context '%s' does not exist".formatted(name));
         });
         return new Contexts(reader.current, byName);
     }
@@ -63,7 +63,7 @@ public final class ContextText {
     private void take(String line) {
         Matcher matcher = LINE.matcher(line);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("'NAME:' or 'NAME: VALUE' expected");
+            throw new IllegalArgumentException("expected 'NAME:' or 'NAME: VALUE'");
         }
         String key = matcher.group(2);
         Optional<String> value = Optional.ofNullable(matcher.group(3));
@@ -72,7 +72,7 @@ public final class ContextText {
             case CONTEXT_INDENT -> context(key, value);
             case FIELD_INDENT -> field(key, value);
             default ->
-                throw new IllegalArgumentException("indented by %d: 0, 2 or 4 spaces expected"
+                throw new IllegalArgumentException("indented by %d spaces; expected 0, 2 or 4"
                         .formatted(matcher.group(1).length()));
         }
     }
@@ -83,46 +83,46 @@ public final class ContextText {
             return;
         }
         if (!key.equals("current") || value.isEmpty() || current.isPresent()) {
-            throw new IllegalArgumentException("'current: NAME' once, or 'contexts:' expected");
+            throw new IllegalArgumentException("expected 'current: NAME' (once) or 'contexts:'");
         }
         current = value.map(ContextText::plain);
     }
 
     private void context(String name, Optional<String> value) {
         if (!inContexts || value.isPresent() || !NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("'NAME:' of a context expected, below 'contexts:'");
+            throw new IllegalArgumentException("expected a context 'NAME:' under 'contexts:'");
         }
         fields = new TreeMap<>();
         if (contexts.putIfAbsent(name, fields) != null) {
-            throw new IllegalArgumentException("context '%s' is there twice".formatted(name));
+            throw new IllegalArgumentException("duplicate context '%s'".formatted(name));
         }
     }
 
     private void field(String key, Optional<String> value) {
         if (contexts.isEmpty() || !inContexts) {
-            throw new IllegalArgumentException("'%s' belongs to no context".formatted(key));
+            throw new IllegalArgumentException("'%s' is outside a context".formatted(key));
         }
         if (!ConnectionSettings.KEYS.contains(key)) {
             throw new IllegalArgumentException(
-                    "'%s' is none of %s".formatted(key, String.join(", ", ConnectionSettings.KEYS)));
+                    "'%s' is not one of %s".formatted(key, String.join(", ", ConnectionSettings.KEYS)));
         }
         String text = plain(value.orElseThrow(() -> new IllegalArgumentException("'%s' has no value".formatted(key))));
         if (fields.putIfAbsent(key, text) != null) {
-            throw new IllegalArgumentException("'%s' is there twice".formatted(key));
+            throw new IllegalArgumentException("duplicate key '%s'".formatted(key));
         }
     }
 
-    /** A value may stand in quotes; there is nothing to escape in names of files and hosts. */
+    /** Strips optional quotes. File and host names need no escapes. */
     private static String plain(String value) {
         boolean quoted = value.length() > 1 && value.startsWith("\"") && value.endsWith("\"");
         String text = quoted ? value.substring(1, value.length() - 1) : value;
         if (text.isEmpty() || text.chars().anyMatch(c -> c == '"' || c == '\\' || Character.isISOControl(c))) {
-            throw new IllegalArgumentException("a value without quotes, backslashes and control characters expected");
+            throw new IllegalArgumentException("expected a value without quotes, backslashes or control characters");
         }
         return text;
     }
 
-    /** Returns the text of contexts; reading it gives the same. */
+    /** Formats the contexts; the inverse of {@link #parse}. */
     public static String write(Contexts contexts) {
         var text = new StringBuilder();
         contexts.current()

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.context;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 
-/** Contexts as data for programs. */
+/** Converts contexts for JSON and YAML output. */
 public final class ContextTree {
     private ContextTree() {}
 
@@ -14,7 +14,7 @@ public final class ContextTree {
         return fields.build();
     }
 
-    /** Returns the current context's name, and all contexts. */
+    /** Returns the name of the current context, and all contexts. */
     public static Struct of(Contexts contexts) {
         Struct.Builder all = Struct.newBuilder();
         contexts.byName()

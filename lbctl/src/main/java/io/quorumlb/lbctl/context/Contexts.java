@@ -8,10 +8,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Named ways to clusters.
+ * The saved cluster connections.
  *
- * @param current name of the one that is used unless another is asked for; empty if there is none
- * @param byName all
+ * @param current the name of the default context; empty if there is none
+ * @param byName all contexts
  */
 public record Contexts(Optional<String> current, SortedMap<String, ConnectionSettings> byName) {
     /** Copies the map. */
@@ -19,46 +19,46 @@ public record Contexts(Optional<String> current, SortedMap<String, ConnectionSet
         byName = Collections.unmodifiableSortedMap(new TreeMap<>(byName));
     }
 
-    /** Returns no contexts. */
+    /** Returns an empty set of contexts. */
     public static Contexts none() {
         return new Contexts(Optional.empty(), new TreeMap<>());
     }
 
     /**
-     * Returns the context with a name.
+     * Returns the named context.
      *
-     * @throws CommandFailure naming those that there are
+     * @throws CommandFailure with the existing names, if it does not exist
      */
     public ConnectionSettings get(String name) {
         ConnectionSettings found = byName.get(name);
         if (found == null) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "there is no context '%s'; %s"
+                    "context '%s' does not exist; %s"
                             .formatted(
                                     name,
                                     byName.isEmpty()
-                                            ? "'lbctl config set-context' makes one"
-                                            : "there are: " + String.join(", ", byName.keySet())));
+                                            ? "create one with 'lbctl config set-context'"
+                                            : "available: " + String.join(", ", byName.keySet())));
         }
         return found;
     }
 
-    /** Returns these with one more, or with another one under the name. */
+    /** Returns a copy with the context added or replaced. */
     public Contexts with(String name, ConnectionSettings settings) {
         SortedMap<String, ConnectionSettings> next = new TreeMap<>(byName);
         next.put(name, settings);
         return new Contexts(current, next);
     }
 
-    /** Returns these without one; what was current and is gone is no longer current. */
+    /** Returns a copy without the context. If it was current, the copy has no current context. */
     public Contexts without(String name) {
         SortedMap<String, ConnectionSettings> next = new TreeMap<>(byName);
         next.remove(name);
         return new Contexts(current.filter(next::containsKey), next);
     }
 
-    /** Returns these with another current one. */
+    /** Returns a copy with another current context. */
     public Contexts using(String name) {
         return new Contexts(Optional.of(name), byName);
     }

@@ -1,4 +1,4 @@
-/** Named ways to clusters, and the file that keeps them. */
+/** Saved cluster connections and their file. */
 @NullMarked
 package io.quorumlb.lbctl.context;
 

@@ -7,11 +7,14 @@ import io.quorumlb.proto.v1.DevServiceGrpc;
 import io.quorumlb.proto.v1.DevServiceGrpc.DevServiceBlockingStub;
 import java.util.function.Function;
 
-/** Calls of the service that only a cluster for development has. */
+/** Calls the DevService, which only a development cluster provides. */
 final class DevCalls {
     private DevCalls() {}
 
-    /** Returns the call on the way that a command asks a node by; other clusters are told from those that are too old. */
+    /**
+     * Adapts a DevService call to a command's connection. Reports a production cluster as such, not as an outdated
+     * version.
+     */
     static <R> Function<ControlServiceBlockingStub, R> of(Function<DevServiceBlockingStub, R> call) {
         return node -> {
             try {
@@ -19,7 +22,7 @@ final class DevCalls {
             } catch (StatusRuntimeException e) {
                 throw e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
                         ? Status.FAILED_PRECONDITION
-                                .withDescription("this is a real cluster: only one of 'lbnode dev' fails on command")
+                                .withDescription("fault injection requires an 'lbnode dev' cluster")
                                 .asRuntimeException()
                         : e;
             }

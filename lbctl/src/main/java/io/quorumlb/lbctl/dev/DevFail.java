@@ -11,28 +11,29 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Makes a member, a node or what is between nodes fail. */
+/** Injects a fault into a member, pool, node, link or switch. */
 @Command(
         description = {
-            "Make something fail until 'lbctl dev heal':",
-            "  member POOL/MEMBER, pool POOL   its probes fail",
-            "  node NODE                       its machine is gone",
-            "  link NODE                       it reaches no other node",
-            "  switch NODE                     its switch is silent",
-            "NODE is a name, or 'leader' for the one that leads. 'lbctl dev freeze' has a node stand still."
+            "Inject a fault. It lasts until 'lbctl dev heal':",
+            "  member POOL/MEMBER, pool POOL   health checks fail",
+            "  node NODE                       the host is down",
+            "  link NODE                       the node is partitioned from its peers",
+            "  switch NODE                     the switch stops responding",
+            "NODE is a node ID or 'leader'. To pause a node, use 'lbctl dev freeze'."
         })
 public final class DevFail implements SessionCommand {
     @Parameters(
             arity = "1..2",
             paramLabel = "[KIND] NAME",
-            description = "What fails, for example web/be1 or switch n2.")
+            description = "Target of the fault, for example web/be1 or switch n2.")
     private List<String> words = List.of();
 
     @Option(
             names = "--seen-by",
             paramLabel = "NODE,...",
             split = ",",
-            description = "Of members and pools: only probes of these nodes fail. One alone changes nothing.")
+            description =
+                    "Fail only the probes of these nodes (members and pools). A single node cannot change the verdict.")
     private List<String> seenBy = List.of();
 
     @Override
@@ -41,16 +42,17 @@ public final class DevFail implements SessionCommand {
         return fail(session, fault.toBuilder().addAllSeenBy(seenBy).build());
     }
 
-    /** Asks for a fault and says what it does. */
+    /** Injects a fault and prints its effect. */
     static ExitCode fail(Session session, Fault fault) {
         var request = FailRequest.newBuilder().setFault(fault).build();
         return session.write(DevCalls.of(node -> node.fail(request)), (response, page) -> {
             page.line(FaultWords.effect(response.getFault()));
-            page.line("'lbctl%s dev heal' ends that".formatted(via(response.getFault(), response.getEndpointsList())));
+            page.line("to clear the fault: lbctl%s dev heal"
+                    .formatted(via(response.getFault(), response.getEndpointsList())));
         });
     }
 
-    /** Who knows one endpoint only may have lost it. */
+    /** Returns the endpoints to suggest, because the failed node may be the user's only endpoint. */
     private static String via(Fault fault, List<String> endpoints) {
         return fault.getKind() == FaultKind.FAULT_KIND_NODE && !endpoints.isEmpty()
                 ? " --endpoints " + String.join(",", endpoints)

@@ -6,8 +6,8 @@ import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.ListFaultsRequest;
 import picocli.CommandLine.Command;
 
-/** Lists what fails on command. */
-@Command(description = "Show what fails on command.")
+/** Lists the injected faults. */
+@Command(description = "List injected faults.")
 public final class DevFaults implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
@@ -15,7 +15,7 @@ public final class DevFaults implements SessionCommand {
                 DevCalls.of(node -> node.listFaults(ListFaultsRequest.getDefaultInstance())), (response, page) -> {
                     response.getFaultsList().forEach(fault -> page.line(FaultWords.effect(fault)));
                     if (response.getFaultsCount() == 0) {
-                        page.line("nothing fails on command");
+                        page.line("no injected faults");
                     }
                 });
         return ExitCode.YES;

@@ -8,10 +8,10 @@ import io.quorumlb.proto.v1.FaultKind;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Makes a node stand still. */
-@Command(description = "Have a node stand still until 'lbctl dev heal': it takes connections and answers nothing.")
+/** Pauses a node. */
+@Command(description = "Pause a node. It accepts connections but does not respond until 'lbctl dev heal'.")
 public final class DevFreeze implements SessionCommand {
-    @Parameters(paramLabel = "NODE", description = "Its name, or 'leader' for the one that leads.")
+    @Parameters(paramLabel = "NODE", description = "Node ID, or 'leader'.")
     private String node = "";
 
     @Override

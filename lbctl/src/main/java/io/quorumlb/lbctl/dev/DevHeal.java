@@ -9,13 +9,13 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Ends faults. */
-@Command(description = "End what 'lbctl dev fail' and 'lbctl dev freeze' began: everything, or what is named.")
+/** Clears injected faults. */
+@Command(description = "Clear injected faults.")
 public final class DevHeal implements SessionCommand {
     @Parameters(
             arity = "0..2",
             paramLabel = "[KIND] NAME",
-            description = "What works again, for example web/be1 or n2.")
+            description = "Target to heal, for example web/be1 or n2. Default: all.")
     private List<String> words = List.of();
 
     @Override
@@ -30,10 +30,10 @@ public final class DevHeal implements SessionCommand {
         HealRequest wanted = request.build();
         return session.write(DevCalls.of(node -> node.heal(wanted)), (response, page) -> {
             response.getHealedList()
-                    .forEach(fault -> page.line(
-                            "%s %s works again".formatted(FaultWords.word(fault.getKind()), fault.getName())));
+                    .forEach(fault ->
+                            page.line("%s %s healed".formatted(FaultWords.word(fault.getKind()), fault.getName())));
             if (response.getHealedCount() == 0) {
-                page.line("nothing had failed");
+                page.line("no faults to clear");
             }
         });
     }

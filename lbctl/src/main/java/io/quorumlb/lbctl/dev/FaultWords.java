@@ -7,7 +7,7 @@ import io.quorumlb.proto.v1.FaultKind;
 import java.util.List;
 import java.util.Locale;
 
-/** What can fail, as people write it: {@code member web/be1}, {@code node n2}, {@code leader}. */
+/** Parses and formats faults: {@code member web/be1}, {@code node n2}, {@code leader}. */
 final class FaultWords {
     static final String KINDS = "member, pool, node, link or switch";
 
@@ -16,16 +16,16 @@ final class FaultWords {
     private FaultWords() {}
 
     /**
-     * Reads one or two words: a name, of which the cluster finds out what it is, or a kind and a name.
+     * Parses a kind and a name, or only a name, whose kind the cluster infers.
      *
-     * @throws CommandFailure if the first of two is no kind
+     * @throws CommandFailure if the kind is unknown
      */
     static Fault read(List<String> words) {
         String name = words.getLast();
         if (words.size() == 1) {
             if (isKind(name)) {
                 throw new CommandFailure(
-                        ExitCode.USAGE, "which %s? For example: %s".formatted(name, example(kind(name))));
+                        ExitCode.USAGE, "missing %s name, for example: %s".formatted(name, example(kind(name))));
             }
             return fault(FaultKind.FAULT_KIND_UNSPECIFIED, name);
         }
@@ -52,29 +52,29 @@ final class FaultWords {
 
     private static FaultKind kind(String word) {
         if (!isKind(word)) {
-            throw new CommandFailure(ExitCode.USAGE, "'%s' cannot fail: %s expected".formatted(word, KINDS));
+            throw new CommandFailure(ExitCode.USAGE, "unknown fault kind '%s'; expected %s".formatted(word, KINDS));
         }
         return FaultKind.valueOf("FAULT_KIND_" + word.toUpperCase(Locale.ROOT));
     }
 
-    /** Returns the kind for people. */
+    /** Returns the display name of a kind. */
     static String word(FaultKind kind) {
         return kind == FaultKind.UNRECOGNIZED
-                ? "something newer than this lbctl"
+                ? "a fault kind unknown to this lbctl"
                 : kind.name().substring("FAULT_KIND_".length()).toLowerCase(Locale.ROOT);
     }
 
-    /** Returns what a fault does, for people. */
+    /** Describes the effect of a fault. */
     static String effect(Fault fault) {
         String observers = fault.getSeenByCount() == 0 ? "" : " from " + String.join(", ", fault.getSeenByList());
         return switch (fault.getKind()) {
             case FAULT_KIND_MEMBER -> "probes of %s%s fail".formatted(fault.getName(), observers);
             case FAULT_KIND_POOL -> "probes of all members of %s%s fail".formatted(fault.getName(), observers);
-            case FAULT_KIND_NODE -> "%s is gone: its ports refuse connections".formatted(fault.getName());
+            case FAULT_KIND_NODE -> "%s is down: its ports refuse connections".formatted(fault.getName());
             case FAULT_KIND_FROZEN ->
-                "%s stands still: it takes connections and answers nothing".formatted(fault.getName());
-            case FAULT_KIND_LINK -> "%s reaches no other node".formatted(fault.getName());
-            case FAULT_KIND_SWITCH -> "the switch of %s is silent".formatted(fault.getName());
+                "%s is paused: it accepts connections but does not respond".formatted(fault.getName());
+            case FAULT_KIND_LINK -> "%s is partitioned from the other nodes".formatted(fault.getName());
+            case FAULT_KIND_SWITCH -> "the switch of %s is not responding".formatted(fault.getName());
             case FAULT_KIND_UNSPECIFIED, UNRECOGNIZED -> word(fault.getKind());
         };
     }

@@ -1,4 +1,4 @@
-/** The commands that have parts of a cluster of {@code lbnode dev} fail and heal. */
+/** The commands that inject and clear faults in an {@code lbnode dev} cluster. */
 @NullMarked
 package io.quorumlb.lbctl.dev;
 

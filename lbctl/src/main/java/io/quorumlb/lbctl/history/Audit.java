@@ -25,41 +25,40 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Shows who has written what, and whose calls were refused. */
+/** Shows the audit log: writes and rejected calls. */
 @Command(
-        description =
-                "Show who has written what, and whose calls were refused, newest first. Status 1 if a node could not "
-                        + "be asked what it has refused.")
+        description = "Show the audit log of writes and rejected calls. Lists the newest first."
+                + " Exits with 1 if the rejected calls of a node could not be fetched.")
 public final class Audit implements SessionCommand {
     private static final int LIMIT = 100;
     private static final int FIELDS_SHOWN = 2;
     private static final String DONE = "OK";
 
-    @Option(names = "--who", paramLabel = "NAME", description = "Only what this caller has done or tried.")
+    @Option(names = "--who", paramLabel = "NAME", description = "Show only the calls of this caller.")
     private String who = "";
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
             converter = TimeConverter.Past.class,
-            description = "Only the last so much, for example 90s, 30m, 12h, 7d.")
+            description = "Show only records newer than this, for example 90s, 30m, 12h or 7d.")
     private Optional<Duration> since = Optional.empty();
 
-    @Option(names = "--failed", description = "Only calls that were refused, and writes that failed.")
+    @Option(names = "--failed", description = "Show only rejected calls and failed writes.")
     private boolean failed;
 
     @Option(
             names = "--revision",
             paramLabel = "N",
             converter = RevisionConverter.class,
-            description = "Only the writes that were answered with this revision of the configuration.")
+            description = "Show only the writes that returned this configuration revision.")
     private long revision;
 
     @Option(
             names = "--limit",
             paramLabel = "N",
             converter = CountConverter.Records.class,
-            description = "At most so many, up to 1000. Default: 100.")
+            description = "Maximum number of records, up to 1000. Default: 100.")
     private int limit = LIMIT;
 
     @Override
@@ -103,12 +102,12 @@ public final class Audit implements SessionCommand {
         page.table(table);
         response.getSilentList()
                 .forEach(node -> page.line(new Cell(
-                        "what node %s has refused is missing: %s"
+                        "the rejected calls of node %s are missing: %s"
                                 .formatted(
                                         node.getNode(), plain(node.getReason()).text()),
                         Cell.Tone.DOUBTFUL)));
         if (!response.getNextPageToken().isEmpty()) {
-            page.line("there are older ones: --limit, --since or --who show others");
+            page.line("older records exist; use --limit, --since or --who to see them");
         }
     }
 
@@ -134,7 +133,7 @@ public final class Audit implements SessionCommand {
         return text.isEmpty() ? "(none)" : text;
     }
 
-    /** What somebody else wrote moves no cursor. */
+    /** Replaces control characters in untrusted text. */
     private static Cell plain(String text) {
         return Cell.of(text.replaceAll("\\p{C}", "?"));
     }

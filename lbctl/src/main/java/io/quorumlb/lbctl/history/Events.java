@@ -8,11 +8,11 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Shows the committed changes that a node still has. */
+/** Shows the recent committed events that a node retains. */
 @Command(
         description = {
-            "Show what the cluster has committed lately, as far as the asked node still has it, and end.",
-            "The time is that at which the node applied it: after its start, that of the start."
+            "Show recent cluster events. Lists the committed events that the responding node retains, then exits.",
+            "Each time is when the node applied the event. Events replayed after a restart show the time of the restart."
         })
 public final class Events implements SessionCommand {
     @Option(
@@ -20,7 +20,7 @@ public final class Events implements SessionCommand {
             paramLabel = "N",
             converter = RevisionConverter.class,
             description =
-                    "Only what happened while the configuration was at this revision: the change that made it first.")
+                    "Show only the events of this configuration revision, starting with the change that created it.")
     private Optional<Long> revision = Optional.empty();
 
     @Override

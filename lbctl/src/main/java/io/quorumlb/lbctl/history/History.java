@@ -13,11 +13,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows what has changed the configuration. */
+/** Shows the configuration history. */
 @Command(
         description = {
-            "Show who has changed the configuration, why, and what, newest first; with a revision all that it has changed.",
-            "'lbctl undo REVISION' takes one back."
+            "Show the configuration history. Lists the author, reason and changes of each revision, newest first.",
+            "To revert a revision, run 'lbctl undo REVISION'."
         })
 public final class History implements SessionCommand {
     private static final int LIMIT = 20;
@@ -27,14 +27,14 @@ public final class History implements SessionCommand {
             paramLabel = "REVISION",
             arity = "0..1",
             converter = RevisionConverter.class,
-            description = "Only this change, with all fields before and after.")
+            description = "Show only this revision, with the old and new value of every field.")
     private Optional<Long> revision = Optional.empty();
 
     @Option(
             names = "--limit",
             paramLabel = "N",
             converter = CountConverter.Records.class,
-            description = "At most so many, up to 1000. Default: 20.")
+            description = "Maximum number of revisions, up to 1000. Default: 20.")
     private int limit = LIMIT;
 
     @Override
@@ -56,7 +56,7 @@ public final class History implements SessionCommand {
         if (response.getRevisionsCount() > 0
                 && response.getRevisions(response.getRevisionsCount() - 1).getRevision()
                         > response.getOldestRevision()) {
-            page.line("there are older ones, back to revision %s: --limit shows more"
+            page.line("older revisions exist, back to revision %s; use --limit to see them"
                     .formatted(Long.toUnsignedString(response.getOldestRevision())));
         }
     }

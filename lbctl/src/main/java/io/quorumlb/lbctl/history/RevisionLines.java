@@ -10,14 +10,14 @@ import io.quorumlb.proto.v1.Revision;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** Changes of the configuration as people read them. */
+/** Formats configuration revisions. */
 final class RevisionLines {
-    /** A line that is longer is cut: the command with the revision shows it whole. */
+    /** Longer summaries are truncated. {@code lbctl history REVISION} shows the full text. */
     private static final int CHANGE_MAX = 100;
 
     private RevisionLines() {}
 
-    /** Shows a line for each revision. */
+    /** Shows one row per revision. */
     static void list(ListRevisionsResponse response, Page page) {
         Table table = new Table(">REVISION", "TIME", "WHO", "FROM", "WHY", "WHAT");
         response.getRevisionsList()
@@ -31,7 +31,7 @@ final class RevisionLines {
         page.table(table);
     }
 
-    /** Shows one revision with each change on a line of its own. */
+    /** Shows one revision, with one line per change. */
     static void whole(Revision revision, Page page) {
         String address = revision.getWrite().getAddress();
         page.line(plain("revision %s, %s, by %s%s: %s"
@@ -43,7 +43,7 @@ final class RevisionLines {
                         revision.getReason())));
         revision.getChangesList().forEach(change -> page.line(plain(ApplyView.sentence(change))));
         if (revision.getChangesCount() == 0) {
-            page.line("no field of an object was changed");
+            page.line("no object fields changed");
         }
     }
 
@@ -74,7 +74,7 @@ final class RevisionLines {
         return more == 0 ? cut : "%s, and %d more".formatted(cut, more);
     }
 
-    /** What somebody else wrote moves no cursor. */
+    /** Replaces control characters in untrusted text. */
     private static Cell plain(String text) {
         return Cell.of(text.replaceAll("\\p{C}", "?"));
     }

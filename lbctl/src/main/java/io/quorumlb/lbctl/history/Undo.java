@@ -25,11 +25,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Takes back one change of the configuration. */
+/** Reverts one configuration revision. */
 @Command(
         description = {
-            "Take back one change of the configuration, also a deletion or a whole 'apply': what it changed becomes what it was, all else stays.",
-            "Refused if somebody has changed the same since. Without a revision: show the last changes, and change nothing."
+            "Revert one configuration change. Works for any revision, including a deletion or a whole 'apply', and leaves other changes in place.",
+            "Rejected if a later revision changed the same fields. Without REVISION, lists the latest revisions and changes nothing."
         })
 public final class Undo implements SessionCommand {
     private static final int SHOWN = 10;
@@ -39,12 +39,12 @@ public final class Undo implements SessionCommand {
             paramLabel = "REVISION",
             arity = "0..1",
             converter = RevisionConverter.class,
-            description = "Revision that the change has made, as 'lbctl history', audit and events show it.")
+            description = "Revision to revert, as shown by 'lbctl history', audit and events.")
     private Optional<Long> revision = Optional.empty();
 
     @Option(
             names = "--dry-run",
-            description = "Only show what would happen, and what stands against it; exits with 1 if something does.")
+            description = "Show the effect and any conflicts without changing anything. Exits with 1 on a conflict.")
     private boolean dryRun;
 
     @Mixin
@@ -84,7 +84,7 @@ public final class Undo implements SessionCommand {
         return ended;
     }
 
-    /** Returns the members that are there again, or as they were. */
+    /** Returns the members that the undo re-created or restored. */
     private static List<MemberPath> back(UndoResponse response) {
         return response.getChangesList().stream()
                 .filter(change -> change.getKind() == ObjectKind.OBJECT_KIND_MEMBER
@@ -98,7 +98,7 @@ public final class Undo implements SessionCommand {
         var request = ListRevisionsRequest.newBuilder().setPageSize(SHOWN).build();
         session.show(stub -> stub.listRevisions(request), (response, page) -> {
             if (response.getRevisionsCount() == 0) {
-                page.line("no change is kept that could be taken back");
+                page.line("there are no revisions to undo");
                 return;
             }
             RevisionLines.list(response, page);
@@ -107,18 +107,18 @@ public final class Undo implements SessionCommand {
                     .filter(number -> canUndo(session, number))
                     .findFirst()
                     .map(number ->
-                            "'lbctl undo %1$d --dry-run' shows what taking back the newest%2$s would do, 'lbctl undo %1$d' does it"
+                            "To preview reverting the newest%2$s: lbctl undo %1$d --dry-run. To revert it: lbctl undo %1$d"
                                     .formatted(
                                             number,
                                             number == response.getRevisions(0).getRevision()
-                                                    ? ""
+                                                    ? " revision"
                                                     : " reversible change"))
-                    .orElse("none of these can be undone: 'lbctl undo REVISION --dry-run' shows why"));
+                    .orElse("none of these revisions can be undone; 'lbctl undo REVISION --dry-run' shows why"));
         });
         return ExitCode.YES;
     }
 
-    /** Overrides, expired timers and monitor trials make revisions too, but cannot be undone. */
+    /** Overrides, expired timers and monitor trials also create revisions, but cannot be undone. */
     private static boolean canUndo(Session session, long revision) {
         var request =
                 UndoRequest.newBuilder().setRevision(revision).setDryRun(true).build();
@@ -126,14 +126,14 @@ public final class Undo implements SessionCommand {
             UndoResponse plan = session.ask(stub -> stub.undo(request));
             return plan.getObstaclesCount() == 0 && plan.getChangesCount() > 0;
         } catch (CommandFailure e) {
-            // Only a rejection rules it out; the list is still useful if the check itself is impossible.
+            // Only a rejection rules the revision out. The list is still useful if the check itself fails.
             return e.code() != ExitCode.NO;
         }
     }
 
     private static void planned(UndoResponse response, Page page) {
         response.getObstaclesList()
-                .forEach(obstacle -> page.line(new Cell("refused: " + obstacle.getReason(), Cell.Tone.BAD)));
+                .forEach(obstacle -> page.line(new Cell("rejected: " + obstacle.getReason(), Cell.Tone.BAD)));
         if (response.getObstaclesCount() == 0) {
             ApplyView.PLANNED.show(asApplied(response), page);
         }
@@ -142,12 +142,12 @@ public final class Undo implements SessionCommand {
     private void done(UndoResponse response, Page page) {
         ApplyView.DONE.show(asApplied(response), page);
         if (response.getChangesCount() > 0) {
-            page.line("revision %d is taken back; 'lbctl undo %d' makes it again"
+            page.line("Reverted revision %d. To redo: lbctl undo %d"
                     .formatted(revision.orElse(0L), response.getRevision()));
         }
     }
 
-    /** People read both in the same words. */
+    /** Converts the response, so that undo and apply share one view. */
     private static ApplyResponse asApplied(UndoResponse response) {
         return ApplyResponse.newBuilder()
                 .setRevision(response.getRevision())

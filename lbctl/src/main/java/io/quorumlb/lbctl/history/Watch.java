@@ -9,19 +9,19 @@ import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Shows committed changes as they come. */
+/** Streams committed events. */
 @Command(
         description = {
-            "Show what the cluster commits as it comes, one line for each event, until Ctrl-C.",
-            "After a break it goes on at the next endpoint where it was. It ends if no node answers for --timeout.",
-            "-o json writes one object a line."
+            "Stream cluster events until interrupted. Prints one line per committed event.",
+            "After a disconnect, resumes from the same position on the next endpoint. Exits if no node responds within --timeout.",
+            "-o json prints one object per line."
         })
 public final class Watch implements SessionCommand {
     @Option(
             names = "--since",
             paramLabel = "INDEX",
             converter = RevisionConverter.class,
-            description = "Begin after this index of the log, as shown by events and watch. Default: now.")
+            description = "Start after this Raft log index, as shown by events and watch. Default: now.")
     private Optional<Long> since = Optional.empty();
 
     @Override

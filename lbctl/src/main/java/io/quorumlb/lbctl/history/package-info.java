@@ -1,4 +1,4 @@
-/** The commands that show what has changed, and who has changed it. */
+/** The commands for history, undo, audit and events. */
 @NullMarked
 package io.quorumlb.lbctl.history;
 

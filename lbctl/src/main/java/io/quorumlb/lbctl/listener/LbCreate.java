@@ -15,21 +15,27 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates a load balancer. */
-@Command(description = "Create a load balancer: the owner of one VIP, or of one of each version of IP.")
+@Command(description = "Create a load balancer. It owns one VIP, or one VIP per address family.")
 public final class LbCreate implements SessionCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "1..63 of A-Z, a-z, 0-9, '.', '_' and '-'.")
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "Load balancer name: 1..63 characters from A-Z, a-z, 0-9, '.', '_' and '-'.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "VIP", description = "For example 10.99.0.10 or fd00:99::10.")
+    @Parameters(
+            index = "1",
+            paramLabel = "VIP",
+            description = "Virtual IP address, for example 10.99.0.10 or fd00:99::10.")
     private String vip = "";
 
-    @Option(names = "--vip6", paramLabel = "VIP", description = "IPv6 address beside an IPv4 one.")
+    @Option(names = "--vip6", paramLabel = "VIP", description = "IPv6 VIP, in addition to an IPv4 VIP.")
     private Optional<String> vip6 = Optional.empty();
 
-    @Option(names = "--disabled", description = "Its VIPs are not announced until it is enabled.")
+    @Option(names = "--disabled", description = "Do not announce the VIPs until the load balancer is enabled.")
     private boolean disabled;
 
-    @Option(names = "--description", paramLabel = "TEXT", description = "At most 255 characters.")
+    @Option(names = "--description", paramLabel = "TEXT", description = "Description, at most 255 characters.")
     private String description = "";
 
     @Mixin

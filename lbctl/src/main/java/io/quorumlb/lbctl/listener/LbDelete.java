@@ -10,9 +10,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a load balancer without listeners. */
-@Command(description = "Delete a load balancer that no listener names.")
+@Command(description = "Delete a load balancer. It must have no listeners.")
 public final class LbDelete implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the load balancer.")
+    @Parameters(paramLabel = "NAME", description = "Load balancer name.")
     private String name = "";
 
     @Mixin

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the load balancers. */
-@Command(description = "List the load balancers.")
+@Command(description = "List load balancers.")
 public final class LbList implements SessionCommand {
     @Mixin
     private final ListOptions options = new ListOptions();

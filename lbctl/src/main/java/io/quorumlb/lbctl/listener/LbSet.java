@@ -15,20 +15,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Changes what can be changed of a load balancer, as one change. */
-@Command(description = "Change a load balancer: state, description, labels. What is not given stays.")
+/** Updates a load balancer in one revision. */
+@Command(
+        description =
+                "Update a load balancer. Sets the state, description and labels in one revision. Omitted options keep their current values.")
 public final class LbSet implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the load balancer.")
+    @Parameters(paramLabel = "NAME", description = "Load balancer name.")
     private String name = "";
 
     @Option(
             names = "--state",
             paramLabel = "STATE",
             description =
-                    "enabled, or disabled: no node announces its VIPs; the switches go on with what still arrives.")
+                    "State: enabled or disabled. The VIPs of a disabled load balancer are withdrawn, but packets that still arrive are forwarded.")
     private Optional<String> state = Optional.empty();
 
-    @Option(names = "--description", paramLabel = "TEXT", description = "At most 255 characters.")
+    @Option(names = "--description", paramLabel = "TEXT", description = "Description, at most 255 characters.")
     private Optional<String> description = Optional.empty();
 
     @Mixin
@@ -36,7 +38,7 @@ public final class LbSet implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        // An option that cannot be read is said before anybody is asked.
+        // Validate the options before sending any request.
         var _ = changed(LoadBalancer.getDefaultInstance());
         var request = ListLoadBalancersRequest.newBuilder().setName(name).build();
         return session.change(

@@ -8,10 +8,10 @@ import io.quorumlb.proto.v1.ListLoadBalancersRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows one load balancer with all its fields. */
-@Command(description = "Show one load balancer with all its fields.")
+/** Shows all fields of a load balancer. */
+@Command(description = "Show a load balancer's configuration.")
 public final class LbShow implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the load balancer.")
+    @Parameters(paramLabel = "NAME", description = "Load balancer name.")
     private String name = "";
 
     @Override

@@ -18,13 +18,14 @@ import picocli.CommandLine.Parameters;
 /** Creates a listener. */
 @Command(description = "Create a listener.")
 public final class ListenerCreate implements SessionCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Unique among listeners.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Listener name, unique in the cluster.")
     private String name = "";
 
     @Parameters(
             index = "1",
             paramLabel = "VIP[:PORT]",
-            description = "Where clients connect, for example 10.99.0.10:80, [fd00:99::10]:80, or the address alone.")
+            description =
+                    "Address that clients connect to, for example 10.99.0.10:80 or [fd00:99::10]:80. The port is optional.")
     private String vip = "";
 
     @Mixin
@@ -33,13 +34,13 @@ public final class ListenerCreate implements SessionCommand {
     @Option(
             names = "--lb",
             paramLabel = "NAME",
-            description = "Load balancer whose VIP it is. Default: none, it stands alone.")
+            description = "Load balancer that owns the VIP. Default: none (a standalone listener).")
     private String loadBalancer = "";
 
     @Mixin
     private final ListenerOptions options = new ListenerOptions();
 
-    @Option(names = "--pool", paramLabel = "POOL", required = true, description = "Pool that serves it.")
+    @Option(names = "--pool", paramLabel = "POOL", required = true, description = "Pool that serves the listener.")
     private String pool = "";
 
     @Mixin
@@ -65,10 +66,10 @@ public final class ListenerCreate implements SessionCommand {
                 (response, page) -> page.line("listener %s created with id %d, revision %d"
                         .formatted(name, response.getId(), response.getRevision())));
         if (done == ExitCode.YES && listener.getMemberPort() != 0) {
-            // Else nobody would notice that this port alone has failed.
+            // Without this hint, a failure of only this port would go unnoticed.
             session.say(
-                    ("health is that of pool %1$s, whatever port %2$d does; if it may fail by itself, give it a pool with a"
-                                    + " health check of its own: 'lbctl pool create %1$s-%2$d --follow %1$s --port %2$d'")
+                    ("port %2$d is not health-checked: the listener uses the health of pool %1$s. If the port can fail independently,"
+                                    + " give it a linked pool: 'lbctl pool create %1$s-%2$d --follow %1$s --port %2$d'")
                             .formatted(pool, listener.getMemberPort()));
         }
         return done;

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /** Deletes a listener. */
 @Command(description = "Delete a listener.")
 public final class ListenerDelete implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the listener.")
+    @Parameters(paramLabel = "NAME", description = "Listener name.")
     private String name = "";
 
     @Mixin

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the listeners. */
-@Command(description = "List the listeners.")
+@Command(description = "List listeners.")
 public final class ListenerList implements SessionCommand {
     @Mixin
     private final ListOptions options = new ListOptions();

@@ -14,15 +14,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Changes what can be changed of a listener, as one change. */
+/** Updates a listener in one revision. */
 @Command(
-        description = "Change a listener: pool, hash, what becomes of packets while it is empty, labels."
-                + " What is not given stays.")
+        description =
+                "Update a listener. Sets the pool, hash fields, affinity, when-empty policy and labels in one revision."
+                        + " Omitted options keep their current values.")
 public final class ListenerSet implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the listener.")
+    @Parameters(paramLabel = "NAME", description = "Listener name.")
     private String name = "";
 
-    @Option(names = "--pool", paramLabel = "POOL", description = "Pool that serves it.")
+    @Option(names = "--pool", paramLabel = "POOL", description = "Pool that serves the listener.")
     private Optional<String> pool = Optional.empty();
 
     @Mixin
@@ -33,7 +34,7 @@ public final class ListenerSet implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        // An option that cannot be read is said before anybody is asked.
+        // Validate the options before sending any request.
         var _ = changed(Listener.getDefaultInstance());
         var request = ListListenersRequest.newBuilder().setName(name).build();
         return session.change(

@@ -8,10 +8,10 @@ import io.quorumlb.proto.v1.ListListenersRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows one listener with all its fields. */
-@Command(description = "Show one listener with all its fields.")
+/** Shows all fields of a listener. */
+@Command(description = "Show a listener's configuration.")
 public final class ListenerShow implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the listener.")
+    @Parameters(paramLabel = "NAME", description = "Listener name.")
     private String name = "";
 
     @Override

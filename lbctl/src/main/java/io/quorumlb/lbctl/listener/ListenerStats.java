@@ -18,14 +18,17 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows what listeners and VIPs have carried. */
+/** Shows the traffic counters of listeners and VIPs. */
 @Command(
         description = {
-            "Show the packets and bytes that listeners took and that went back to clients, of all nodes and of each.",
-            "The sum of the nodes is the traffic of the cluster: a packet passes one node. Counts are up to three seconds old."
+            "Show traffic counters per listener. Counts packets and bytes in both directions, in total and per node.",
+            "Each packet passes one node, so the total is the cluster's traffic. Counters are up to three seconds old."
         })
 public final class ListenerStats implements SessionCommand {
-    @Parameters(paramLabel = "NAME", arity = "0..1", description = "Only this listener; without it the VIPs too.")
+    @Parameters(
+            paramLabel = "NAME",
+            arity = "0..1",
+            description = "Show only this listener. Default: all listeners and VIPs.")
     private String name = "";
 
     @Override

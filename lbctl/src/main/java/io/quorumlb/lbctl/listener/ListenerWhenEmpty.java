@@ -10,10 +10,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Says what becomes of a listener's packets while its pool is empty. */
-@Command(description = "Say what becomes of a listener's packets while no member of its pool takes traffic.")
+/** Sets a listener's empty-pool policy. */
+@Command(
+        description =
+                "Set a listener's action for an empty pool. The policy applies while the pool has no eligible members.")
 public final class ListenerWhenEmpty implements SessionCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the listener.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Listener name.")
     private String name = "";
 
     @Parameters(index = "1", paramLabel = "POLICY", description = EmptyPolicyText.WORDS)

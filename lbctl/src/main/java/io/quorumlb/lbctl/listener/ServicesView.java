@@ -20,16 +20,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Services, one a row; below them why some are not well, and last whether the nodes agree. */
+/** Shows one row per service, then the reasons for any degradation, then the convergence verdict. */
 final class ServicesView implements View<ListServicesResponse> {
     private static final int NAMED = 2;
 
     @Override
     public void show(ListServicesResponse response, Page page) {
         if (response.getServicesCount() == 0) {
-            page.line("no listener yet: 'lbctl listener create' makes one");
+            page.line("no listeners; create one with 'lbctl listener create'");
         } else {
-            // Addresses of IPv6 are long: behind them nothing would be found in 80 columns.
+            // The address comes last, because an IPv6 address would push later columns beyond 80 characters.
             Table table = new Table("SERVICE", "STATE", ">MEMBERS", ">NODES", ">IN/S", ">SINCE", "ADDRESS");
             response.getServicesList()
                     .forEach(service -> table.row(
@@ -47,7 +47,7 @@ final class ServicesView implements View<ListServicesResponse> {
         page.gap().line(new Cell(response.getVerdict(), response.getConverged() ? Cell.Tone.GOOD : Cell.Tone.DOUBTFUL));
     }
 
-    /** Each is said once: a member that is out is missed by all listeners of its pool. */
+    /** Prints each reason once, because a failed member affects every listener of its pool. */
     private static void reasons(ListServicesResponse response, Page page) {
         Map<String, List<ServiceStatus>> byReason = new LinkedHashMap<>();
         response.getServicesList()
@@ -80,7 +80,7 @@ final class ServicesView implements View<ListServicesResponse> {
         return new Cell(EnumWord.lower(ServiceState.class, state.getNumber()), tone);
     }
 
-    /** Returns packets a second in five characters. */
+    /** Formats a packet rate in at most five characters. */
     private static String rate(double packets) {
         if (packets < 9_999.5) {
             return String.format(Locale.ROOT, "%.0f", packets);

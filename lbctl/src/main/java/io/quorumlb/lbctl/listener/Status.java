@@ -8,13 +8,13 @@ import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.ServiceState;
 import java.util.List;
 
-/** The first thing to look at: who is served. */
+/** Shows the health of every service. */
 public final class Status implements SessionCommand {
-    /** What its help says. */
+    /** The help text. */
     public static final List<String> DESCRIPTION = List.of(
-            "Show which listeners serve their clients, and why not.",
-            "Exit status 0: all do, also while a node is in maintenance; 1: one is degraded or down. 'lbctl cluster"
-                    + " status' shows the nodes.");
+            "Show the health of every service.",
+            "Exits with 0 if all listeners are serving, even with a node in maintenance, and with 1 if any is"
+                    + " degraded or down. For the nodes, run 'lbctl cluster status'.");
 
     @Override
     public ExitCode run(Session session) {

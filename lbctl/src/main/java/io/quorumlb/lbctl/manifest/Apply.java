@@ -26,31 +26,32 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Makes the configuration what a file asks for. */
+/** Applies a manifest. */
 @Command(
-        description =
-                "Make the configuration what a file asks for, all of it or nothing. What the file does not have is"
-                        + " left alone unless --prune is given; with -l that deletes only objects with such labels. Exits with 1 if a guard holds the change back, unless --wait committed is given.")
+        description = "Apply a manifest atomically. Objects missing from the manifest are kept unless --prune is given;"
+                + " with -l, --prune deletes only matching objects. Exits with 1 if a guard holds the change, unless"
+                + " --wait committed is given.")
 public final class Apply implements SessionCommand {
     @Mixin
     private final SiteFile file = new SiteFile();
 
-    @Option(names = "--dry-run", description = "Only show what would happen; exits with 0 also if something would.")
+    @Option(
+            names = "--dry-run",
+            description = "Show the changes without applying them. Exits with 0 even if there are changes.")
     private boolean dryRun;
 
     @Mixin
     private final ListOptions part = new ListOptions();
 
-    @Option(names = "--prune", description = "Delete what the file does not have.")
+    @Option(names = "--prune", description = "Delete objects that are missing from the manifest.")
     private boolean prune;
 
-    @Option(names = "--allow-empty", description = "With --prune: a file without objects deletes everything.")
+    @Option(names = "--allow-empty", description = "With --prune, allow an empty manifest, which deletes everything.")
     private boolean emptyAllowed;
 
     @Option(
             names = "--allow-outage",
-            description =
-                    "With --prune: go on even if more than half of the services that have clients would be deleted.")
+            description = "With --prune, allow deleting more than half of the serving listeners.")
     private boolean outageAllowed;
 
     @Option(
@@ -58,7 +59,7 @@ public final class Apply implements SessionCommand {
             paramLabel = "N",
             converter = RevisionConverter.class,
             description =
-                    "Refuse if the configuration is at another revision. Default: the one that the file says, or any.")
+                    "Fail unless the configuration is at this revision. Default: the manifest's revision, if it has one.")
     private Optional<Long> expectedRevision = Optional.empty();
 
     @Mixin
@@ -111,7 +112,7 @@ public final class Apply implements SessionCommand {
                         response -> affectedPools(response, request.getSite()),
                         ApplyResponse::getRevision,
                         file.applied(request.getSite()));
-                // An explicit --wait committed asks for no more than the commit.
+                // An explicit --wait committed requires only the commit.
                 yield held && !wait.isGiven() ? ExitCode.NO : ExitCode.YES;
             }
             case INSTALLED, SERVING, GONE ->
@@ -132,7 +133,7 @@ public final class Apply implements SessionCommand {
         return pools;
     }
 
-    /** Returns the members that the change has made or altered and that are to take traffic. */
+    /** Returns the created or updated members that are not drained. */
     private static List<MemberPath> serving(ApplyResponse response, Site site) {
         SortedSet<String> wanted = new TreeSet<>();
         site.getMembersList().stream()

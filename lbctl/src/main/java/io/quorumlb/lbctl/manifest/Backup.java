@@ -31,34 +31,34 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Keeps what a cluster has committed in a file, or looks into such a file. */
+/** Writes the committed cluster state to a file, or verifies such a file. */
 @Command(
         description = {
-            "Write all that the cluster has committed into FILE: configuration with ids, slot tables, history and audit, as they are at one"
-                    + " moment. Any node gives it, also without a majority; nothing stops meanwhile.",
+            "Back up the cluster state to a file. The backup is a consistent snapshot of the configuration, IDs, slot"
+                    + " tables, history and audit log. Any node can serve it, even without quorum, and the cluster keeps running.",
             "",
-            "'lbnode restore FILE' has new nodes begin with it.",
+            "To start new nodes from a backup, run 'lbnode restore FILE'.",
             "",
-            "Values of headers that probes send may be secrets, such as Authorization. They are in an encrypted backup only."
+            "Probe headers such as Authorization may contain secrets, so only an encrypted backup includes them."
         })
 public final class Backup implements SessionCommand {
     private static final int PASSPHRASE_MAX = 4_096;
 
-    @Parameters(paramLabel = "FILE", description = "File to write, or with --verify to read.")
+    @Parameters(paramLabel = "FILE", description = "File to write, or to read with --verify.")
     private String file = "";
 
     @Option(
             names = "--verify",
-            description = "Only read FILE: whether it is whole, and what is in it. Asks no cluster.")
+            description = "Check the integrity of FILE and show its contents, without contacting a cluster.")
     private boolean verify;
 
     @Option(
             names = "--passphrase-file",
             paramLabel = "FILE",
-            description = "Encrypt the backup with the words in this file, or read one that is encrypted.")
+            description = "File with the passphrase that encrypts or decrypts the backup.")
     private Optional<String> passphrase = Optional.empty();
 
-    @Option(names = "--replace", description = "Replace FILE if it is there.")
+    @Option(names = "--replace", description = "Overwrite FILE if it exists.")
     private boolean replace;
 
     @Override
@@ -74,7 +74,7 @@ public final class Backup implements SessionCommand {
         var from = new InputFile("passphrase file", name);
         String words = from.text(PASSPHRASE_MAX).strip();
         if (words.isEmpty()) {
-            throw from.unfit("it is empty: write a passphrase into it");
+            throw from.unfit("the file is empty; write a passphrase into it");
         }
         return new Passphrase(words);
     }
@@ -124,7 +124,7 @@ public final class Backup implements SessionCommand {
         }
         if (!leftOut.isEmpty()) {
             session.say(
-                    "what may be a secret is left out, and has to be set again after a restore: with --passphrase-file it is in the backup, encrypted");
+                    "possible secrets were omitted and must be set again after a restore; use --passphrase-file to include them, encrypted");
         }
         return backup;
     }
@@ -133,7 +133,8 @@ public final class Backup implements SessionCommand {
         try {
             return Path.of(file);
         } catch (InvalidPathException e) {
-            throw new CommandFailure(ExitCode.USAGE, "'%s' is no name of a file: %s".formatted(file, e.getReason()));
+            throw new CommandFailure(
+                    ExitCode.USAGE, "'%s' is not a valid file name: %s".formatted(file, e.getReason()));
         }
     }
 
@@ -144,11 +145,11 @@ public final class Backup implements SessionCommand {
                 return state;
             }
         } catch (IOException _) {
-            // Said below.
+            // Reported below.
         }
         throw new CommandFailure(
                 ExitCode.UNKNOWN,
-                "node %s has sent a backup that is damaged; nothing was written: try again, or ask another node with --endpoints"
+                "node %s sent a corrupt backup and nothing was written; retry, or select another node with --endpoints"
                         .formatted(answer.getAnsweredBy()));
     }
 
@@ -157,7 +158,7 @@ public final class Backup implements SessionCommand {
             return ClusterSnapshot.parseFrom(state);
         } catch (InvalidProtocolBufferException e) {
             throw new CommandFailure(
-                    ExitCode.NO, "the state in it cannot be read by this version: %s".formatted(e.getMessage()));
+                    ExitCode.NO, "this version cannot read the state in the backup: %s".formatted(e.getMessage()));
         }
     }
 }

@@ -12,11 +12,11 @@ import io.quorumlb.lbctl.output.View;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.Pool;
 
-/** What is in a backup. */
+/** Shows the contents of a backup. */
 record BackupView(String file, BackupFile backup, ClusterSnapshot state) implements View<Struct> {
     private static final int POOLS_SHOWN = 20;
 
-    /** Returns it for programs. */
+    /** Returns the summary for JSON and YAML output. */
     Struct data() {
         BackupHeader header = backup.header();
         var leftOut = ListValue.newBuilder();
@@ -51,8 +51,8 @@ record BackupView(String file, BackupFile backup, ClusterSnapshot state) impleme
     @Override
     public void show(Struct response, Page page) {
         BackupHeader header = backup.header();
-        page.line(new Cell("%s is a whole backup of cluster %s".formatted(file, header.cluster()), Cell.Tone.GOOD));
-        page.line("taken %s from %s, at entry %d, revision %d, feature level %d%s"
+        page.line(new Cell("%s is a complete backup of cluster %s".formatted(file, header.cluster()), Cell.Tone.GOOD));
+        page.line("taken %s from %s, at Raft index %d, revision %d, feature level %d%s"
                 .formatted(
                         header.time(),
                         header.node(),
@@ -61,7 +61,7 @@ record BackupView(String file, BackupFile backup, ClusterSnapshot state) impleme
                         header.featureLevel(),
                         backup.encrypted() ? "; encrypted" : ""));
         page.line("state digest " + backup.digest());
-        page.line("%d segments, %d pools, %d members, %d listeners; %d slot tables, %d changes and %d writes of before"
+        page.line("%d segments, %d pools, %d members, %d listeners; %d slot tables, %d revisions, %d audit records"
                 .formatted(
                         state.getSegmentsCount(),
                         state.getPoolsCount(),
@@ -70,7 +70,7 @@ record BackupView(String file, BackupFile backup, ClusterSnapshot state) impleme
                         state.getGenerationsCount(),
                         state.getRevisionsCount(),
                         state.getAuditCount()));
-        header.leftOut().forEach(secret -> page.line(new Cell("left out: " + secret, Cell.Tone.DOUBTFUL)));
+        header.leftOut().forEach(secret -> page.line(new Cell("omitted: " + secret, Cell.Tone.DOUBTFUL)));
         if (state.getPoolsCount() > 0) {
             page.gap().table(pools());
         }

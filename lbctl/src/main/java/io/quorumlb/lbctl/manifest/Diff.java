@@ -16,11 +16,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Shows what applying a file would change. */
+/** Compares the configuration with a manifest or an earlier revision. */
 @Command(
         description = {
-            "Show what 'lbctl apply' would change, and what would follow. Exits with 1 if it would change something, with 2 if the file is refused.",
-            "With --revision: what the configuration has now other than then."
+            "Show the changes that 'lbctl apply' would make. Exits with 1 if there are changes, and with 2 if the manifest is rejected.",
+            "With --revision, shows the changes since that revision."
         })
 public final class Diff implements SessionCommand {
     @Mixin
@@ -33,19 +33,19 @@ public final class Diff implements SessionCommand {
             names = "--revision",
             paramLabel = "N",
             converter = RevisionConverter.class,
-            description = "In place of a file: an earlier revision, as 'lbctl history', audit and events show it.")
+            description = "Compare with this earlier revision instead of a manifest; see 'lbctl history'.")
     private long revision;
 
-    @Option(names = "--prune", description = "Delete what the file does not have.")
+    @Option(names = "--prune", description = "Show objects that are missing from the manifest as deleted.")
     private boolean prune;
 
-    @Option(names = "--allow-empty", description = "With --prune: a file without objects deletes everything.")
+    @Option(names = "--allow-empty", description = "With --prune, allow an empty manifest, which deletes everything.")
     private boolean emptyAllowed;
 
     @Override
     public ExitCode run(Session session) {
         if (revision != 0 && file.named()) {
-            throw new CommandFailure(ExitCode.USAGE, "--file and --revision: one of them only");
+            throw new CommandFailure(ExitCode.USAGE, "--file and --revision are mutually exclusive");
         }
         return revision == 0 ? ofFile(session) : ofRevision(session);
     }

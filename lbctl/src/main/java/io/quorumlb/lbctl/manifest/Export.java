@@ -11,8 +11,10 @@ import io.quorumlb.proto.v1.Site;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Writes the configuration as a file that can be applied. */
-@Command(description = "Write the configuration as YAML, or with -o json as JSON; 'lbctl apply -f' takes both.")
+/** Prints the configuration as a manifest. */
+@Command(
+        description =
+                "Print the configuration as a manifest. Prints YAML, or JSON with -o json; 'lbctl apply -f' accepts both.")
 public final class Export implements SessionCommand {
     @Mixin
     private final ListOptions part = new ListOptions();

@@ -19,17 +19,20 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Services whose clients would lose them because a file does not have them: most of them if it is the file of one team, or cut off. */
+/**
+ * Stops {@code apply --prune} from deleting most serving listeners, as a truncated manifest or one team's partial
+ * manifest would.
+ */
 final class LostServices {
     private static final int NAMED = 5;
 
     private LostServices() {}
 
     /**
-     * Refuses to take more than half of the services from clients that have them now.
+     * Rejects a manifest that would delete more than half of the serving listeners.
      *
-     * @param selector of the objects that the file may delete; empty: all
-     * @throws CommandFailure naming them, and how to go on
+     * @param selector the objects that the manifest may delete; empty for all
+     * @throws CommandFailure with the listeners and the next step
      */
     static void refuse(Session session, Site site, String selector) {
         List<Listener> served;
@@ -44,7 +47,7 @@ final class LostServices {
             }
         } catch (CommandFailure failure) {
             if (failure.sentence().contains(StatusSentence.UNKNOWN_CALL)) {
-                // A node of the first release.
+                // Nodes of the first release lack the RPC.
                 return;
             }
             throw failure;
@@ -59,15 +62,15 @@ final class LostServices {
         if (lost.size() * 2 > own.size()) {
             throw new CommandFailure(
                     ExitCode.NO,
-                    "refused: --prune would take %d of %d services from their clients: %s%s. %s; if they are to go: --allow-outage"
+                    "rejected: --prune would delete %d of %d serving listeners: %s%s. %s. To delete them, add --allow-outage"
                             .formatted(
                                     lost.size(),
                                     own.size(),
                                     lost.stream().limit(NAMED).collect(Collectors.joining(", ")),
                                     lost.size() > NAMED ? ", ..." : "",
                                     selector.isEmpty()
-                                            ? "A file with a part of the site is applied with the labels of that part, as in -l team=a"
-                                            : "Is the file whole?"));
+                                            ? "Apply a partial manifest with its label selector, for example -l team=a"
+                                            : "Check that the manifest is complete"));
         }
     }
 
@@ -87,7 +90,7 @@ final class LostServices {
                 || service.getState() == ServiceState.SERVICE_STATE_DEGRADED;
     }
 
-    /** One under another name at the same place has the same clients. */
+    /** A renamed listener with the same VIP, protocol and port serves the same clients. */
     private static boolean replaces(Listener kept, Listener listener) {
         return kept.getName().equals(listener.getName())
                 || (kept.getPort() == listener.getPort()
@@ -99,7 +102,7 @@ final class LostServices {
         try {
             return IpAddress.parse(text).toString();
         } catch (IllegalArgumentException _) {
-            // The cluster says what is wrong with it.
+            // The cluster reports the invalid address.
             return text;
         }
     }

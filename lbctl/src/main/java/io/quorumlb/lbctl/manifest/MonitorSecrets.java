@@ -9,17 +9,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What probes say to members that may be for them alone: values of headers, but of those that never are.
+ * The probe headers that may contain secrets: all headers except those known to be harmless.
  *
- * @param names of them, with their pools
- * @param without the state without them
+ * @param names the headers, with their pools
+ * @param without the state with these headers removed
  */
 record MonitorSecrets(List<String> names, ClusterSnapshot without) {
     MonitorSecrets {
         names = List.copyOf(names);
     }
 
-    /** Finds them in the pools as they are, and as they were before the changes that are kept. */
+    /** Finds the headers in the current pools and in the retained revisions. */
     static MonitorSecrets of(ClusterSnapshot state) {
         SortedSet<String> found = new TreeSet<>();
         ClusterSnapshot.Builder without = state.toBuilder();

@@ -6,8 +6,8 @@ import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import picocli.CommandLine.Command;
 
-/** Writes the JSON Schema of site files. */
-@Command(description = "Write the JSON Schema of the files that 'lbctl apply' takes, for editors.")
+/** Prints the JSON Schema of manifests. */
+@Command(description = "Print the JSON Schema of manifests, for editors.")
 public final class Schema implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

@@ -18,17 +18,17 @@ import java.util.Map;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The option that names a file with a site. */
+/** The option that selects a manifest file. */
 final class SiteFile {
     private static final int BYTES_MAX = 8 << 20;
 
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "Site as YAML or JSON; several documents are taken together. - reads standard input.")
+            description = "Manifest in YAML or JSON, or - for standard input. Multiple documents are merged.")
     private String option = "";
 
-    @Parameters(paramLabel = "FILE", arity = "0..1", description = "The same.")
+    @Parameters(paramLabel = "FILE", arity = "0..1", description = "Same as --file.")
     private String word = "";
 
     /** Kept to locate the cluster's errors: standard input can be read only once. */
@@ -36,27 +36,29 @@ final class SiteFile {
 
     private String file() {
         if (!option.isEmpty() && !word.isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, "--file: '%s' beside '%s'; give one file".formatted(option, word));
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "--file '%s' conflicts with argument '%s'; specify one file".formatted(option, word));
         }
         return option.isEmpty() ? word : option;
     }
 
-    /** Returns true if a file is named. */
+    /** Returns true if a file was specified. */
     boolean named() {
         return !file().isEmpty();
     }
 
     /**
-     * Returns what the file asks for.
+     * Reads the manifest.
      *
-     * @throws CommandFailure if it cannot be read, naming the line
+     * @throws CommandFailure with the line number, if the manifest is invalid
      */
     Site read() {
         text = input().text(BYTES_MAX);
         return SiteReader.read(input().name(), text);
     }
 
-    /** Returns the default time that a request with this site gets beyond the usual: the cluster's work grows with it. */
+    /** Returns the extra default timeout for this manifest. The cluster's work grows with its size. */
     static Duration extraTime(Site site) {
         return Duration.ofMillis(5L * (site.getPoolsCount() + site.getMembersCount() + site.getListenersCount()));
     }
@@ -75,9 +77,9 @@ final class SiteFile {
                 errors.stream()
                         .sorted(Comparator.comparingInt(error -> lines.getOrDefault(error.field(), Integer.MAX_VALUE)))
                         .map(error -> lines.containsKey(error.field())
-                                ? "refused: %s:%d: %s"
+                                ? "rejected: %s:%d: %s"
                                         .formatted(input().name(), lines.get(error.field()), error.message())
-                                : "refused: " + error.message())
+                                : "rejected: " + error.message())
                         .toList());
     }
 
@@ -85,40 +87,43 @@ final class SiteFile {
     CommandFailure stale(Site site, long current) {
         return new CommandFailure(
                 ExitCode.NO,
-                "refused: %s was exported at revision %d, the configuration is at %d, so it could revert later changes; export again, or check 'lbctl diff -f %s' and apply with --expected-revision %d"
+                "rejected: %s was exported at revision %d but the configuration is at %d, so it could revert later changes; export again, or check 'lbctl diff -f %s' and apply with --expected-revision %d"
                         .formatted(input().name(), site.getRevision(), current, file(), current));
     }
 
     /**
-     * Returns what the file asks for, to delete what it does not have.
+     * Reads the manifest for pruning.
      *
-     * @throws CommandFailure also if it has nothing: that is what a failed export leaves behind
+     * @throws CommandFailure also if it is empty, as it is after a failed export
      */
     Site readToPrune(boolean emptyAllowed) {
         Site site = read();
         if (!emptyAllowed && site.toBuilder().clearRevision().build().getSerializedSize() == 0) {
             throw input().unfit(
-                            "it has no objects, so --prune would delete the whole configuration: add --allow-empty if that is wanted");
+                            "the manifest has no objects, so --prune would delete the whole configuration; add --allow-empty to confirm");
         }
         return site;
     }
 
-    /** Says it before 'apply' refuses: others have changed the configuration since the file was exported. */
+    /** Warns that apply will fail because the configuration has changed since the export. */
     void warnIfOlder(Site site, ApplyResponse planned, Session session) {
         long madeFrom = site.getRevision();
         if (madeFrom != 0 && planned.getChangesCount() > 0 && madeFrom != planned.getRevision()) {
             session.say(
-                    "%s was made from revision %d, the configuration is at %d: 'lbctl apply' refuses it; export again, or if all of the above is wanted: --expected-revision %d"
+                    "%s was exported at revision %d but the configuration is at %d, so 'lbctl apply' will reject it; export again, or accept all changes above with --expected-revision %d"
                             .formatted(file(), madeFrom, planned.getRevision(), planned.getRevision()));
         }
     }
 
-    /** Returns what is shown once the site is applied: who changes the file again would be refused for the revision it says. */
+    /**
+     * Returns the view of the result. It tells the user to update the file's revision, because the next apply would
+     * otherwise be rejected.
+     */
     View<ApplyResponse> applied(Site site) {
         return (response, page) -> {
             ApplyView.DONE.show(response, page);
             if (!file().equals(InputFile.STANDARD_INPUT) && site.getRevision() != 0 && response.getChangesCount() > 0) {
-                page.line("to go on with %s, write 'revision: %d' there in place of %d"
+                page.line("before applying %s again, set 'revision: %d' in it (currently %d)"
                         .formatted(file(), response.getRevision(), site.getRevision()));
             }
         };
@@ -126,8 +131,7 @@ final class SiteFile {
 
     private InputFile input() {
         if (!named()) {
-            throw new CommandFailure(
-                    ExitCode.USAGE, "--file is missing: name the file with the site, or - for standard input");
+            throw new CommandFailure(ExitCode.USAGE, "--file is required: a manifest, or - for standard input");
         }
         return new InputFile("--file", file());
     }

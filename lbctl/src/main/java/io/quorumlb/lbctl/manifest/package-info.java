@@ -1,4 +1,4 @@
-/** The commands for a whole site as a file. */
+/** The commands for manifests and backups. */
 @NullMarked
 package io.quorumlb.lbctl.manifest;
 

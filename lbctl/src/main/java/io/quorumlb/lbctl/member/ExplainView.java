@@ -21,13 +21,13 @@ import io.quorumlb.proto.v1.ProbeOutcome;
 import io.quorumlb.proto.v1.Suspicion;
 import java.util.Locale;
 
-/** An explanation, one sentence for each fact. */
+/** Shows the explanation of a member's state, one fact per line. */
 final class ExplainView implements View<ExplainMemberResponse> {
     @Override
     public void show(ExplainMemberResponse answer, Page page) {
         Member member = answer.getMember();
         page.line(new Cell(
-                "%s/%s (%s) takes %d of its weight %d in generation %d"
+                "%s/%s (%s) has effective weight %d of %d in generation %d"
                         .formatted(
                                 member.getPool(),
                                 member.getName(),
@@ -36,9 +36,9 @@ final class ExplainView implements View<ExplainMemberResponse> {
                                 member.getWeight(),
                                 answer.getGeneration()),
                 answer.getEffectiveWeight() > 0 ? Cell.Tone.GOOD : Cell.Tone.BAD));
-        page.line("because " + answer.getRulingDetail());
+        page.line("reason: " + answer.getRulingDetail());
         TimersText.phrases(answer.getTimers()).forEach(phrase -> page.line(new Cell(phrase, Cell.Tone.DOUBTFUL)));
-        page.line("votes: %d up, %d down, %d without a word younger than %s; %d make a majority"
+        page.line("votes: %d up, %d down, %d missing or older than %s; a majority is %d"
                 .formatted(
                         answer.getVotesUp(),
                         answer.getVotesDown(),
@@ -48,7 +48,7 @@ final class ExplainView implements View<ExplainMemberResponse> {
         if (answer.getPenalty() > 0) {
             page.line(String.format(
                     Locale.ROOT,
-                    "penalty for coming and going: %.0f%s; held down above %d until below %d",
+                    "flap penalty: %.0f%s; held down above %d, released below %d",
                     answer.getPenalty(),
                     answer.getHeldDown() ? ", held down" : "",
                     answer.getFlapLimit(),
@@ -56,23 +56,23 @@ final class ExplainView implements View<ExplainMemberResponse> {
         }
         answer.getHoldsList()
                 .forEach(hold -> page.line(new Cell(
-                        "held back in the pool: %s: %s".formatted(hold.getCode(), hold.getDetail()),
+                        "change held by a pool guard: %s: %s".formatted(hold.getCode(), hold.getDetail()),
                         Cell.Tone.DOUBTFUL)));
         if (answer.hasNextEffectiveWeight() && answer.getNextEffectiveWeight() != answer.getEffectiveWeight()) {
-            page.line("the next generation gives it " + answer.getNextEffectiveWeight());
+            page.line("effective weight in the next generation: " + answer.getNextEffectiveWeight());
         }
         turn(answer, page);
         if (answer.hasMonitor()) {
             page.line(probed(answer));
         }
         answer.getObserversList().forEach(observer -> observer(answer, observer, page));
-        page.gap().line("as %s sees it".formatted(answer.getAnsweredBy()));
+        page.gap().line("reported by %s".formatted(answer.getAnsweredBy()));
     }
 
     private static String probed(ExplainMemberResponse answer) {
         HealthMonitor monitor = answer.getMonitor();
         String asked = MonitorText.of(monitor.toBuilder().clearPort().build());
-        return "probed at %s by %s%s every %s, an answer is awaited for %s"
+        return "health check: %s, %s%s, interval %s, timeout %s"
                 .formatted(
                         answer.getProbedAddress(),
                         EnumWord.lower(MonitorType.class, monitor.getTypeValue()),
@@ -83,7 +83,7 @@ final class ExplainView implements View<ExplainMemberResponse> {
 
     private static void turn(ExplainMemberResponse answer, Page page) {
         if (!answer.hasLastTurn()) {
-            page.line("no generation that is kept changed it");
+            page.line("not changed by any retained generation");
             return;
         }
         MemberTurn turn = answer.getLastTurn();
@@ -96,7 +96,7 @@ final class ExplainView implements View<ExplainMemberResponse> {
                         EnumWord.lower(GenerationCause.class, turn.getCauseValue()),
                         turn.getReason()));
         for (Evidence evidence : turn.getEvidenceList()) {
-            page.line("  then %s had seen it %s for %s%s"
+            page.line("  at that time %s had observed it %s for %s%s"
                     .formatted(
                             evidence.getObserver(),
                             EnumWord.lower(Health.class, evidence.getHealthValue()),
@@ -111,7 +111,7 @@ final class ExplainView implements View<ExplainMemberResponse> {
         if (probes.getAnswered()) {
             page.line("  " + word(answer, probes));
         } else {
-            page.line(new Cell("  did not say what it has found: " + probes.getReason(), Cell.Tone.BAD));
+            page.line(new Cell("  did not report its probe results: " + probes.getReason(), Cell.Tone.BAD));
         }
         page.line("  " + heard(observer));
         for (ProbeOutcome result : probes.getResultsList()) {
@@ -129,34 +129,34 @@ final class ExplainView implements View<ExplainMemberResponse> {
 
     private static String word(ExplainMemberResponse answer, NodeProbes probes) {
         String kind = probes.getStreakSuccess() ? "success" : "failure";
-        String row = "%d %s, %d successes make it up, %d failures down"
+        String row = "%d %s (rise %d, fall %d)"
                 .formatted(
                         probes.getStreak(),
                         probes.getStreak() == 1
                                 ? kind
-                                : (kind + (probes.getStreakSuccess() ? "es" : "s")) + " in a row",
+                                : "consecutive " + kind + (probes.getStreakSuccess() ? "es" : "s"),
                         answer.getRise(),
                         answer.getFall());
         if (probes.getHealth() == Health.HEALTH_UNSPECIFIED) {
-            return "has not seen enough of it yet: " + row;
+            return "not enough probes yet: " + row;
         }
-        return "sees it %s%s%s: %s"
+        return "observes it %s%s%s: %s"
                 .formatted(
                         EnumWord.upper(Health.class, probes.getHealthValue()),
                         probes.hasSinceMillis() ? " for " + Age.ofMillis(probes.getSinceMillis()) : "",
-                        probes.getSuspicion() == Suspicion.SUSPICION_SUSPECT ? " and doubts it" : "",
+                        probes.getSuspicion() == Suspicion.SUSPICION_SUSPECT ? " (suspect)" : "",
                         row);
     }
 
     private static String heard(ObserverView observer) {
         if (!observer.hasHeardAgeMillis()) {
-            return "no word of it has come here: no vote";
+            return "vote: none, no observation received";
         }
-        return "its word here is %s, %s old: %s"
+        return "vote: %s, %s old, %s"
                 .formatted(
                         EnumWord.upper(Health.class, observer.getHeardValue()),
                         Age.ofMillis(observer.getHeardAgeMillis()),
-                        observer.getCounts() ? "a vote" : "too old for a vote");
+                        observer.getCounts() ? "counted" : "stale and not counted");
     }
 
     private static String inBrackets(String detail) {

@@ -12,14 +12,14 @@ import java.util.function.Function;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** What all commands that change one member take: which one, and how long to wait for the proof. */
+/** The arguments shared by commands that change one member: the member and the wait level. */
 final class MemberChange {
-    @SuppressWarnings("NullAway.Init") // required, so picocli has set it before the command runs
+    @SuppressWarnings("NullAway.Init") // required, so picocli sets it before the command runs
     @Parameters(
             index = "0",
             paramLabel = "POOL/MEMBER",
             converter = MemberPath.Converter.class,
-            description = "The member, for example web/be1.")
+            description = "Member name, for example web/be1.")
     private MemberPath path;
 
     @Mixin
@@ -30,17 +30,17 @@ final class MemberChange {
         return path;
     }
 
-    /** Returns true if the command is to wait until nothing goes to the member any more. */
+    /** Returns true if the command must wait until the member receives no more traffic. */
     boolean untilGone() {
         return wait.untilGone();
     }
 
     /**
-     * Writes, waits as far as was asked for, and returns what the command ends with.
+     * Sends the write, waits for the requested level and returns the exit code.
      *
-     * @param level how far to wait if nothing was asked for; {@link WaitLevel#GONE} only if that was
-     * @param revision reads the revision of the write from its answer
-     * @param done says what was written, for people
+     * @param level the default wait level; {@link WaitLevel#GONE} only if the user requested it
+     * @param revision extracts the write's revision from the response
+     * @param done the success message
      */
     <R extends Message> ExitCode write(
             Session session,

@@ -20,39 +20,35 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates a member. */
-@Command(description = "Create a member.")
+@Command(description = "Add a member to a pool.")
 public final class MemberCreate implements SessionCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Unique in its pool.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Member name, unique within the pool.")
     private String name = "";
 
     @Parameters(
             index = "1",
             paramLabel = "ADDRESS:PORT",
-            description =
-                    "Address and port that serves, for example 10.20.0.2:8080 or [fd00:20::2]:8080, unique in the cluster.")
+            description = "Address and port, unique in the cluster, for example 10.20.0.2:8080 or [fd00:20::2]:8080.")
     private String address = "";
 
-    @Option(names = "--pool", paramLabel = "POOL", required = true, description = "Its pool.")
+    @Option(names = "--pool", paramLabel = "POOL", required = true, description = "Pool to add the member to.")
     private String pool = "";
 
     @Option(
             names = "--segment",
             paramLabel = "SEGMENT",
             required = true,
-            description = "Segment that the address lies in.")
+            description = "Segment that contains the address.")
     private String segment = "";
 
     @Option(
             names = "--weight",
             paramLabel = "N",
             converter = CountConverter.Weight.class,
-            description = "Share of the slots, 0..1000. Default: 100.")
+            description = "Relative share of the slots, 0..1000. Default: 100.")
     private Optional<Integer> weight = Optional.empty();
 
-    @Option(
-            names = "--mac",
-            paramLabel = "MAC",
-            description = "MAC address to send to, whatever the network says. Default: the network is asked.")
+    @Option(names = "--mac", paramLabel = "MAC", description = "Static MAC address. Default: resolved by ARP/ND.")
     private String mac = "";
 
     @Mixin

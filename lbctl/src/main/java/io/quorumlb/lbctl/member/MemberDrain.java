@@ -16,10 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Takes new traffic away from a member. */
+/** Stops sending new connections to a member. */
 @Command(
-        description = "Take new connections away from a member; those of TCP that it has stay with it until they end. "
-                + "--wait gone returns when it has got nothing for 30 s: give it time, for example --timeout 1h.")
+        description = "Stop sending new connections to a member. Established TCP connections continue until they close."
+                + " --wait gone returns after 30 s without traffic, so allow enough time, for example --timeout 1h.")
 public final class MemberDrain implements SessionCommand {
     @Mixin
     private final MemberChange member = new MemberChange();
@@ -28,20 +28,20 @@ public final class MemberDrain implements SessionCommand {
             names = "--deadline",
             paramLabel = "TIME",
             converter = TimeConverter.Hold.class,
-            description = "With --then: how long the drain lasts, for example 10m; 1s to 7d.")
+            description = "Duration of the drain, 1s..7d, for example 10m. Requires --then.")
     private Duration deadline = Duration.ZERO;
 
     @Option(
             names = "--then",
             paramLabel = "ACTION",
-            description = "What ends the drain at the deadline: delete. Default: the member stays drained.")
+            description = "Action at the deadline: delete. Default: the member stays drained.")
     private String then = "";
 
     @Override
     public ExitCode run(Session session) {
         if (then.isEmpty() != deadline.isZero()) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "--deadline and --then belong together: --deadline 10m --then delete");
+                    ExitCode.USAGE, "--deadline and --then must be used together: --deadline 10m --then delete");
         }
         if (member.untilGone()) {
             session.requireTimeForQuiet();
@@ -56,7 +56,7 @@ public final class MemberDrain implements SessionCommand {
         String done = member.path()
                 + (then.isEmpty()
                         ? " drained"
-                        : " drained, deleted in " + Age.of(deadline) + " with the connections that it still has then");
+                        : " drained, will be deleted in " + Age.of(deadline) + " even if connections remain");
         ExitCode written = member.write(
                 session,
                 member.untilGone() ? WaitLevel.GONE : WaitLevel.INSTALLED,

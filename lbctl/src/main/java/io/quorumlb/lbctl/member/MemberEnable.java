@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lets a drained member take traffic again. */
-@Command(description = "Let a drained member take traffic again.")
+/** Returns a drained member to service. */
+@Command(description = "Return a drained member to service.")
 public final class MemberEnable implements SessionCommand {
     @Mixin
     private final MemberChange member = new MemberChange();
@@ -24,14 +24,14 @@ public final class MemberEnable implements SessionCommand {
             names = "--ramp",
             paramLabel = "TIME",
             converter = TimeConverter.Hold.class,
-            description = "Slow start: how long until it takes its whole weight, for example 10m; 1s to 7d.")
+            description = "Slow start: time to reach the full weight, 1s..7d, for example 10m.")
     private Duration ramp = Duration.ZERO;
 
     @Option(
             names = "--steps",
             paramLabel = "N",
             converter = CountConverter.Steps.class,
-            description = "In how many steps, 1..100. Default: 10.")
+            description = "Number of ramp steps, 1..100. Default: 10.")
     private int steps;
 
     @Override
@@ -43,7 +43,7 @@ public final class MemberEnable implements SessionCommand {
                 .setRampSteps(steps)
                 .build();
         String done =
-                member.path() + (ramp.isZero() ? " enabled" : " enabled, takes its whole weight in " + Age.of(ramp));
+                member.path() + (ramp.isZero() ? " enabled" : " enabled, reaches its full weight in " + Age.of(ramp));
         return member.write(
                 session,
                 WaitLevel.INSTALLED,

@@ -8,17 +8,16 @@ import io.quorumlb.proto.v1.ExplainMemberRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Says why a member takes the traffic that it takes. */
+/** Explains a member's effective weight. */
 @Command(
-        description =
-                "Say why a member takes the traffic that it takes: what each node has found, what the quorum makes of it,"
-                        + " and the generation that followed.")
+        description = "Explain why a member does or does not receive traffic. Shows each node's probe results,"
+                + " the quorum's verdict and the resulting generation.")
 public final class MemberExplain implements SessionCommand {
-    @SuppressWarnings("NullAway.Init") // required, so picocli has set it before the command runs
+    @SuppressWarnings("NullAway.Init") // required, so picocli sets it before the command runs
     @Parameters(
             paramLabel = "POOL/MEMBER",
             converter = MemberPath.Converter.class,
-            description = "The member, for example web/be1.")
+            description = "Member name, for example web/be1.")
     private MemberPath path;
 
     @Override

@@ -15,18 +15,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Takes a member for up or down for a time. */
-@Command(
-        description =
-                "Take a member for up or down for a time, whatever the nodes see; afterwards their view rules again.")
+/** Overrides a member's health for a limited time. */
+@Command(description = "Force a member up or down for a limited time. Health checks apply again when the hold expires.")
 public final class MemberHoldCommand implements SessionCommand {
     @Mixin
     private final MemberChange member = new MemberChange();
 
-    @Option(names = "--down", description = "It takes no traffic, like a drained member.")
+    @Option(names = "--down", description = "Send the member no traffic, as if it were drained.")
     private boolean down;
 
-    @Option(names = "--up", description = "It takes traffic although nodes see it down.")
+    @Option(names = "--up", description = "Send the member traffic even if its health checks fail.")
     private boolean up;
 
     @Option(
@@ -34,19 +32,19 @@ public final class MemberHoldCommand implements SessionCommand {
             paramLabel = "TIME",
             required = true,
             converter = TimeConverter.Hold.class,
-            description = "How long, for example 10m; 1s to 7d.")
+            description = "Duration of the hold, 1s..7d, for example 10m.")
     private Duration time = Duration.ZERO;
 
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
-            description = "Why, for whoever looks at it, at most 200 characters.")
+            description = "Reason to show to other operators, at most 200 characters.")
     private String reason = "";
 
     @Override
     public ExitCode run(Session session) {
         if (up == down) {
-            throw new CommandFailure(ExitCode.USAGE, "--down or --up, one of them, says what the member is taken for");
+            throw new CommandFailure(ExitCode.USAGE, "specify exactly one of --down and --up");
         }
         var request = HoldMemberRequest.newBuilder()
                 .setPool(member.path().pool())

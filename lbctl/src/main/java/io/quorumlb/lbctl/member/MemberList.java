@@ -10,13 +10,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists members and what each node has observed of them. */
-@Command(description = "List members and what each node has observed of them.")
+/** Lists members and each node's observation of them. */
+@Command(description = "List members and their health.")
 public final class MemberList implements SessionCommand {
-    @Parameters(paramLabel = "POOL", arity = "0..1", description = "Only the members of this pool.")
+    @Parameters(paramLabel = "POOL", arity = "0..1", description = "List only the members of this pool.")
     private String pool = "";
 
-    @Option(names = "--pool", paramLabel = "POOL", description = "The same.")
+    @Option(names = "--pool", paramLabel = "POOL", description = "Same as the POOL argument.")
     private String named = "";
 
     @Mixin

@@ -10,10 +10,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Says where packets to a member go, whatever the network says. */
-@Command(
-        description =
-                "Send packets to a member to this MAC address, whatever the network says; or ask the network again.")
+/** Sets or clears a member's static MAC address. */
+@Command(description = "Set or clear a member's static MAC address. A static address overrides ARP/ND.")
 public final class MemberMac implements SessionCommand {
     private static final String ASK = "none";
 
@@ -23,7 +21,7 @@ public final class MemberMac implements SessionCommand {
     @Parameters(
             index = "1",
             paramLabel = "MAC",
-            description = "For example 02:00:0a:14:00:02, or '" + ASK + "' to ask the network again.")
+            description = "MAC address, for example 02:00:0a:14:00:02, or '" + ASK + "' to use ARP/ND again.")
     private String mac = "";
 
     @Override
@@ -40,7 +38,7 @@ public final class MemberMac implements SessionCommand {
                 stub -> stub.setMemberMac(request),
                 SetMemberMacResponse::getRevision,
                 ask
-                        ? member.path() + " is asked for its MAC address"
+                        ? member.path() + " now resolves its MAC address by ARP/ND"
                         : "%s has MAC address %s".formatted(member.path(), mac));
     }
 }

@@ -11,9 +11,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Lets a member take less than its weight, or all of it again. */
-@Command(
-        description = "Let a member take less than its weight, or all of it again: no slot of the others moves for it.")
+/** Sets or clears the ceiling on a member's effective weight. */
+@Command(description = "Cap a member's effective weight. No slots move between the other members.")
 public final class MemberRamp implements SessionCommand {
     @Mixin
     private final MemberChange member = new MemberChange();
@@ -22,7 +21,7 @@ public final class MemberRamp implements SessionCommand {
             index = "1",
             paramLabel = "N",
             converter = CountConverter.class,
-            description = "Most effective weight, 0..its weight; its weight ends the ramp.")
+            description = "Maximum effective weight, from 0 to the member's weight. The full weight removes the cap.")
     private int ceiling;
 
     @Override
@@ -32,7 +31,7 @@ public final class MemberRamp implements SessionCommand {
                 .setMember(member.path().member())
                 .setCeiling(ceiling)
                 .build();
-        String done = "%s takes at most %d".formatted(member.path(), ceiling);
+        String done = "%s is capped at effective weight %d".formatted(member.path(), ceiling);
         return member.write(
                 session,
                 WaitLevel.INSTALLED,

@@ -9,8 +9,8 @@ import io.quorumlb.proto.v1.ReleaseMemberResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Ends a hold before its time. */
-@Command(description = "End a hold before its time: the nodes' view rules again.")
+/** Ends a hold early. */
+@Command(description = "End a member's hold early. Health checks apply again.")
 public final class MemberRelease implements SessionCommand {
     @Mixin
     private final MemberChange member = new MemberChange();

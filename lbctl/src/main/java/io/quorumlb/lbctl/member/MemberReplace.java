@@ -28,45 +28,48 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Puts a new member in the place of another without a moment in which too few serve. */
+/** Replaces a member without reducing the pool's capacity at any point. */
 @Command(
         description =
-                "Replace a member: take the new one in with the same weight and labels, wait until it serves, then drain "
-                        + "the old one and delete it at a deadline. Until the new one serves the old one is not touched. "
-                        + "Type the same again to go on after an interruption.")
+                "Replace a member without losing capacity. Adds the new member with the same weight and labels, waits"
+                        + " until it serves, then drains the old member and deletes it at the deadline. The old member is unchanged"
+                        + " until the new one serves. After an interruption, repeat the command to resume.")
 public final class MemberReplace implements SessionCommand {
-    /** How the cluster refuses a member of its own to a pool that follows another one. */
+    /** Matches the error for adding a member to a linked pool. */
     private static final Pattern FOLLOWED = Pattern.compile("pool '[^']+' follows '([^']+)'");
 
-    @SuppressWarnings("NullAway.Init") // required, so picocli has set it before the command runs
+    @SuppressWarnings("NullAway.Init") // required, so picocli sets it before the command runs
     @Parameters(
             index = "0",
             paramLabel = "POOL/MEMBER",
             converter = MemberPath.Converter.class,
-            description = "The member to replace, for example web/be1.")
+            description = "Member to replace, for example web/be1.")
     private MemberPath old;
 
     @Parameters(
             index = "1",
             paramLabel = "ADDRESS[:PORT]",
             description =
-                    "Where the new one serves, for example 10.20.0.9 or [fd00:20::9]:8080. Default: the old one's port.")
+                    "Address of the new member, for example 10.20.0.9 or [fd00:20::9]:8080. The port defaults to the old member's.")
     private String address = "";
 
-    @Option(names = "--name", paramLabel = "NAME", description = "The new one's. Default: the old one's with a number.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Name of the new member. Default: the old name with a numeric suffix.")
     private String name = "";
 
     @Option(
             names = "--segment",
             paramLabel = "SEGMENT",
-            description = "Segment that the new address lies in. Default: the old one's.")
+            description = "Segment that contains the new address. Default: the old member's segment.")
     private String segment = "";
 
     @Option(
             names = "--deadline",
             paramLabel = "TIME",
             converter = TimeConverter.Hold.class,
-            description = "How long the old one keeps its connections until it is deleted, 1s to 7d. Default: 1h.")
+            description = "Time the old member keeps its connections before it is deleted, 1s..7d. Default: 1h.")
     private Duration deadline = Duration.ofHours(1);
 
     @Override
@@ -81,21 +84,22 @@ public final class MemberReplace implements SessionCommand {
                 .or(() -> find(members, other -> other.getAddress().equals(address)));
         if (before.isEmpty()) {
             if (present.isPresent()) {
-                session.say("%s is gone, %s/%s is in its place"
+                session.say("%s has already been replaced by %s/%s"
                         .formatted(old, old.pool(), present.get().getName()));
                 return ExitCode.YES;
             }
             throw new CommandFailure(
-                    ExitCode.NO, "there is no member '%s': 'lbctl member list --pool %s'".formatted(old, old.pool()));
+                    ExitCode.NO,
+                    "member '%s' does not exist; see 'lbctl member list --pool %s'".formatted(old, old.pool()));
         }
         if (present.equals(before)) {
-            throw new CommandFailure(ExitCode.USAGE, "%s is at %s already".formatted(old, wanted(before.get())));
+            throw new CommandFailure(ExitCode.USAGE, "%s already has address %s".formatted(old, wanted(before.get())));
         }
         var next = new MemberPath(
                 old.pool(), present.map(Member::getName).orElseGet(() -> name.isEmpty() ? free(members) : name));
         ExitCode taken = present.isPresent() ? ExitCode.YES : create(session, before.get(), next);
         if (taken != ExitCode.YES || session.awaitServing(List.of(next)) != ExitCode.YES) {
-            session.say("%s stays as it is; go on with the same command, or take %s out: 'lbctl member delete %s'"
+            session.say("%s is unchanged; repeat the command to resume, or remove %s with 'lbctl member delete %s'"
                     .formatted(old, next.member(), next));
             return ExitCode.NO;
         }
@@ -106,19 +110,19 @@ public final class MemberReplace implements SessionCommand {
         return members.stream().filter(which).findFirst();
     }
 
-    /** Returns the address with a port, as the cluster writes it. */
+    /** Returns the new address with a port, in the cluster's canonical form. */
     private String wanted(Member before) {
         String port = before.getAddress().substring(before.getAddress().lastIndexOf(':') + 1);
         try {
             IpAddress alone = IpAddress.parse(address);
             return address.indexOf(':') < 0 ? "%s:%s".formatted(alone, port) : "[%s]:%s".formatted(alone, port);
         } catch (IllegalArgumentException _) {
-            // It has a port of its own, or the cluster says what is wrong with it.
+            // The address already has a port, or it is invalid and the cluster will reject it.
             return address;
         }
     }
 
-    /** Returns the old name with the next number: be1-2 after be1, be1-3 after that. */
+    /** Returns the old name with the next free suffix: be1-2 after be1, then be1-3. */
     private String free(List<Member> members) {
         String stem = old.member().replaceFirst("-\\d{1,4}$", "");
         int number = 2;
@@ -155,7 +159,7 @@ public final class MemberReplace implements SessionCommand {
             if (followed.find()) {
                 throw new CommandFailure(
                         ExitCode.NO,
-                        "refused: pool '%s' has the members of '%s': 'lbctl member replace %s/%s %s' replaces it in both"
+                        "rejected: pool '%s' follows '%s'; run 'lbctl member replace %s/%s %s' to replace the member in both"
                                 .formatted(old.pool(), followed.group(1), followed.group(1), old.member(), address));
             }
             throw refused;
@@ -174,7 +178,6 @@ public final class MemberReplace implements SessionCommand {
                 stub -> stub.drainMember(request),
                 old.pool(),
                 DrainMemberResponse::getRevision,
-                "%s drained, deleted in %s with the connections that it still has then"
-                        .formatted(old, Age.of(deadline)));
+                "%s drained, will be deleted in %s even if connections remain".formatted(old, Age.of(deadline)));
     }
 }

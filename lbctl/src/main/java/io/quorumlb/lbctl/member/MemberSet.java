@@ -15,29 +15,28 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Changes what can be changed of a member, as one change. */
-@Command(description = "Change a member: weight, MAC address, labels. What is not given stays.")
+/** Updates a member in one revision. */
+@Command(
+        description =
+                "Update a member. Sets the weight, MAC address and labels in one revision. Omitted options keep their current values.")
 public final class MemberSet implements SessionCommand {
     private static final String NONE = "none";
 
-    @SuppressWarnings("NullAway.Init") // required, so picocli has set it before the command runs
+    @SuppressWarnings("NullAway.Init") // required, so picocli sets it before the command runs
     @Parameters(
             paramLabel = "POOL/MEMBER",
             converter = MemberPath.Converter.class,
-            description = "The member, for example web/be1.")
+            description = "Member name, for example web/be1.")
     private MemberPath path;
 
     @Option(
             names = "--weight",
             paramLabel = "N",
             converter = CountConverter.Weight.class,
-            description = "Share of the slots, 0..1000; 0 takes no traffic.")
+            description = "Relative share of the slots, 0..1000. A member with weight 0 receives no traffic.")
     private Optional<Integer> weight = Optional.empty();
 
-    @Option(
-            names = "--mac",
-            paramLabel = "MAC",
-            description = "MAC address to send to, whatever the network says; none asks the network.")
+    @Option(names = "--mac", paramLabel = "MAC", description = "Static MAC address, or none to use ARP/ND.")
     private Optional<String> mac = Optional.empty();
 
     @Mixin
@@ -45,7 +44,7 @@ public final class MemberSet implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        // An option that cannot be read is said before anybody is asked.
+        // Validate the options before sending any request.
         var _ = changed(Member.getDefaultInstance());
         var request = ListMembersRequest.newBuilder()
                 .setPool(path.pool())

@@ -13,14 +13,14 @@ import io.quorumlb.proto.v1.MemberStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows one member with all its fields, and what each node has observed of it. */
-@Command(description = "Show one member with all its fields, and what each node has observed of it.")
+/** Shows all fields of a member and each node's observation of it. */
+@Command(description = "Show a member's configuration and health.")
 public final class MemberShow implements SessionCommand {
-    @SuppressWarnings("NullAway.Init") // required, so picocli has set it before the command runs
+    @SuppressWarnings("NullAway.Init") // required, so picocli sets it before the command runs
     @Parameters(
             paramLabel = "POOL/MEMBER",
             converter = MemberPath.Converter.class,
-            description = "The member, for example web/be1.")
+            description = "Member name, for example web/be1.")
     private MemberPath path;
 
     @Override

@@ -15,10 +15,12 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows what members have got and given. */
-@Command(description = "Show the packets and bytes to members and back, by listener, of all nodes and of each.")
+/** Shows the traffic counters of members. */
+@Command(
+        description =
+                "Show traffic counters per member. Counts packets and bytes in both directions for each listener, in total and per node.")
 public final class MemberStats implements SessionCommand {
-    @Parameters(paramLabel = "POOL", arity = "0..1", description = "Only the members of this pool.")
+    @Parameters(paramLabel = "POOL", arity = "0..1", description = "Show only the members of this pool.")
     private String pool = "";
 
     @Override
@@ -57,8 +59,9 @@ public final class MemberStats implements SessionCommand {
         page.table(table);
         response.getSum()
                 .getLeavingList()
-                .forEach(of -> page.line("%s/%s gets no new connections; of those it had %d have talked since and go on"
-                        .formatted(of.getPool(), of.getMember(), of.getConnections())));
+                .forEach(
+                        of -> page.line("%s/%s receives no new connections; %d established connections are still active"
+                                .formatted(of.getPool(), of.getMember(), of.getConnections())));
         counters.doubts(page);
     }
 

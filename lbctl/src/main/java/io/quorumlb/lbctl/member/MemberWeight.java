@@ -15,8 +15,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Sets a member's share of the slots. */
-@Command(description = "Set a member's share of the slots.")
+/** Sets a member's weight. */
+@Command(description = "Set a member's weight.")
 public final class MemberWeight implements SessionCommand {
     @Mixin
     private final MemberChange member = new MemberChange();
@@ -25,21 +25,21 @@ public final class MemberWeight implements SessionCommand {
             index = "1",
             paramLabel = "WEIGHT",
             converter = CountConverter.Weight.class,
-            description = "0..1000; 0 takes no traffic.")
+            description = "Relative share of the slots, 0..1000. A member with weight 0 receives no traffic.")
     private int weight;
 
     @Option(
             names = "--ramp",
             paramLabel = "TIME",
             converter = TimeConverter.Hold.class,
-            description = "For a larger share: how long until it takes all of it, for example 60s; 1s to 7d.")
+            description = "Time to ramp up to a higher weight, 1s..7d, for example 60s.")
     private Duration ramp = Duration.ZERO;
 
     @Option(
             names = "--steps",
             paramLabel = "N",
             converter = CountConverter.Steps.class,
-            description = "In how many steps, 1..100. Default: 10.")
+            description = "Number of ramp steps, 1..100. Default: 10.")
     private int steps;
 
     @Override
@@ -52,7 +52,7 @@ public final class MemberWeight implements SessionCommand {
                 .setRampSteps(steps)
                 .build();
         String done = "%s has weight %d%s"
-                .formatted(member.path(), weight, ramp.isZero() ? "" : ", takes all of it in " + Age.of(ramp));
+                .formatted(member.path(), weight, ramp.isZero() ? "" : ", reaches it in " + Age.of(ramp));
         return member.write(
                 session,
                 WaitLevel.INSTALLED,

@@ -16,7 +16,7 @@ import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.Suspicion;
 import java.util.stream.Collectors;
 
-/** Members, one a row, with what each observer last found and how long ago. */
+/** The member table, with each observer's latest observation and its age. */
 final class MembersView implements View<ListMembersResponse> {
     @Override
     public void show(ListMembersResponse response, Page page) {
@@ -62,7 +62,7 @@ final class MembersView implements View<ListMembersResponse> {
                                 Cell.Tone.DOUBTFUL))));
     }
 
-    /** Returns how much of its weight the member takes, and what holds it down. */
+    /** Returns the member's effective weight and, if it is held down, the reason. */
     static Cell effective(MemberStatus status) {
         return status.getHeldDown().isEmpty()
                 ? Cell.of(status.getEffectiveWeight())
@@ -71,11 +71,11 @@ final class MembersView implements View<ListMembersResponse> {
                         Cell.Tone.DOUBTFUL);
     }
 
-    /** Returns what one observer has found. */
+    /** Formats one observation. */
     static String observation(MemberObservation observation) {
         String detail = observation.getDetail().isEmpty() ? "" : " (" + observation.getDetail() + ")";
         if (observation.getHealth() == Health.HEALTH_UNSPECIFIED) {
-            // Not a vote; a new member stays out until enough nodes have one.
+            // This is not a vote. A new member stays ineligible until enough nodes have voted.
             return observation.getObserver() + " down" + detail;
         }
         String health = EnumWord.lower(Health.class, observation.getHealthValue());

@@ -4,7 +4,7 @@ import io.quorumlb.lbctl.session.PagedList;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListMembersResponse;
 
-/** The members that a request asks for, all pages of them. */
+/** Reads all pages of a member list. */
 final class PoolMembersList {
     private PoolMembersList() {}
 

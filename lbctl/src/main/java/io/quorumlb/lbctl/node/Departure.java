@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The steps of a node out of traffic: routes, gateways, leadership, and then the packets that still come. */
+/** Tracks a node entering maintenance: routes, gateways, leadership, and finally the remaining traffic. */
 final class Departure extends MaintenanceSteps {
-    /** Routers and servers have long taken in by then where else to send. */
+    /** Routers and members have long since switched to other nodes after this time. */
     private static final Duration QUIET = Duration.ofSeconds(5);
 
     private static final Duration BETWEEN_RATES = Duration.ofSeconds(2);
@@ -25,11 +25,11 @@ final class Departure extends MaintenanceSteps {
     boolean look(GetNodeMaintenanceResponse answer) {
         String node = answer.getNode();
         if (!answer.hasMaintenance()) {
-            tell("%s is not in maintenance any more: somebody has given it back".formatted(node));
+            tell("%s is no longer in maintenance: another client ended it".formatted(node));
             return false;
         }
         if (!answer.getReachable()) {
-            tell("%s does not answer: what comes to it is not known".formatted(node));
+            tell("%s is not responding: its remaining traffic is unknown".formatted(node));
             return false;
         }
         List<String> left = left(answer);
@@ -37,10 +37,10 @@ final class Departure extends MaintenanceSteps {
             tell("routes withdrawn");
         }
         if (gatewaysHere(answer).isEmpty() && !own(answer).isEmpty()) {
-            tell("gateways with " + owners(own(answer)));
+            tell("gateways moved to " + owners(own(answer)));
         }
         if (!answer.getLeader().isEmpty() && !answer.getLeader().equals(node)) {
-            tell(answer.getLeader() + " leads");
+            tell(answer.getLeader() + " is the leader");
         }
         if (!answer.hasPackets()) {
             return false;
@@ -48,27 +48,27 @@ final class Departure extends MaintenanceSteps {
         silence.counted(answer.getPackets(), Duration.ofMillis(answer.getPacketsAgeMillis()));
         boolean quiet = silence.length().compareTo(QUIET) >= 0;
         if (quiet) {
-            tell("quiet for %d s".formatted(QUIET.toSeconds()));
+            tell("no traffic for %d s".formatted(QUIET.toSeconds()));
         } else if (!answer.getAnnounced() && System.nanoTime() - ratedAt > BETWEEN_RATES.toNanos()) {
             ratedAt = System.nanoTime();
-            silence.rate().ifPresent(rate -> repeat("still %d packets/s".formatted(rate)));
+            silence.rate().ifPresent(rate -> repeat("still receiving %d packets/s".formatted(rate)));
         }
         return quiet && left.isEmpty();
     }
 
-    /** Returns what the node has not given away yet. */
+    /** Returns the steps that the node has not completed. */
     private static List<String> left(GetNodeMaintenanceResponse answer) {
         List<String> left = new ArrayList<>();
         if (answer.getAnnounced()) {
             left.add("its routes are still announced");
         }
         gatewaysHere(answer)
-                .forEach(gateway -> left.add("it still answers for gateway %s in segment %s"
+                .forEach(gateway -> left.add("it still owns gateway %s in segment %s"
                         .formatted(String.join(", ", gateway.getAddressesList()), gateway.getSegment())));
         if (answer.getLeader().isEmpty()) {
-            left.add("nobody leads");
+            left.add("the cluster has no leader");
         } else if (answer.getLeader().equals(answer.getNode())) {
-            left.add("it still leads");
+            left.add("it is still the leader");
         }
         return left;
     }
@@ -83,25 +83,24 @@ final class Departure extends MaintenanceSteps {
     String verdict(GetNodeMaintenanceResponse last) {
         String node = last.getNode();
         if (isDone()) {
-            return "%s can be restarted; it stays out of traffic until 'lbctl node maintenance off %s'"
+            return "%s can be restarted; it stays in maintenance until 'lbctl node maintenance off %s'"
                     .formatted(node, node);
         }
         if (!last.hasMaintenance()) {
             return "%s is not in maintenance".formatted(node);
         }
         if (!last.getReachable()) {
-            return "%s does not answer: look at the machine itself before you restart it".formatted(node);
+            return "%s is not responding: check the host before you restart it".formatted(node);
         }
         List<String> left = left(last);
         if (left.isEmpty() && !last.hasPackets()) {
-            left = List.of("%s does not hear from it whether packets still come: ask another node, with --endpoints"
+            left = List.of("node %s receives no traffic counters from it; query another node with --endpoints"
                     .formatted(last.getAnsweredBy()));
         } else if (left.isEmpty()) {
-            left = List.of(
-                    "packets still come to it: a client or router sends them whatever the routes say; 'lbctl listener"
-                            + " stats' shows of which listener");
+            left = List.of("it still receives packets from a client or router that ignores the routes;"
+                    + " 'lbctl listener stats' shows the listener");
         }
-        return "do not restart %s yet: %s. It stays in maintenance: wait on with the same command"
+        return "do not restart %s yet: %s. It stays in maintenance; repeat the command to keep waiting"
                 .formatted(node, String.join("; ", left));
     }
 }

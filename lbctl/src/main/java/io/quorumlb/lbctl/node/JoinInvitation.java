@@ -17,7 +17,7 @@ import io.quorumlb.text.JoinToken;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Says what to type on a machine that is to become a node, and has the cluster keep what it needs for that. */
+/** Stores a join offer in the cluster and prints the command to run on the new host. */
 final class JoinInvitation {
     private static final String NETWORK = "--uplink INTERFACE=ADDRESS/LENGTH --segment NAME=INTERFACE=ADDRESS/LENGTH";
 
@@ -31,18 +31,18 @@ final class JoinInvitation {
 
     void say(String node, Optional<NodeCredentials> credentials) {
         invite(node, credentials);
-        session.say("or, on a machine that was node %s before: lbnode reset, and start it".formatted(node));
+        session.say("or, on a host that was node %s before: run 'lbnode reset' and start the node".formatted(node));
     }
 
     private void invite(String node, Optional<NodeCredentials> credentials) {
         if (credentials.isEmpty()) {
             session.say(
-                    "next: its certificate, by 'lbctl ca issue %1$s --for node', on the machine with the authority's folder; then there 'lbnode init' with all nodes, and start it"
+                    "next: run 'lbctl ca issue %1$s --for node' on the host with the CA directory; then run 'lbnode init' with all nodes on the new host and start the node"
                             .formatted(node));
             return;
         }
         credentials.get().save();
-        session.say("its certificate is kept in %s, for 'lbctl ca renew'"
+        session.say("the node's certificate is saved in %s for 'lbctl ca renew'"
                 .formatted(credentials.get().certificate().file()));
         ListNodesResponse nodes =
                 session.read(PagedList.single(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())));
@@ -69,9 +69,10 @@ final class JoinInvitation {
                 .map(ClusterNode::getAddress)
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
-                        ExitCode.UNKNOWN, "the answering node %s is none of the cluster's".formatted(kept.getNode())));
+                        ExitCode.UNKNOWN,
+                        "the responding node %s is not a member of the cluster".formatted(kept.getNode())));
         String port = kept.getPort() == 0 || kept.getPort() == DEFAULT_PORT ? "" : ":" + kept.getPort();
-        session.say("next, on the new machine within %d minutes: lbnode join %s/%s %s"
+        session.say("next, run on the new host within %d minutes: lbnode join %s/%s %s"
                 .formatted(TimeUnit.SECONDS.toMinutes(kept.getSeconds()), address + port, token, NETWORK));
     }
 }

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Tells the steps of a node out of traffic, or back, each once, as answers show them. */
+/** Reports each step of a node entering or leaving maintenance once, as the responses show it. */
 abstract sealed class MaintenanceSteps permits Departure, Return {
     private final Consumer<String> teller;
     private final SortedSet<String> told = new TreeSet<>();
@@ -18,7 +18,7 @@ abstract sealed class MaintenanceSteps permits Departure, Return {
         this.teller = teller;
     }
 
-    /** Takes the next answer; returns true if it is the last that is needed. */
+    /** Processes a response. Returns true if all steps are complete. */
     final boolean done(GetNodeMaintenanceResponse answer) {
         done = look(answer);
         return done;
@@ -28,20 +28,20 @@ abstract sealed class MaintenanceSteps permits Departure, Return {
         return done;
     }
 
-    /** Tells what is new in an answer, and returns true if all steps are done. */
+    /** Reports the new steps in a response. Returns true if all steps are complete. */
     abstract boolean look(GetNodeMaintenanceResponse answer);
 
-    /** Returns what the last answer amounts to, one sentence with what is left to do. */
+    /** Summarises the last response in one message, including the next step. */
     abstract String verdict(GetNodeMaintenanceResponse last);
 
-    /** Says something that was not said before. */
+    /** Reports a message unless it was reported before. */
     final void tell(String sentence) {
         if (told.add(sentence)) {
             teller.accept(sentence);
         }
     }
 
-    /** Says something, also again. */
+    /** Reports a message, even if it was reported before. */
     final void repeat(String sentence) {
         teller.accept(sentence);
     }

@@ -17,32 +17,32 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Takes a new machine into the cluster. */
+/** Adds a node to the cluster. */
 @Command(
         description = {
-            "Take a new machine into the cluster, and say what to type there.",
-            "It gets the whole log, proves every table, and votes from then on. It takes over the gateway addresses of a node that"
-                    + " has left: no member's route has to change.",
-            "For one that has not joined yet the same command makes another token."
+            "Add a node and print its join command.",
+            "The node becomes a voter once it has caught up with the Raft log and verified every slot table."
+                    + " It takes over the gateway addresses of a removed node, so member routes need no change.",
+            "Repeat the command to get a new token for a node that has not joined yet."
         })
 public final class NodeAdd implements SessionCommand {
     @Parameters(
             paramLabel = "NODE",
             converter = NodeConverter.class,
-            description = "Id of the new node: 1 to 63 of a-z, 0-9 and -.")
+            description = "ID of the new node: 1..63 characters from a-z, 0-9 and '-'.")
     private String node = "";
 
     @Option(
             names = "--address",
             required = true,
             paramLabel = "ADDRESS",
-            description = "IPv4 address by which the other nodes reach it.")
+            description = "IPv4 address at which the other nodes reach the node.")
     private String address = "";
 
     @Option(
             names = "--non-voter",
             description =
-                    "It forwards, probes and reports, and never votes. Three or five voters are enough for any cluster.")
+                    "Add a node that forwards, probes and reports but never votes. Three or five voters are enough for any cluster.")
     private boolean nonVoter;
 
     @Option(names = "--ca", paramLabel = "DIR", description = NodeCredentials.OPTION)
@@ -73,11 +73,13 @@ public final class NodeAdd implements SessionCommand {
     }
 
     private String added() {
-        return "%s belongs to the cluster%s"
-                .formatted(node, nonVoter ? "" : "; it votes once it has the whole log and has proven every table");
+        return "node %s added%s"
+                .formatted(
+                        node,
+                        nonVoter ? "" : "; it becomes a voter once it has caught up and verified every slot table");
     }
 
     private String again() {
-        return "%s belongs to the cluster already and has not joined yet: it still can".formatted(node);
+        return "node %s was already added and can still join".formatted(node);
     }
 }

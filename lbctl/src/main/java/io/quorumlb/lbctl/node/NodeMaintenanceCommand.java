@@ -14,34 +14,34 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Takes a node out of traffic, or gives it back. */
+/** Starts or ends the maintenance of a node. */
 @Command(
         description = {
-            "Take a node out of traffic before it is restarted or worked on: 'on n2'; give it back: 'off n2'.",
-            "It tells each step, and ends when the node can be restarted, or carries traffic again. It stays out until"
-                    + " 'off', also over restarts.",
-            "Exit status 0: so it is; 1: refused, or not within --timeout (3m unless given); then it goes on, and the"
-                    + " same command tells the rest."
+            "Take a node out of service, or return it to service.",
+            "Reports each step, and returns when the node can be restarted (on) or is forwarding again (off)."
+                    + " Maintenance persists across restarts until 'off'.",
+            "Exits with 1 if the request is rejected or does not complete within --timeout (default here: 3m)."
+                    + " After a timeout the transition continues; repeat the command to keep waiting."
         })
 public final class NodeMaintenanceCommand implements SessionCommand {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    /** A leader may have to be found first: whoever has minutes does not give up before. */
+    /** Allows time for a leader election, since the command waits for minutes anyway. */
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(15);
 
     private static final String ON = "on";
     private static final String OFF = "off";
 
-    @Parameters(arity = "0..*", paramLabel = "on|off NODE", description = "What, and which node; in any order.")
+    @Parameters(arity = "0..*", paramLabel = "on|off NODE", description = "Action and node ID, in either order.")
     private List<String> words = new ArrayList<>();
 
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
-            description = "Why, for whoever looks at it, at most 200 characters.")
+            description = "Reason to show to other operators, at most 200 characters.")
     private String reason = "";
 
-    @Option(names = "--force", description = "Go on although the other nodes could not carry on without it.")
+    @Option(names = "--force", description = "Proceed even if the other nodes cannot take over.")
     private boolean force;
 
     @Option(
@@ -49,9 +49,8 @@ public final class NodeMaintenanceCommand implements SessionCommand {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description =
-                    "Return when the node can be restarted, or carries traffic again. Default; --no-wait returns at"
-                            + " once.")
+            description = "Wait until the node can be restarted or is forwarding again (the default)."
+                    + " --no-wait returns immediately.")
     private boolean wait = true;
 
     @Override
@@ -62,16 +61,16 @@ public final class NodeMaintenanceCommand implements SessionCommand {
         if (actions.size() != 1 || nodes.size() != 1) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "on or off, and one node expected, for example 'lbctl node maintenance on n2'; %s"
+                    "expected on or off and one node, for example 'lbctl node maintenance on n2'; %s"
                             .formatted(
                                     words.isEmpty()
                                             ? "'lbctl node list' shows the nodes"
-                                            : "given is '%s'".formatted(String.join(" ", words))));
+                                            : "got '%s'".formatted(String.join(" ", words))));
         }
         boolean on = actions.getFirst().equalsIgnoreCase(ON);
         String node = nodes.getFirst().strip();
         if (!on && (force || !reason.isEmpty())) {
-            throw new CommandFailure(ExitCode.USAGE, "--reason and --force are for 'on'");
+            throw new CommandFailure(ExitCode.USAGE, "--reason and --force apply only to 'on'");
         }
         var request = SetNodeMaintenanceRequest.newBuilder()
                 .setNode(node)
@@ -81,8 +80,8 @@ public final class NodeMaintenanceCommand implements SessionCommand {
                 .build();
         if (!wait) {
             String next = on
-                    ? "%s leaves traffic; 'lbctl node maintenance on %s' tells when it can be restarted"
-                    : "%s comes back; 'lbctl node maintenance off %s' tells when it carries traffic";
+                    ? "%s is entering maintenance; 'lbctl node maintenance on %s' waits until it can be restarted"
+                    : "%s is leaving maintenance; 'lbctl node maintenance off %s' waits until it is forwarding";
             return session.write(
                     stub -> stub.setNodeMaintenance(request), (_, page) -> page.line(next.formatted(node, node)));
         }

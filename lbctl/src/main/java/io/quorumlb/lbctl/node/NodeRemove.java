@@ -8,21 +8,20 @@ import io.quorumlb.proto.v1.RemoveNodeRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Removes a node for good. */
+/** Removes a node permanently. */
 @Command(
         description = {
-            "Remove a node for good. It withdraws its routes and ends; the others answer for its gateway addresses.",
-            "Refused if the others could not go on without it. 'lbctl node maintenance on NODE' first lets its traffic leave in peace."
+            "Remove a node permanently. It withdraws its routes and exits, and the other nodes take over its gateway addresses.",
+            "Rejected if the remaining nodes cannot continue without it. To move its traffic gracefully, run 'lbctl node maintenance on NODE' first."
         })
 public final class NodeRemove implements SessionCommand {
-    @Parameters(paramLabel = "NODE", converter = NodeConverter.class, description = "Id of the node.")
+    @Parameters(paramLabel = "NODE", converter = NodeConverter.class, description = "Node ID.")
     private String node = "";
 
     @Override
     public ExitCode run(Session session) {
         var request = RemoveNodeRequest.newBuilder().setId(node).build();
         return session.write(
-                stub -> stub.removeNode(request),
-                (_, page) -> page.line("%s no longer belongs to the cluster".formatted(node)));
+                stub -> stub.removeNode(request), (_, page) -> page.line("node %s removed".formatted(node)));
     }
 }

@@ -12,20 +12,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Takes a node in anew under its name. */
+/** Re-adds a node under its existing ID. */
 @Command(
         description = {
-            "Take a node in anew under its id: one that has lost its disk, or a new machine in its place (--address).",
-            "Until it has the whole log it does not vote. A node that still has its configuration comes back by itself."
+            "Re-add a node after a disk loss or on a new host. The node keeps its ID; for a new host, give --address.",
+            "The node does not vote until it has caught up with the Raft log. A node that still has its configuration rejoins automatically."
         })
 public final class NodeReplace implements SessionCommand {
-    @Parameters(paramLabel = "NODE", converter = NodeConverter.class, description = "Id of the node.")
+    @Parameters(paramLabel = "NODE", converter = NodeConverter.class, description = "Node ID.")
     private String node = "";
 
-    @Option(
-            names = "--address",
-            paramLabel = "ADDRESS",
-            description = "IPv4 address of the new machine, if it is another.")
+    @Option(names = "--address", paramLabel = "ADDRESS", description = "IPv4 address of the new host, if it differs.")
     private String address = "";
 
     @Option(names = "--ca", paramLabel = "DIR", description = NodeCredentials.OPTION)
@@ -39,8 +36,8 @@ public final class NodeReplace implements SessionCommand {
                 ReplaceNodeRequest.newBuilder().setId(node).setAddress(address).build();
         ExitCode done = session.write(
                 stub -> stub.replaceNode(request),
-                (_, page) ->
-                        page.line("%s is taken in anew; it votes once it has the whole log and has proven every table"
+                (_, page) -> page.line(
+                        "node %s re-added; it becomes a voter once it has caught up and verified every slot table"
                                 .formatted(node)));
         if (done == ExitCode.YES && !address.isEmpty()) {
             new JoinInvitation(session).say(node, credentials);

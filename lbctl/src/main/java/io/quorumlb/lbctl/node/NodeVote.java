@@ -9,12 +9,12 @@ import io.quorumlb.proto.v1.VotingRole;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Gives a node a vote, or takes it. */
+/** Changes the voting role of a node. */
 public abstract class NodeVote implements SessionCommand {
     private final VotingRole role;
     private final String done;
 
-    @Parameters(paramLabel = "NODE", converter = NodeConverter.class, description = "Id of the node.")
+    @Parameters(paramLabel = "NODE", converter = NodeConverter.class, description = "Node ID.")
     private String node = "";
 
     private NodeVote(VotingRole role, String done) {
@@ -28,27 +28,29 @@ public abstract class NodeVote implements SessionCommand {
         return session.write(stub -> stub.setNodeRole(request), (_, page) -> page.line(done.formatted(node)));
     }
 
-    /** Gives it. */
-    @Command(description = "Give a node a vote, as soon as it has the whole log and has proven every table.")
+    /** Promotes a node to voter. */
+    @Command(
+            description =
+                    "Make a node a voter. It starts voting once it has caught up with the Raft log and verified every slot table.")
     public static final class Promote extends NodeVote {
         /** Creates the command. */
         public Promote() {
             super(
                     VotingRole.VOTING_ROLE_JOINING,
-                    "%s votes as soon as it has the whole log and has proven every table");
+                    "node %s becomes a voter once it has caught up and verified every slot table");
         }
     }
 
-    /** Takes it. */
+    /** Demotes a node to non-voter. */
     @Command(
             description = {
-                "Take a node's vote: it goes on to forward, probe and report.",
-                "Refused if those that vote then could not go on by themselves."
+                "Make a node a non-voter. It continues to forward, probe and report.",
+                "Rejected if the remaining voters would have no quorum."
             })
     public static final class Demote extends NodeVote {
         /** Creates the command. */
         public Demote() {
-            super(VotingRole.VOTING_ROLE_NON_VOTER, "%s votes no longer");
+            super(VotingRole.VOTING_ROLE_NON_VOTER, "node %s is now a non-voter");
         }
     }
 }

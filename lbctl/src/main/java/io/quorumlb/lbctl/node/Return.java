@@ -4,7 +4,7 @@ import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
 import io.quorumlb.proto.v1.NodeGateway;
 import java.util.function.Consumer;
 
-/** The steps of a node back into traffic: its tables, its routes, its gateways. */
+/** Tracks a node leaving maintenance: slot tables, routes, gateways. */
 final class Return extends MaintenanceSteps {
     Return(Consumer<String> teller) {
         super(teller);
@@ -13,18 +13,18 @@ final class Return extends MaintenanceSteps {
     @Override
     boolean look(GetNodeMaintenanceResponse answer) {
         if (answer.hasMaintenance()) {
-            tell("%s is in maintenance again: somebody has taken it out of traffic".formatted(answer.getNode()));
+            tell("%s is in maintenance again: another client started it".formatted(answer.getNode()));
             return false;
         }
         if (!answer.getReachable()) {
-            tell("it does not answer yet");
+            tell("the node is not responding yet");
             return false;
         }
         if (!answer.getUnproven().isEmpty()) {
             tell("not ready: " + answer.getUnproven());
             return false;
         }
-        tell("its switch holds what is committed");
+        tell("slot tables verified in the switch");
         if (!answer.getServing()) {
             return false;
         }
@@ -32,7 +32,7 @@ final class Return extends MaintenanceSteps {
             tell("routes announced");
         }
         boolean home = own(answer).stream().allMatch(Return::isHome);
-        tell(home ? "gateways at home" : "gateways come home once it has been well for 10 s");
+        tell(home ? "gateways returned" : "gateways return once the node has been healthy for 10 s");
         return home;
     }
 
@@ -44,15 +44,17 @@ final class Return extends MaintenanceSteps {
     String verdict(GetNodeMaintenanceResponse last) {
         String node = last.getNode();
         if (isDone()) {
-            return "%s carries traffic again".formatted(node);
+            return "%s is forwarding again".formatted(node);
         }
         if (last.hasMaintenance()) {
             return "%s is in maintenance".formatted(node);
         }
         String why = !last.getUnproven().isEmpty()
                 ? last.getUnproven()
-                : last.getServing() ? "its gateways are still with " + owners(own(last)) : last.getNotAnnouncedReason();
-        return "%s does not carry its part yet: %s. It comes back by itself; 'lbctl cluster status' says more"
+                : last.getServing()
+                        ? "its gateways are still owned by " + owners(own(last))
+                        : last.getNotAnnouncedReason();
+        return "%s is not fully in service yet: %s. It returns automatically; see 'lbctl cluster status'"
                 .formatted(node, why);
     }
 }

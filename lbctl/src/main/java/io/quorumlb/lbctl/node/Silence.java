@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.node;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** For how long a growing number has stood still, by readings that are told some time after they were made. */
+/** Measures how long a counter has not changed, from samples that arrive with a delay. */
 final class Silence {
     private long value = -1;
     private long firstNanos;
@@ -11,10 +11,10 @@ final class Silence {
     private OptionalLong rate = OptionalLong.empty();
 
     /**
-     * Takes a reading.
+     * Records a sample.
      *
-     * @param now the number
-     * @param age time since it was read
+     * @param now the counter value
+     * @param age the time since the sample was taken
      */
     void counted(long now, Duration age) {
         long readNanos = System.nanoTime() - age.toNanos();
@@ -29,12 +29,12 @@ final class Silence {
         lastNanos = Math.max(firstNanos, readNanos);
     }
 
-    /** Returns the time between the first and the last reading of the present number. */
+    /** Returns the time between the first and the last sample of the current value. */
     Duration length() {
         return Duration.ofNanos(lastNanos - firstNanos);
     }
 
-    /** Returns how much it grew a second between the last two numbers; empty if that is not known. */
+    /** Returns the increase per second between the last two values; empty if unknown. */
     OptionalLong rate() {
         return rate;
     }

@@ -1,4 +1,4 @@
-/** Commands for nodes. */
+/** The commands that add, remove and maintain nodes. */
 @NullMarked
 package io.quorumlb.lbctl.node;
 

@@ -6,25 +6,26 @@ import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The option of writing commands whose effect no generation proves. */
+/** The {@code --wait} option of writes that no generation can verify. */
 public final class CommitWait {
     @Option(
             names = "--wait",
             paramLabel = "LEVEL",
-            description = "none or committed. The answer to a write comes once it is committed, so both are the same.")
+            description =
+                    "Wait level: none or committed. They are equivalent, because a write always responds after its commit.")
     private Optional<WaitLevel> level = Optional.empty();
 
     /**
-     * Checks the level before anything is written.
+     * Validates the level before the write.
      *
-     * @throws CommandFailure if it is one that cannot be proven
+     * @throws CommandFailure if the level cannot be verified
      */
     public void check() {
         if (level.filter(asked -> asked.compareTo(WaitLevel.COMMITTED) > 0).isPresent()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    ("--wait: '%s' is not possible here, as no pool's generation shows this write;"
-                                    + " use committed and look at 'lbctl cluster status'")
+                    ("--wait: '%s' is not supported here, because no pool generation reflects this write;"
+                                    + " use committed and check 'lbctl cluster status'")
                             .formatted(level.get().name().toLowerCase(Locale.ROOT)));
         }
     }

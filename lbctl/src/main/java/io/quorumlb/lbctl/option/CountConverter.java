@@ -4,12 +4,12 @@ import io.quorumlb.maglev.TableMember;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads whole numbers from 0; the upper limits of these depend on the cluster, which judges them. */
+/** Parses non-negative integers. The cluster validates upper limits that depend on its state. */
 public class CountConverter implements ITypeConverter<Integer> {
     private final int min;
     private final int max;
 
-    /** Creates the converter for numbers without limits of their own. */
+    /** Creates a converter without an upper limit. */
     CountConverter() {
         this(0, Integer.MAX_VALUE);
     }
@@ -27,62 +27,62 @@ public class CountConverter implements ITypeConverter<Integer> {
                 return number;
             }
         } catch (NumberFormatException _) {
-            // Told below, together with what parses but is outside.
+            // Reported below, like an out-of-range value.
         }
-        throw new TypeConversionException("'%s' is not a whole number %s"
-                .formatted(text, max == Integer.MAX_VALUE ? "from %d on".formatted(min) : min + ".." + max));
+        throw new TypeConversionException("'%s' is not an integer %s"
+                .formatted(text, max == Integer.MAX_VALUE ? "of at least " + min : "in " + min + ".." + max));
     }
 
-    /** Reads a member's weight. */
+    /** Parses a member weight. */
     public static final class Weight extends CountConverter {
         Weight() {
             super(0, TableMember.WEIGHT_MAX);
         }
     }
 
-    /** Reads a port, or 0 for none of its own. */
+    /** Parses a port; 0 means unset. */
     static final class Port extends CountConverter {
         Port() {
             super(0, 65_535);
         }
     }
 
-    /** Reads how many members, at least one. */
+    /** Parses a member count of at least 1. */
     public static final class Members extends CountConverter {
         Members() {
             super(1, 65_535);
         }
     }
 
-    /** Reads how many members, or 0 for the default. */
+    /** Parses a member count; 0 selects the default. */
     public static final class MembersOrDefault extends CountConverter {
         MembersOrDefault() {
             super(0, 65_535);
         }
     }
 
-    /** Reads how many records of the audit, or 0 for the default. */
+    /** Parses an audit record count; 0 selects the default. */
     public static final class Records extends CountConverter {
         Records() {
             super(0, 1_000);
         }
     }
 
-    /** Reads how many probes in a row. */
+    /** Parses a count of consecutive probes. */
     static final class Probes extends CountConverter {
         Probes() {
             super(1, 100);
         }
     }
 
-    /** Reads the number of steps, or 0 for the default. */
+    /** Parses a step count; 0 selects the default. */
     public static final class Steps extends CountConverter {
         Steps() {
             super(0, 100);
         }
     }
 
-    /** Reads for how many days something is good. */
+    /** Parses a validity period in days. */
     public static final class Days extends CountConverter {
         Days() {
             super(1, 36_500);

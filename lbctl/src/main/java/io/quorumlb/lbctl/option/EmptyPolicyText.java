@@ -6,24 +6,25 @@ import io.quorumlb.proto.v1.EmptyPolicy;
 import io.quorumlb.proto.v1.Listener;
 
 /**
- * What becomes of a listener's packets while its pool is empty, as people write it.
+ * The command-line form of a listener's empty-pool policy.
  *
- * @param policy what is done
- * @param pool name of the fallback pool; empty with any other policy
+ * @param policy the action to take
+ * @param pool the name of the fallback pool; empty for any other policy
  */
 public record EmptyPolicyText(EmptyPolicy policy, String pool) {
-    /** The words that people write, for descriptions of options. */
-    public static final String WORDS = "drop: counted. reject: refused by a TCP reset or an ICMP port unreachable."
-            + " fail-open: all enabled members get the packets, although none is up. pool=NAME: another pool gets them. withdraw: dropped, and a VIP all of whose listeners say so is not"
-            + " announced.";
+    /** Describes the accepted values, for option help. */
+    public static final String WORDS =
+            "drop: drop and count packets. reject: send a TCP reset or ICMP port unreachable."
+                    + " fail-open: forward to all enabled members, although none is up. pool=NAME: forward to another pool."
+                    + " withdraw: drop packets, and withdraw the VIP once this applies to all its listeners.";
 
     private static final String FALLBACK = "pool=";
 
     /**
-     * Returns what a word means.
+     * Parses a policy.
      *
-     * @param option what it was given for, for the error
-     * @throws CommandFailure if it is no such word
+     * @param option the option name, for the error message
+     * @throws CommandFailure if the value is unknown
      */
     public static EmptyPolicyText parse(String word, String option) {
         if (word.startsWith(FALLBACK) && word.length() > FALLBACK.length()) {
@@ -37,12 +38,12 @@ public record EmptyPolicyText(EmptyPolicy policy, String pool) {
             default ->
                 throw new CommandFailure(
                         ExitCode.USAGE,
-                        "%s: '%s' is none of drop, reject, fail-open, pool=NAME, withdraw".formatted(option, word));
+                        "%s: '%s' is not one of drop, reject, fail-open, pool=NAME, withdraw".formatted(option, word));
         };
         return new EmptyPolicyText(policy, "");
     }
 
-    /** Returns the word for what a listener does. */
+    /** Formats the policy of a listener. */
     public static String word(Listener listener) {
         return switch (listener.getWhenEmpty()) {
             case EMPTY_POLICY_UNSPECIFIED, EMPTY_POLICY_DROP -> "drop";

@@ -6,26 +6,26 @@ import io.quorumlb.proto.v1.Pool;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options that say whose members a pool has; what is not given stays as it is. */
+/** The options that link a pool to another pool's members. Omitted options leave their fields unchanged. */
 public final class FollowOptions {
     @Option(
             names = "--follow",
             paramLabel = "POOL",
             description =
-                    "Have the members of another pool, on --port: for a second port of the same servers that fails by itself.")
+                    "Use the members of another pool, on --port. Gives a second port of the same servers its own health check.")
     private Optional<String> pool = Optional.empty();
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
             converter = CountConverter.Port.class,
-            description = "With --follow: port of all members, 1..65535.")
+            description = "Port of all members, 1..65535. Requires --follow.")
     private Optional<Integer> port = Optional.empty();
 
     /**
-     * Puts what was given into a pool.
+     * Applies the options to a pool.
      *
-     * @throws CommandFailure if a pool without members of its own has no port, or one with them has
+     * @throws CommandFailure if a linked pool has no port, or an unlinked pool has one
      */
     public void fill(Pool.Builder wanted) {
         pool.ifPresent(name -> wanted.setFollow(name.strip()));
@@ -36,13 +36,13 @@ public final class FollowOptions {
         if (!wanted.getFollow().isEmpty() && wanted.getPort() == 0) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--follow %s: --port is missing, on which its members serve this pool, for example --port 443"
+                    "--follow %s requires --port, the port on which the members serve this pool, for example --port 443"
                             .formatted(wanted.getFollow()));
         }
         if (wanted.getFollow().isEmpty() && wanted.getPort() != 0) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--port %d is for a pool that follows another one: add --follow POOL, or say the port with each member; --probe-port is the port that probes ask"
+                    "--port %d requires --follow POOL; otherwise give the port with each member, or use --probe-port for the health check port"
                             .formatted(wanted.getPort()));
         }
     }

@@ -5,22 +5,23 @@ import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options that say how a pool's table is guarded; one that is not given stays as it is. */
+/** The options for a pool's guards (safety limits). Omitted options leave their fields unchanged. */
 public final class GuardOptions {
     @Option(
             names = "--mass-failure",
             paramLabel = "PERCENT",
             converter = PercentConverter.class,
             description =
-                    "Eligible weight that a majority may take down within twice the detection time; for more, all "
-                            + "fresh voters must agree. 100%% is off. Default: 50%%.")
+                    "Share of the eligible weight that a majority may mark down within twice the detection time."
+                            + " Above it, all voters with fresh observations must agree. 100%% disables the guard. Default: 50%%.")
     private Optional<Integer> massFailure = Optional.empty();
 
     @Option(
             names = "--max-moved",
             paramLabel = "PERCENT",
             converter = PercentConverter.class,
-            description = "Most slots that one change may move without need. 100%% is off. Default: 60%%.")
+            description =
+                    "Maximum share of slots that one change may move unnecessarily. 100%% disables the guard. Default: 60%%.")
     private Optional<Integer> movedMax = Optional.empty();
 
     @Option(
@@ -28,47 +29,48 @@ public final class GuardOptions {
             paramLabel = "PERCENT",
             converter = PercentConverter.class,
             description =
-                    "While less of the enabled weight is healthy, all enabled members take traffic. Default: 0%%, "
-                            + "which is off.")
+                    "Panic threshold: if less than this share of the enabled weight is healthy, all enabled members"
+                            + " receive traffic. Default: 0%% (disabled).")
     private Optional<Integer> panic = Optional.empty();
 
     @Option(
             names = "--flap-limit",
             paramLabel = "N",
             converter = CountConverter.class,
-            description = "Penalty above which a member is held down; each change of its health adds 1000. 0 is off. "
-                    + "Default: 4000.")
+            description = "Flap penalty above which a member is held down. Each health change adds 1000."
+                    + " 0 disables flap damping. Default: 4000.")
     private Optional<Integer> flapLimit = Optional.empty();
 
     @Option(
             names = "--flap-reuse",
             paramLabel = "N",
             converter = CountConverter.class,
-            description = "Penalty below which it may come back. Default: 1500.")
+            description = "Flap penalty below which a held-down member may return. Default: 1500.")
     private Optional<Integer> flapReuse = Optional.empty();
 
     @Option(
             names = "--flap-half-life",
             paramLabel = "TIME",
             converter = TimeConverter.HalfLife.class,
-            description = "Time in which the penalty halves, 1s..60m. Default: 60s.")
+            description = "Half-life of the flap penalty, 1s..60m. Default: 60s.")
     private Optional<Duration> flapHalfLife = Optional.empty();
 
     @Option(
             names = "--min-generation-interval",
             paramLabel = "TIME",
             converter = TimeConverter.Guard.class,
-            description = "Shortest time between two generations that only health asks for, 0..60s. Default: 200ms.")
+            description = "Minimum time between generations caused only by health changes, 0..60s. Default: 200ms.")
     private Optional<Duration> generationInterval = Optional.empty();
 
     @Option(
             names = "--settle-max",
             paramLabel = "TIME",
             converter = TimeConverter.Guard.class,
-            description = "Longest time that a new leader waits for a majority of fresh voters, 0..60s. Default: 3s.")
+            description =
+                    "Maximum time a new leader waits for fresh observations from a majority, 0..60s. Default: 3s.")
     private Optional<Duration> settleMax = Optional.empty();
 
-    /** Returns what was given. */
+    /** Returns the guards that were specified. */
     public PoolGuards guards() {
         var guards = PoolGuards.newBuilder();
         massFailure.ifPresent(guards::setMassFailurePercent);

@@ -10,46 +10,45 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options that say what a probe asks over HTTP and HTTPS, and what the answer must be. */
+/** The options for the request and expected response of an HTTP or HTTPS probe. */
 final class HttpCheckOptions {
     @Option(
             names = "--path",
             paramLabel = "PATH",
-            description = "HTTP and HTTPS only, starts with a slash; / for a new pool.")
+            description = "Request path, starting with a slash (HTTP and HTTPS). Default: /.")
     private Optional<String> path = Optional.empty();
 
     @Option(
             names = "--method",
             paramLabel = "METHOD",
-            description = "HTTP and HTTPS only: get, head, options or post; get for a new pool.")
+            description = "Request method: get, head, options or post (HTTP and HTTPS). Default: get.")
     private Optional<String> method = Optional.empty();
 
     @Option(
             names = "--header",
             paramLabel = "NAME:VALUE",
-            description =
-                    "HTTP and HTTPS only: a header of the request, for example 'Host: shop.example.com'; without a"
-                            + " value it goes. May be given several times.")
+            description = "Request header, for example 'Host: shop.example.com' (HTTP and HTTPS). An empty value"
+                    + " removes the header. Repeatable.")
     private List<String> headers = new ArrayList<>();
 
     @Option(
             names = "--expect-status",
             paramLabel = "CODES",
-            description = "HTTP and HTTPS only: statuses that are successes, for example 200-299,401; 200-399 for a new"
-                    + " pool. Redirections are not followed.")
+            description = "Status codes that count as success, for example 200-299,401 (HTTP and HTTPS)."
+                    + " Redirects are not followed. Default: 200-399.")
     private Optional<String> status = Optional.empty();
 
     @Option(
             names = "--expect-body",
             paramLabel = "TEXT",
-            description = "HTTP and HTTPS only: what the first 64 KiB of the body must have in them; empty, as it is at"
-                    + " first: any body will do.")
+            description = "Text that the first 64 KiB of the response body must contain (HTTP and HTTPS)."
+                    + " Default: empty, which accepts any body.")
     private Optional<String> body = Optional.empty();
 
     /**
-     * Fills in what was given; the rest stays.
+     * Applies the specified options and leaves the other fields unchanged.
      *
-     * @throws CommandFailure if a method is not known or a header has no colon
+     * @throws CommandFailure if the method is unknown or a header has no colon
      */
     void fill(HealthMonitor.Builder monitor) {
         path.ifPresent(monitor::setPath);

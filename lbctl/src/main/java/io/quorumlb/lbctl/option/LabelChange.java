@@ -8,18 +8,18 @@ import java.util.TreeMap;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that change an object's labels. */
+/** The options that add and remove an object's labels. */
 public final class LabelChange {
     @Mixin
     private final LabelOptions set = new LabelOptions();
 
-    @Option(names = "--unlabel", paramLabel = "KEY", description = "A label that goes; may be given several times.")
+    @Option(names = "--unlabel", paramLabel = "KEY", description = "Remove a label. Repeatable.")
     private List<String> gone = new ArrayList<>();
 
     /**
-     * Returns the labels after the change.
+     * Returns the updated labels.
      *
-     * @throws CommandFailure if an option cannot be read
+     * @throws CommandFailure if an option is malformed
      */
     public Map<String, String> of(Map<String, String> before) {
         Map<String, String> labels = new TreeMap<>(before);

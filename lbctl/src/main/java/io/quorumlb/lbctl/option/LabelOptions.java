@@ -8,18 +8,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Option;
 
-/** The option that labels an object. */
+/** The {@code --label} option. */
 public final class LabelOptions {
     @Option(
             names = "--label",
             paramLabel = "KEY=VALUE",
-            description = "A label that it has, in place of one of the same key; may be given several times.")
+            description = "Set a label, replacing any label with the same key. Repeatable.")
     private List<String> labels = new ArrayList<>();
 
     /**
      * Returns the labels.
      *
-     * @throws CommandFailure if one has no key, or two have the same
+     * @throws CommandFailure if a key is missing or duplicated
      */
     public Map<String, String> labels() {
         Map<String, String> byKey = new TreeMap<>();
@@ -31,7 +31,7 @@ public final class LabelOptions {
             }
             String key = label.substring(0, equals);
             if (byKey.put(key, label.substring(equals + 1)) != null) {
-                throw new CommandFailure(ExitCode.USAGE, "--label: key '%s' is there twice".formatted(key));
+                throw new CommandFailure(ExitCode.USAGE, "--label: duplicate key '%s'".formatted(key));
             }
         }
         return byKey;

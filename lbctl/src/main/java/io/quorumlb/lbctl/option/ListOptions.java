@@ -2,15 +2,15 @@ package io.quorumlb.lbctl.option;
 
 import picocli.CommandLine.Option;
 
-/** The options that lists of objects take. */
+/** The label selector option. */
 public final class ListOptions {
     @Option(
             names = {"-l", "--selector"},
-            paramLabel = "TERMS",
-            description = "Only objects with such labels, for example site=a,tier!=db,rack,!old.")
+            paramLabel = "SELECTOR",
+            description = "Filter by label selector, for example site=a,tier!=db,rack,!old.")
     private String selector = "";
 
-    /** Returns which labels the objects must have; empty for all objects. */
+    /** Returns the label selector; empty matches all objects. */
     public String selector() {
         return selector;
     }

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** The options that say what a listener takes of the packets to its VIP. */
+/** The options for the protocol and ports that a listener matches. */
 public final class ListenOptions {
     /** {@code 10.99.0.10}, {@code 10.99.0.10:80}, {@code fd00::1}, {@code [fd00::1]} or {@code [fd00::1]:80}. */
     private static final Pattern VIP =
@@ -22,29 +22,30 @@ public final class ListenOptions {
     @Option(
             names = "--protocol",
             paramLabel = "PROTOCOL",
-            description = "tcp, udp, or any for every packet to the VIP, whatever is above IP. Default: tcp.")
+            description = "Protocol: tcp, udp, or any for all IP packets to the VIP. Default: tcp.")
     private String protocol = "tcp";
 
     @Option(
             names = "--port",
             paramLabel = "PORTS",
-            description = "A port, a range such as 8000-8100, or all; not with --protocol any."
-                    + " In a range, and with all, members see the client's port.")
+            description = "Port, range such as 8000-8100, or all. Not valid with --protocol any."
+                    + " With a range or all, the destination port is not translated.")
     private Optional<String> ports = Optional.empty();
 
     @Option(
             names = "--member-port",
             paramLabel = "PORT",
             converter = CountConverter.Port.class,
-            description = "Port of the members, only for a single port. Default: each member's own."
-                    + " Its health is the pool's; for a health check of its own see --follow of 'lbctl pool create'.")
+            description =
+                    "Destination port on the members; requires a single listener port. Default: each member's port."
+                            + " The pool's health check applies; for a separate one, see 'lbctl pool create --follow'.")
     private Optional<Integer> memberPort = Optional.empty();
 
     /**
-     * Fills in the VIP and what is taken of its packets.
+     * Sets the listener's VIP, protocol and ports.
      *
-     * @param vip as given, with a port or without
-     * @throws CommandFailure if the VIP or a port cannot be read, or the port is given twice or not at all
+     * @param vip the argument as typed, with or without a port
+     * @throws CommandFailure if the VIP or a port is malformed, or the port is missing or specified twice
      */
     public void fill(String vip, Listener.Builder listener) {
         Matcher parts = VIP.matcher(vip);
@@ -55,8 +56,8 @@ public final class ListenOptions {
         }
         Optional<String> behind = Optional.ofNullable(parts.group(3));
         if (behind.isPresent() && ports.isPresent()) {
-            throw usage(
-                    "--port: '%s' beside port '%s' of the VIP; give one of them".formatted(ports.get(), behind.get()));
+            throw usage("--port '%s' conflicts with port '%s' of the VIP; specify only one"
+                    .formatted(ports.get(), behind.get()));
         }
         Protocol known = EnumWord.parse(Protocol.values(), protocol, "--protocol");
         listener.setProtocol(known)
@@ -64,8 +65,8 @@ public final class ListenOptions {
                         .or(() -> Optional.ofNullable(parts.group(2)))
                         .orElseGet(() -> parts.group(4)));
         if (parts.group(4) != null && ports.isEmpty() && known != Protocol.PROTOCOL_ANY) {
-            throw usage(
-                    "--port: missing; or write the port behind the address in brackets, as in [%s]:80".formatted(vip));
+            throw usage("--port is required; or put the address in brackets and append the port, as in [%s]:80"
+                    .formatted(vip));
         }
         ports(behind.or(() -> ports), known, listener);
         memberPort.ifPresent(listener::setMemberPort);
@@ -74,19 +75,18 @@ public final class ListenOptions {
     private void ports(Optional<String> given, Protocol known, Listener.Builder listener) {
         if (known == Protocol.PROTOCOL_ANY) {
             given.ifPresent(text -> {
-                throw usage("--port: '%s' with --protocol any, which has no ports".formatted(text));
+                throw usage("--port '%s' is not valid with --protocol any, which has no ports".formatted(text));
             });
             return;
         }
-        String text =
-                given.orElseThrow(() -> usage("--port: missing; a port, a range such as 8000-8100, or all expected"));
+        String text = given.orElseThrow(() -> usage("--port is required: a port, a range such as 8000-8100, or all"));
         if (text.equals(ALL)) {
             listener.setAllPorts(true);
             return;
         }
         Matcher range = PORTS.matcher(text);
         if (!range.matches()) {
-            throw usage("--port: '%s' is none of a port, a range such as 8000-8100, or all".formatted(text));
+            throw usage("--port: '%s' is not a port, a range such as 8000-8100, or all".formatted(text));
         }
         listener.setPort(Integer.parseInt(range.group(1)));
         Optional.ofNullable(range.group(2)).map(Integer::parseInt).ifPresent(listener::setPortLast);

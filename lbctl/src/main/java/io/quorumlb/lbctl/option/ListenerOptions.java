@@ -7,34 +7,32 @@ import io.quorumlb.proto.v1.Listener;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options that say what a listener does with its packets; what is not given stays as it is. */
+/** The options for a listener's forwarding behaviour. Omitted options leave their fields unchanged. */
 public final class ListenerOptions {
     @Option(
             names = "--hash",
             paramLabel = "FIELDS",
-            description = "What of a packet decides its member: five-tuple, source-address or addresses (both);"
-                    + " five-tuple for a new listener.")
+            description = "Packet fields that select the member: five-tuple, source-address or addresses (source and"
+                    + " destination). Default: five-tuple.")
     private Optional<String> hash = Optional.empty();
 
     @Option(
             names = "--affinity",
-            paramLabel = "MEMORY",
-            description =
-                    "What keeps a UDP flow with its member: slot, or remembered: the switches remember each flow until it is"
-                            + " silent for a minute; for QUIC, WireGuard and games. slot for a new listener.")
+            paramLabel = "MODE",
+            description = "UDP flow affinity: slot, or remembered, which pins each flow to its member until it is idle"
+                    + " for a minute (for QUIC, WireGuard and games). Default: slot.")
     private Optional<String> affinity = Optional.empty();
 
     @Option(
             names = "--when-empty",
             paramLabel = "POLICY",
-            description =
-                    "While no member of the pool takes traffic; drop for a new listener. " + EmptyPolicyText.WORDS)
+            description = "Action while the pool has no eligible members. " + EmptyPolicyText.WORDS + " Default: drop.")
     private Optional<String> whenEmpty = Optional.empty();
 
     /**
-     * Writes what was given.
+     * Applies the specified options.
      *
-     * @throws io.quorumlb.lbctl.run.CommandFailure if a word is not known
+     * @throws io.quorumlb.lbctl.run.CommandFailure if a value is unknown
      */
     public void fill(Listener.Builder listener) {
         hash.map(word -> EnumWord.parse(HashFields.values(), word.replace('-', '_'), "--hash"))

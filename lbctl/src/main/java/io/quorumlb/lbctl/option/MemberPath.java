@@ -6,10 +6,10 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A member by the name of its pool and its own.
+ * A member's qualified name, POOL/MEMBER.
  *
- * @param pool name of the pool
- * @param member name of the member in it
+ * @param pool the pool name
+ * @param member the member name within the pool
  */
 public record MemberPath(String pool, String member) {
     private static final Pattern FORM = Pattern.compile("([^/]+)/([^/]+)");
@@ -19,7 +19,7 @@ public record MemberPath(String pool, String member) {
         return pool + "/" + member;
     }
 
-    /** Reads POOL/MEMBER. */
+    /** Parses POOL/MEMBER. */
     public static final class Converter implements ITypeConverter<MemberPath> {
         @Override
         public MemberPath convert(String text) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that say how a pool's members are probed; what is not given stays as it is. */
+/** The health monitor options. Omitted options leave their fields unchanged. */
 public final class MonitorOptions {
     private static final HealthMonitor NEW = HealthMonitor.newBuilder()
             .setType(MonitorType.MONITOR_TYPE_HTTP)
@@ -24,7 +24,7 @@ public final class MonitorOptions {
     @Option(
             names = "--monitor",
             paramLabel = "TYPE",
-            description = "http, https, tcp, tls, grpc or udp; http for a new pool.")
+            description = "Probe type: http, https, tcp, tls, grpc or udp. Default: http.")
     private Optional<String> type = Optional.empty();
 
     @Mixin
@@ -33,7 +33,7 @@ public final class MonitorOptions {
     @Option(
             names = "--service",
             paramLabel = "NAME",
-            description = "gRPC only: the service that is asked about; empty, as it is at first, is the whole server.")
+            description = "Service to check (gRPC). Default: empty, which checks the whole server.")
     private Optional<String> service = Optional.empty();
 
     @Mixin
@@ -43,53 +43,54 @@ public final class MonitorOptions {
             names = "--probe-port",
             paramLabel = "PORT",
             converter = CountConverter.Port.class,
-            description = "Port that is asked, 1..65535; 0 is each member's own, and so for a new pool.")
+            description = "Port to probe, 1..65535. Default: 0, which probes each member's own port.")
     private Optional<Integer> port = Optional.empty();
 
     @Mixin
     private final ProbeBytesOptions bytes = new ProbeBytesOptions();
 
-    @Option(names = "--silence-down", description = "UDP only: no answer is a failure again.")
+    @Option(
+            names = "--silence-down",
+            description = "Treat a missing response as a failure; reverts --silence-up (UDP).")
     private boolean silenceDown;
 
     @Option(
             names = "--interval",
             paramLabel = "TIME",
             converter = TimeConverter.Interval.class,
-            description = "From start to start of a probe, 100ms..60m; 1s for a new pool.")
+            description = "Time between the starts of two probes, 100ms..60m. Default: 1s.")
     private Optional<Duration> interval = Optional.empty();
 
     @Option(
             names = "--probe-timeout",
             paramLabel = "TIME",
             converter = TimeConverter.Probe.class,
-            description =
-                    "Time for one probe, 10ms up to the interval; 500ms for a new pool, or the interval if that is shorter.")
+            description = "Probe timeout, from 10ms up to the interval. Default: 500ms, or the interval if shorter.")
     private Optional<Duration> timeout = Optional.empty();
 
     @Option(
             names = "--probe-fast-interval",
             paramLabel = "TIME",
             converter = TimeConverter.Probe.class,
-            description = "From start to start of a probe while a member is suspect, 10ms up to the interval;"
-                    + " 200ms for a new pool, or the interval if that is shorter.")
+            description = "Probe interval while a member is suspect, from 10ms up to the interval."
+                    + " Default: 200ms, or the interval if shorter.")
     private Optional<Duration> fastInterval = Optional.empty();
 
     @Option(
             names = "--rise",
             paramLabel = "N",
             converter = CountConverter.Probes.class,
-            description = "Successes in a row until up, 1..100; 2 for a new pool.")
+            description = "Consecutive successes that mark a member up, 1..100. Default: 2.")
     private Optional<Integer> rise = Optional.empty();
 
     @Option(
             names = "--fall",
             paramLabel = "N",
             converter = CountConverter.Probes.class,
-            description = "Failures in a row until down, 1..100; 3 for a new pool.")
+            description = "Consecutive failures that mark a member down, 1..100. Default: 3.")
     private Optional<Integer> fall = Optional.empty();
 
-    /** Returns the monitor of a new pool. */
+    /** Returns the monitor for a new pool. */
     public HealthMonitor ofNew() {
         HealthMonitor monitor = of(NEW);
         return timeout.isPresent()
@@ -100,9 +101,9 @@ public final class MonitorOptions {
     }
 
     /**
-     * Returns the monitor after the change.
+     * Returns the updated monitor.
      *
-     * @throws CommandFailure if the type is not known or bytes cannot be read
+     * @throws CommandFailure if the type is unknown or a payload is malformed
      */
     public HealthMonitor of(HealthMonitor before) {
         HealthMonitor.Builder monitor = before.toBuilder();
@@ -125,7 +126,7 @@ public final class MonitorOptions {
         return monitor.build();
     }
 
-    /** Makes it another kind, which keeps what it has in common with the one before. */
+    /** Changes the monitor type and keeps the fields that both types share. */
     private static void change(HealthMonitor.Builder monitor, MonitorType wanted) {
         monitor.setType(wanted).clearPayload().clearExpect().clearSilenceUp().clearService();
         if (wanted != MonitorType.MONITOR_TYPE_HTTP && wanted != MonitorType.MONITOR_TYPE_HTTPS) {

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.option;
 import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 
-/** Reads the id of a node, which has no capitals and no spaces. */
+/** Normalises a node ID: strips whitespace and converts to lower case. */
 public final class NodeConverter implements ITypeConverter<String> {
     /** Creates the converter. */
     public NodeConverter() {}

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads percentages such as 50% or 50, from 0 to 100. */
+/** Parses a percentage from 0 to 100, such as 50% or 50. */
 final class PercentConverter implements ITypeConverter<Integer> {
     private static final Pattern FORM = Pattern.compile("(\\d{1,3})%?");
     private static final int ALL = 100;
@@ -17,6 +17,6 @@ final class PercentConverter implements ITypeConverter<Integer> {
             return Integer.parseInt(matcher.group(1));
         }
         throw new TypeConversionException(
-                "'%s' is not a percentage; write a whole number from 0%% to 100%%, for example 50%%".formatted(text));
+                "'%s' is not a percentage; expected an integer from 0%% to 100%%, for example 50%%".formatted(text));
     }
 }

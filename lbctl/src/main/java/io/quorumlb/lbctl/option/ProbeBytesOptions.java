@@ -9,34 +9,34 @@ import java.util.HexFormat;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options that say what a UDP probe sends and wants to hear. */
+/** The options for the payload and expected response of a UDP probe. */
 final class ProbeBytesOptions {
-    @Option(names = "--payload", paramLabel = "TEXT", description = "UDP only: what is sent, 1..1024 bytes.")
+    @Option(names = "--payload", paramLabel = "TEXT", description = "Payload to send, 1..1024 bytes (UDP).")
     private Optional<String> payload = Optional.empty();
 
-    @Option(names = "--payload-hex", paramLabel = "HEX", description = "The same in hexadecimal digits.")
+    @Option(names = "--payload-hex", paramLabel = "HEX", description = "Like --payload, in hexadecimal.")
     private Optional<String> payloadHex = Optional.empty();
 
     @Option(
             names = "--expect",
             paramLabel = "TEXT",
-            description = "UDP only: what the answer must have in it; empty, as it is at first: any answer will do.")
+            description = "Text that the response must contain (UDP). Default: empty, which accepts any response.")
     private Optional<String> expect = Optional.empty();
 
-    @Option(names = "--expect-hex", paramLabel = "HEX", description = "The same in hexadecimal digits.")
+    @Option(names = "--expect-hex", paramLabel = "HEX", description = "Like --expect, in hexadecimal.")
     private Optional<String> expectHex = Optional.empty();
 
     @Option(
             names = "--silence-up",
-            description =
-                    "UDP only, without --expect: no answer counts as up, unless the port is unreachable. Nothing shows"
-                            + " then that a member serves; its observations say 'weak'.")
+            description = "Treat a missing response as success unless the port is unreachable (UDP, without --expect)."
+                    + " This does not show that the member is serving, so its observations are marked 'weak'.")
     private boolean silenceUp;
 
     /**
-     * Fills in what was given; the rest stays.
+     * Applies the specified options and leaves the other fields unchanged.
      *
-     * @throws CommandFailure if a text is given twice or its digits are not hexadecimal, or the probe is one over HTTP
+     * @throws CommandFailure if a value is given as both text and hex, the hex is malformed, or {@code --expect} is
+     *     used with an HTTP probe
      */
     void fill(HealthMonitor.Builder monitor) {
         boolean http = monitor.getType() == MonitorType.MONITOR_TYPE_HTTP
@@ -44,7 +44,7 @@ final class ProbeBytesOptions {
         if (http && expect.filter(text -> !text.isEmpty()).isPresent()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--expect is for udp: --expect-status 200-299,401 or --expect-body TEXT is for http and https");
+                    "--expect applies only to udp; for http and https use --expect-status 200-299,401 or --expect-body TEXT");
         }
         bytes("--payload", payload, payloadHex).ifPresent(monitor::setPayload);
         bytes("--expect", expect, expectHex).ifPresent(monitor::setExpect);
@@ -55,7 +55,7 @@ final class ProbeBytesOptions {
 
     private static Optional<ByteString> bytes(String option, Optional<String> text, Optional<String> hex) {
         if (text.isPresent() && hex.isPresent()) {
-            throw new CommandFailure(ExitCode.USAGE, "%s beside %s-hex: give one of them".formatted(option, option));
+            throw new CommandFailure(ExitCode.USAGE, "%s and %s-hex are mutually exclusive".formatted(option, option));
         }
         return text.map(ByteString::copyFromUtf8).or(() -> hex.map(digits -> ofHex(option, digits)));
     }
@@ -66,7 +66,8 @@ final class ProbeBytesOptions {
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "%s-hex: '%s' is not pairs of hexadecimal digits, for example 0a1b".formatted(option, digits));
+                    "%s-hex: '%s' is not valid hexadecimal; expected pairs of digits, for example 0a1b"
+                            .formatted(option, digits));
         }
     }
 }

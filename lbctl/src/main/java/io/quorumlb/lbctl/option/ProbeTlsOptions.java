@@ -12,35 +12,34 @@ import java.security.cert.CertificateFactory;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options that say how a probe speaks TLS. */
+/** The TLS options of a probe. */
 final class ProbeTlsOptions {
     private static final int BYTES_MAX = 1024 * 1024;
 
     @Option(
             names = "--probe-tls",
-            paramLabel = "WHOSE",
-            description =
-                    "Certificates that pass: system (of authorities that the nodes' systems know), authority (of"
-                            + " --probe-ca) or any; off is plain text, for grpc only. At first off for grpc, system for others.")
+            paramLabel = "TRUST",
+            description = "Certificates to trust: system (each node's trust store), authority (--probe-ca) or any."
+                    + " off selects plain text and applies only to grpc. Default: off for grpc, otherwise system.")
     private Optional<String> whose = Optional.empty();
 
     @Option(
             names = "--probe-ca",
             paramLabel = "FILE",
-            description = "PEM certificates of the authority that signs those of the members.")
+            description = "PEM file with the CA certificates that sign the members' certificates.")
     private Optional<String> authority = Optional.empty();
 
     @Option(
             names = "--probe-name",
             paramLabel = "NAME",
-            description = "Name that the certificate must be for, and that members are told (SNI); empty, as it is at"
-                    + " first: it may be for any.")
+            description = "Server name to send (SNI) and to verify in the certificate."
+                    + " Default: empty, which accepts any name.")
     private Optional<String> name = Optional.empty();
 
     /**
-     * Fills in what was given; the rest stays.
+     * Applies the specified options and leaves the other fields unchanged.
      *
-     * @throws CommandFailure if a word is not known or a file holds no certificates, or a key
+     * @throws CommandFailure if a value is unknown, or the CA file contains a private key or no certificate
      */
     void fill(HealthMonitor.Builder monitor) {
         whose.map(word -> EnumWord.parse(ProbeTls.values(), word, "--probe-tls"))
@@ -61,17 +60,17 @@ final class ProbeTlsOptions {
     private static String certificates(InputFile file) {
         String pem = file.text(BYTES_MAX);
         if (pem.contains("PRIVATE KEY-----")) {
-            throw file.unfit("it holds a private key, which nobody was sent; the authority's certificates expected");
+            throw file.unfit("the file contains a private key and was not sent; expected only CA certificates");
         }
         try {
             var found = CertificateFactory.getInstance("X.509")
                     .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)));
             if (found.isEmpty()) {
-                throw file.unfit("it holds no certificate");
+                throw file.unfit("the file contains no certificate");
             }
             return pem;
         } catch (CertificateException e) {
-            throw file.unfit("it holds no certificate in PEM: " + e.getMessage());
+            throw file.unfit("the file contains no PEM certificate: " + e.getMessage());
         }
     }
 }

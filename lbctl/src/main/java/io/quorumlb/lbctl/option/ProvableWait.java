@@ -5,36 +5,35 @@ import io.quorumlb.lbctl.run.ExitCode;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The option of writing commands whose effect a pool's generation proves. */
+/** The {@code --wait} option of writes that a pool's generation can verify. */
 public final class ProvableWait {
     @Option(
             names = "--wait",
             paramLabel = "LEVEL",
-            description =
-                    "none, committed, installed: until every reachable node has proven it from its switch; "
-                            + "or serving: until the member takes traffic as well. The answer to a write comes once it is committed, so none adds nothing to that.")
+            description = "Wait level: none, committed, installed (every reachable node has verified the change in its"
+                    + " switch) or serving (the member also receives traffic). none equals committed.")
     private Optional<WaitLevel> level = Optional.empty();
 
     /**
-     * Returns what was asked for, or else the command's own level.
+     * Returns the requested level, or the command's default.
      *
-     * @throws CommandFailure if that is for a drain only
+     * @throws CommandFailure if the level applies only to a drain
      */
     public WaitLevel level(WaitLevel otherwise) {
         if (untilGone()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--wait: 'gone' is for 'lbctl member drain'; use none, committed, installed or serving");
+                    "--wait: 'gone' applies only to 'lbctl member drain'; use none, committed, installed or serving");
         }
         return level.orElse(otherwise);
     }
 
-    /** Returns true if the user chose a level. */
+    /** Returns true if the user specified a level. */
     public boolean isGiven() {
         return level.isPresent();
     }
 
-    /** Returns true if the command is to wait until nothing goes to a drained member any more. */
+    /** Returns true if the command must wait until the drained member receives no more traffic. */
     public boolean untilGone() {
         return level.equals(Optional.of(WaitLevel.GONE));
     }

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.option;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a revision of the configuration, a whole number from 1. */
+/** Parses a revision or generation number, an integer of at least 1. */
 public final class RevisionConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
@@ -13,8 +13,8 @@ public final class RevisionConverter implements ITypeConverter<Long> {
                 return number;
             }
         } catch (NumberFormatException _) {
-            // Told below, together with what parses but is too small.
+            // Reported below, like an out-of-range value.
         }
-        throw new TypeConversionException("'%s' is not a whole number from 1 to %d".formatted(text, Long.MAX_VALUE));
+        throw new TypeConversionException("'%s' is not an integer from 1 to %d".formatted(text, Long.MAX_VALUE));
     }
 }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads times as a whole number and a unit. */
+/** Parses a duration: an integer followed by a unit. */
 public class TimeConverter implements ITypeConverter<Duration> {
     private static final Pattern FORM = Pattern.compile("([0-9]{1,7})(ms|s|m|h|d)");
 
@@ -24,9 +24,9 @@ public class TimeConverter implements ITypeConverter<Duration> {
     /**
      * Creates a converter.
      *
-     * @param units some of ms, s, m, h and d
-     * @param min as people write it
-     * @param max as people write it
+     * @param units the allowed subset of ms, s, m, h and d
+     * @param min the lower limit, for example 1s
+     * @param max the upper limit, for example 7d
      */
     private TimeConverter(List<String> units, String min, String max) {
         this.units = units;
@@ -47,8 +47,13 @@ public class TimeConverter implements ITypeConverter<Duration> {
                 return time;
             }
         }
-        throw new TypeConversionException("'%s' is not a time %s: write a whole number and %s, for example %s"
-                .formatted(text, limits, String.join(" or ", units), text.matches("[1-9][0-9]?") ? text + "s" : "10s"));
+        throw new TypeConversionException(
+                "'%s' is not a duration in %s; expected an integer followed by %s, for example %s"
+                        .formatted(
+                                text,
+                                limits,
+                                String.join(" or ", units),
+                                text.matches("[1-9][0-9]?") ? text + "s" : "10s"));
     }
 
     private static Duration read(String text) {
@@ -67,50 +72,50 @@ public class TimeConverter implements ITypeConverter<Duration> {
                 });
     }
 
-    /** Reads how long a command waits. */
+    /** Parses a command timeout. */
     public static final class Wait extends TimeConverter {
-        /** Makes it. */
+        /** Creates the converter. */
         public Wait() {
             super(WAITS, "1ms", "24h");
         }
     }
 
-    /** Reads the time between two probes of a member that is well. */
+    /** Parses the probe interval of a healthy member. */
     static final class Interval extends TimeConverter {
         Interval() {
             super(SHORT, "100ms", "60m");
         }
     }
 
-    /** Reads how long one probe lasts, or the time between two of a member that is suspect. */
+    /** Parses a probe timeout, or the probe interval of a suspect member. */
     static final class Probe extends TimeConverter {
         Probe() {
             super(SHORT, "10ms", "60m");
         }
     }
 
-    /** Reads how long a guard holds something back, with 0 for not at all. */
+    /** Parses a guard's delay; 0 disables it. */
     static final class Guard extends TimeConverter {
         Guard() {
             super(SHORT, "0s", "60s");
         }
     }
 
-    /** Reads the time in which something halves. */
+    /** Parses a half-life. */
     static final class HalfLife extends TimeConverter {
         HalfLife() {
             super(SHORT, "1s", "60m");
         }
     }
 
-    /** Reads how long something lasts in the cluster. */
+    /** Parses the duration of a hold, drain or ramp. */
     public static final class Hold extends TimeConverter {
         Hold() {
             super(LONG, "1s", "7d");
         }
     }
 
-    /** Reads how long ago something was. */
+    /** Parses an age. */
     public static final class Past extends TimeConverter {
         Past() {
             super(LONG, "0s", "3650d");

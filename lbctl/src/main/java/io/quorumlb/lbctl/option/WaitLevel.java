@@ -1,15 +1,15 @@
 package io.quorumlb.lbctl.option;
 
-/** What a writing command waits for. */
+/** The condition that a write command waits for. */
 public enum WaitLevel {
-    /** Nothing beyond the answer to the write, which the cluster gives once it is committed. */
+    /** Only the response, which the cluster sends after the commit. */
     NONE,
-    /** The write is in the log of a majority. */
+    /** The write is in the Raft log of a majority. */
     COMMITTED,
-    /** Every reachable node has proven from its switch that it forwards accordingly. */
+    /** Every reachable node has verified the change in its switch. */
     INSTALLED,
-    /** Besides, the members that were written about take traffic. */
+    /** Installed, and the affected members receive traffic. */
     SERVING,
-    /** Besides, no node has sent anything to the drained member for a while. */
+    /** Installed, and no node has forwarded to the drained member for the quiet period. */
     GONE
 }

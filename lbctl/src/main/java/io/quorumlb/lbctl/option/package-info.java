@@ -1,4 +1,4 @@
-/** Options that several commands take, and the words in them. */
+/** Options and value parsers shared by several commands. */
 @NullMarked
 package io.quorumlb.lbctl.option;
 

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.output;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Spans of time as people read them: 0.3s, 42.0s, 2m13s, 1h02m. */
+/** Formats durations for display: 0.3s, 42.0s, 2m13s, 1h02m. */
 public final class Age {
     private static final Duration TENTHS_BELOW = Duration.ofSeconds(100);
 
@@ -12,15 +12,15 @@ public final class Age {
 
     private Age() {}
 
-    /** Returns the text for milliseconds, 0 or more. */
+    /** Formats a non-negative number of milliseconds. */
     public static String ofMillis(long millis) {
         return of(Duration.ofMillis(millis));
     }
 
-    /** Returns the text, cut down to what matters at that length. */
+    /** Formats a duration with a precision that suits its length. */
     public static String of(Duration span) {
         if (span.compareTo(TENTHS_BELOW) < 0) {
-            // Not by a format: the signs of all languages would be loaded for a point.
+            // Avoids String.format, which would load locale data for the decimal point.
             long tenths = (span.toMillis() + HALF_A_TENTH) / MILLIS_OF_TENTH;
             return tenths / 10 + "." + tenths % 10 + "s";
         }
@@ -30,7 +30,7 @@ public final class Age {
         return String.format(Locale.ROOT, "%dh%02dm", span.toHours(), span.toMinutesPart());
     }
 
-    /** Returns the shortest exact form of a configured span, for example 500ms or 1s. */
+    /** Formats a configured duration exactly, for example 500ms or 1s. */
     public static String exact(long millis) {
         return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }

@@ -13,11 +13,11 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What a site changes, and what would follow. */
+/** Shows the changes that a manifest makes and their effect on the pools. */
 public enum ApplyView implements View<ApplyResponse> {
-    /** It was done. */
+    /** The changes were applied. */
     DONE,
-    /** It would be done. */
+    /** The changes are a dry run. */
     PLANNED;
 
     @Override
@@ -25,14 +25,15 @@ public enum ApplyView implements View<ApplyResponse> {
         response.getChangesList().forEach(change -> page.line(sentence(change)));
         int changes = response.getChangesCount();
         if (changes == 0) {
-            page.line(new Cell(
-                    "nothing to change, revision " + Long.toUnsignedString(response.getRevision()), Cell.Tone.GOOD));
+            page.line(
+                    new Cell("no changes, revision " + Long.toUnsignedString(response.getRevision()), Cell.Tone.GOOD));
             return;
         }
         page.line(
                 switch (this) {
                     case DONE -> "%s, revision %d".formatted(count(changes), response.getRevision());
-                    case PLANNED -> "%s would be made at revision %d".formatted(count(changes), response.getRevision());
+                    case PLANNED ->
+                        "%s would be applied to revision %d".formatted(count(changes), response.getRevision());
                 });
         response.getPoolsList().forEach(pool -> show(pool, page));
     }
@@ -42,7 +43,7 @@ public enum ApplyView implements View<ApplyResponse> {
         return changes == 1 ? "1 change" : changes + " changes";
     }
 
-    /** Returns what becomes of one object, with its fields. */
+    /** Describes the change to one object, including its fields. */
     public static String sentence(ObjectChange change) {
         return "%s %s %s%s"
                 .formatted(
@@ -67,7 +68,7 @@ public enum ApplyView implements View<ApplyResponse> {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Returns the names of the pools whose generations show that the changes are installed. */
+    /** Returns the pools whose generations verify that the changes are installed. */
     public static SortedSet<String> proving(List<ObjectChange> changes) {
         SortedSet<String> pools = new TreeSet<>();
         for (ObjectChange change : changes) {
@@ -83,7 +84,7 @@ public enum ApplyView implements View<ApplyResponse> {
         return pools;
     }
 
-    /** Shows what would become of a pool. */
+    /** Shows the planned effect on a pool. */
     public static void show(PoolChange pool, Page page) {
         page.gap()
                 .line("pool %s, generation %d%s"
@@ -95,7 +96,7 @@ public enum ApplyView implements View<ApplyResponse> {
             page.line("next: " + sentence(pool.getNext()));
         } else if (!pool.hasUnguarded()) {
             boolean goes = pool.getMembersList().stream().anyMatch(member -> member.getLost() > 0);
-            page.line(goes ? "it goes, and its table" : "its table stays");
+            page.line(goes ? "the pool and its slot table are deleted" : "slot table unchanged");
             return;
         }
         if (pool.hasUnguarded() && !pool.getUnguarded().equals(pool.getNext())) {

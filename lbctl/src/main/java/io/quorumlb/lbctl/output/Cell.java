@@ -3,13 +3,13 @@ package io.quorumlb.lbctl.output;
 import io.quorumlb.lbctl.run.PlainText;
 
 /**
- * A piece of text and what it means.
+ * A piece of text with a display style.
  *
- * @param text whoever wrote it; kept as {@link PlainText}
- * @param tone how it is shown where colour is allowed
+ * @param text untrusted text; escaped with {@link PlainText}
+ * @param tone the style, used if colour is enabled
  */
 public record Cell(String text, Tone tone) {
-    /** What a piece of text means to the reader. */
+    /** The display style of a cell. */
     public enum Tone {
         PLAIN(""),
         GOOD("32"),
@@ -23,28 +23,28 @@ public record Cell(String text, Tone tone) {
             this.code = code;
         }
 
-        /** Returns the parameters of the SGR sequence, empty for none. */
+        /** Returns the SGR parameters; empty for no style. */
         String code() {
             return code;
         }
     }
 
-    /** Makes the text fit for a terminal. */
+    /** Escapes control characters. */
     public Cell {
         text = PlainText.of(text);
     }
 
-    /** Returns text without a meaning of its own; an empty text is shown as a dash. */
+    /** Returns an unstyled cell. Empty text is shown as a dash. */
     public static Cell of(String text) {
         return new Cell(text.isEmpty() ? "-" : text, Tone.PLAIN);
     }
 
-    /** Returns a number. */
+    /** Returns an unstyled cell with a number. */
     public static Cell of(long number) {
         return of(Long.toString(number));
     }
 
-    /** Returns the same text with another meaning. */
+    /** Returns the same text in another style. */
     public Cell toned(Tone other) {
         return new Cell(text, other);
     }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** Counts of something, in the sum and on each node; and the nodes that gave none. */
+/** Shows traffic counters in total and per node, and names the nodes whose counters are missing. */
 public final class CounterTable {
     private static final String ALL = "all";
 
@@ -24,17 +24,17 @@ public final class CounterTable {
 
     private final GetCountersResponse response;
 
-    /** Reads from one answer. */
+    /** Wraps one response. */
     public CounterTable(GetCountersResponse response) {
         this.response = response;
     }
 
     /**
-     * Calls for each thing in the sum, and behind it for the same thing on each node that has it, with the node's name.
+     * Visits each item's total, followed by its value on each node that has it.
      *
-     * @param things all of one kind that a node has
-     * @param identity what tells one thing from another
-     * @param row takes the node's name, or {@code all}, and the thing
+     * @param things selects the items of one kind from a node's counters
+     * @param identity returns the key that identifies an item across nodes
+     * @param row receives the node name, or {@code all}, and the item
      */
     public <T> void each(
             Function<NodeCounters, List<T>> things, Function<T, Object> identity, BiConsumer<String, T> row) {
@@ -50,7 +50,7 @@ public final class CounterTable {
         }
     }
 
-    /** Returns the cells of one count: packets, packets a second, bytes. */
+    /** Returns the cells of one counter: packets, packets per second, bytes. */
     static List<Cell> cells(Count count) {
         return List.of(
                 Cell.of(Long.toUnsignedString(count.getPackets())),
@@ -58,28 +58,29 @@ public final class CounterTable {
                 Cell.of(Long.toUnsignedString(count.getBytes())));
     }
 
-    /** Adds a row of some cells and those of some counts. */
+    /** Adds a row with the leading cells followed by the counters. */
     public static void row(Table table, List<Cell> first, Count... counts) {
         List<Cell> cells = new ArrayList<>(first);
         List.of(counts).forEach(count -> cells.addAll(cells(count)));
         table.row(cells.toArray(Cell[]::new));
     }
 
-    /** Names the nodes whose counts are missing or old, so that nobody takes the sum for all there is. */
+    /** Warns about nodes with missing or stale counters, because the total is then incomplete. */
     public void doubts(Page page) {
         response.getNodesList().stream()
                 .filter(node -> !node.getReason().isEmpty())
                 .forEach(node -> page.line(new Cell(
-                        "%s is not in the sum: %s".formatted(node.getNode(), node.getReason()), Cell.Tone.BAD)));
+                        "node %s is missing from the total: %s".formatted(node.getNode(), node.getReason()),
+                        Cell.Tone.BAD)));
         response.getNodesList().stream()
                 .filter(node -> Integer.toUnsignedLong(node.getAgeMillis()) > AGE_MILLIS_MAX)
                 .forEach(node -> page.line(new Cell(
-                        "%s has not read its switch for %s"
+                        "node %s has not read its switch for %s"
                                 .formatted(node.getNode(), Age.ofMillis(node.getAgeMillis())),
                         Cell.Tone.DOUBTFUL)));
     }
 
-    /** Returns true if every node gave its counts, not so if some did, unknown if none did. */
+    /** Returns success if every node reported its counters, failure if only some did, and unknown if none did. */
     public static ExitCode exitCode(GetCountersResponse response) {
         long given = response.getNodesList().stream()
                 .filter(node -> node.getAnswered() && node.getReason().isEmpty())

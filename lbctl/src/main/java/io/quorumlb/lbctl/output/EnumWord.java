@@ -7,18 +7,18 @@ import io.quorumlb.lbctl.run.ExitCode;
 import java.util.List;
 import java.util.Locale;
 
-/** The words that people read and write for the values of wire enums: INSTALL_STATE_NO_SWITCH is NO_SWITCH. */
+/** Converts between protobuf enum values and their short names: INSTALL_STATE_NO_SWITCH is NO_SWITCH. */
 public final class EnumWord {
-    /** The protobuf runtime names the catch-all constant so; it has no number. */
+    /** The protobuf runtime's catch-all constant, which has no number. */
     private static final String UNKNOWN = "UNRECOGNIZED";
 
     private EnumWord() {}
 
     /**
-     * Returns the value's name without that of its type. The type's descriptor would say the same, but bring those of the whole API
-     * with it: of a cold command that is time to be seen.
+     * Returns the value's name without the type prefix. Avoids the type's descriptor, which would load the descriptors
+     * of the whole API and slow down start-up noticeably.
      *
-     * @param number wire number of the value; one that this build does not know gives the number itself
+     * @param number the wire number; an unknown number is returned as is
      */
     public static <E extends Enum<E> & ProtocolMessageEnum> String upper(Class<E> type, int number) {
         for (E value : type.getEnumConstants()) {
@@ -34,7 +34,7 @@ public final class EnumWord {
         return lower(upper(type, number));
     }
 
-    /** Returns a value of which only the descriptor is at hand, in lower case. */
+    /** Returns the lower-case short name of a value descriptor. */
     static String lower(EnumValueDescriptor value) {
         return lower(value.getName().substring(prefix(value.getType().getName()).length()));
     }
@@ -45,12 +45,12 @@ public final class EnumWord {
     }
 
     /**
-     * Returns the known value of a word.
+     * Parses a short name.
      *
-     * @param values all constants of one type, unspecified and unrecognized ones too
-     * @param word in any case
-     * @param option what it was given for, for the error
-     * @throws CommandFailure if no value has the word
+     * @param values all constants of the type, including the unspecified and unrecognized ones
+     * @param word the name, case-insensitive
+     * @param option the option name, for the error message
+     * @throws CommandFailure if no value has that name
      */
     public static <E extends Enum<E> & ProtocolMessageEnum> E parse(E[] values, String word, String option) {
         List<E> known = List.of(values).stream()
@@ -63,7 +63,7 @@ public final class EnumWord {
         }
         throw new CommandFailure(
                 ExitCode.USAGE,
-                "%s: '%s' is none of %s"
+                "%s: '%s' is not one of %s"
                         .formatted(
                                 option,
                                 word,

@@ -6,14 +6,14 @@ import com.google.protobuf.util.JsonFormat;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.PlainText;
 
-/** Writes the proto3 JSON of a response, default values too. */
+/** Prints a response as proto3 JSON, including default values. */
 public record JsonOutput(Console console) implements Output {
     @Override
     public <R extends Message> void print(R response, View<? super R> view) {
         console.out().println(json(response));
     }
 
-    /** Returns the JSON of a response without Any. */
+    /** Returns the JSON of a response, which must not contain an Any. */
     static String json(Message response) {
         try {
             return PlainText.ofDocument(JsonFormat.printer()
@@ -21,7 +21,7 @@ public record JsonOutput(Console console) implements Output {
                     .sortingMapKeys()
                     .print(response));
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("only Any can fail to print, and no response has one", e);
+            throw new IllegalStateException("only Any can fail to print, and no response contains one", e);
         }
     }
 }

@@ -6,7 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says why a node is in maintenance, since when and by whose word. */
+/** Describes a node's maintenance: reason, start time and operator. */
 public final class MaintenanceText {
     private MaintenanceText() {}
 
@@ -26,7 +26,7 @@ public final class MaintenanceText {
         return parts.isEmpty() ? "maintenance" : "maintenance (%s)".formatted(String.join(", ", parts));
     }
 
-    /** Writes a line for each node in maintenance; nothing if there is none. */
+    /** Prints one line for each node in maintenance. */
     public static void lines(List<NodeMaintenance> nodes, Page page) {
         if (!nodes.isEmpty()) {
             page.gap();

@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** What a probe asks, in a few words: {@code /health}, {@code port 9000}, {@code "ping" expects "pong"}. */
+/** Summarises a health check: {@code /health}, {@code port 9000}, {@code "ping" expects "pong"}. */
 public final class MonitorText {
     private MonitorText() {}
 
@@ -25,7 +25,7 @@ public final class MonitorText {
         }
         monitor.getHeadersMap().forEach((name, value) -> {
             if (name.equalsIgnoreCase("host")) {
-                parts.add("of " + value);
+                parts.add("host " + value);
             }
         });
         if (!monitor.getExpectStatus().isEmpty()) {
@@ -42,7 +42,7 @@ public final class MonitorText {
             parts.add("expects " + text(monitor.getExpect()));
         }
         if (monitor.getSilenceUp()) {
-            parts.add("silence is weakly up");
+            parts.add("no response counts as up");
         }
         if (monitor.getPort() != 0) {
             parts.add("port " + Integer.toUnsignedString(monitor.getPort()));
@@ -54,8 +54,8 @@ public final class MonitorText {
         String name = monitor.getTlsName().isEmpty() ? "" : " for " + monitor.getTlsName();
         return switch (monitor.getTls()) {
             case PROBE_TLS_ANY -> Optional.of("any certificate");
-            case PROBE_TLS_AUTHORITY -> Optional.of("certificate of its authority" + name);
-            case PROBE_TLS_SYSTEM -> Optional.of("certificate of a known authority" + name);
+            case PROBE_TLS_AUTHORITY -> Optional.of("certificate from the pool's CA" + name);
+            case PROBE_TLS_SYSTEM -> Optional.of("certificate from a system CA" + name);
             case PROBE_TLS_OFF, PROBE_TLS_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
         };
     }

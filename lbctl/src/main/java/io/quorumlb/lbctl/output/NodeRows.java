@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The nodes in the cluster's status, one a row. */
+/** The node table of the cluster status. */
 public final class NodeRows {
     private static final List<String> HEADINGS =
             List.of("NODE", "ROLE", ">TERM", "LEADER", ">APPLIED", "OVS", "FINGERPRINT", "ROUTE", "PEERS", "SEEN");
@@ -30,7 +30,7 @@ public final class NodeRows {
         return table;
     }
 
-    /** Returns the table with the day on which each node's certificate ends, and how it speaks with the others. */
+    /** Returns the table with each node's certificate expiry date and peer TLS mode. */
     public static Table withCertificates(List<NodeStatus> nodes) {
         Table table = new Table(Stream.concat(HEADINGS.stream(), Stream.of("CERTIFICATE UNTIL", "PEER TLS"))
                 .toArray(String[]::new));
@@ -65,7 +65,7 @@ public final class NodeRows {
                 seen(node));
     }
 
-    /** Returns what the node does in the log; of one without a vote that it has none. */
+    /** Returns the node's Raft role, and its voting role if it is not a voter. */
     private static String role(NodeStatus node) {
         RaftRole role = node.getReport().getRole();
         String word = EnumWord.lower(RaftRole.class, node.getReport().getRoleValue());
@@ -75,7 +75,7 @@ public final class NodeRows {
         return role == RaftRole.RAFT_ROLE_FOLLOWER ? vote(node) : "%s, %s".formatted(vote(node), word);
     }
 
-    /** A node of before does not say it: there all did. */
+    /** Older nodes do not report a voting role; all of them are voters. */
     private static boolean votes(NodeStatus node) {
         return node.getVoting() == VotingRole.VOTING_ROLE_VOTER
                 || node.getVoting() == VotingRole.VOTING_ROLE_UNSPECIFIED;
@@ -138,7 +138,10 @@ public final class NodeRows {
                 : new Cell("%s (%s)".formatted(program, String.join(", ", notes)), Cell.Tone.DOUBTFUL);
     }
 
-    /** Returns the beginnings of what the flow table's hash and the datapath's give; nodes that agree have the same. */
+    /**
+     * Returns the prefixes of the flow table's and the datapath's hash fingerprints. They are equal on nodes that hash
+     * identically.
+     */
     private static String fingerprint(SwitchFingerprint fingerprint) {
         return Stream.of(fingerprint.getTable(), fingerprint.getDatapath())
                 .filter(hex -> !hex.isEmpty())

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** One object, all its fields, one a line under the names that the proto file gives them; what is not set is a dash. */
+/** Shows all fields of one object, one per line, under their proto names. An unset field is shown as a dash. */
 public final class ObjectFields {
     private final Table table = new Table("FIELD", "VALUE");
 
@@ -21,13 +21,13 @@ public final class ObjectFields {
         return this;
     }
 
-    /** Adds a line. */
+    /** Adds one field. */
     public ObjectFields add(String field, Cell value) {
         table.row(Cell.of(field), value);
         return this;
     }
 
-    /** Writes the fields on the page. */
+    /** Prints the fields. */
     public void show(Page page) {
         page.table(table);
     }

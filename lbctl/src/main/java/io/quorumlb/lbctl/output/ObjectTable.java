@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** A table of configured objects. On a wide page each row also has the object's labels, revision and id. */
+/** A table of configuration objects. Wide output adds each object's labels, revision and ID. */
 public final class ObjectTable {
     private static final String ID = ">ID";
 
@@ -16,9 +16,9 @@ public final class ObjectTable {
     private final boolean numbered;
 
     /**
-     * Creates a table without rows.
+     * Creates an empty table.
      *
-     * @param headings as {@link Table} has them
+     * @param headings column names in the format of {@link Table}
      */
     public ObjectTable(Page page, String... headings) {
         this.page = page;
@@ -37,8 +37,8 @@ public final class ObjectTable {
     /**
      * Adds an object.
      *
-     * @param revision that changed it last
-     * @param cells for the headings
+     * @param revision the revision that last changed it
+     * @param cells one for each heading
      */
     public void row(int id, Map<String, String> labels, long revision, Cell... cells) {
         List<Cell> all = new ArrayList<>(List.of(cells));
@@ -51,12 +51,12 @@ public final class ObjectTable {
         table.row(all.toArray(Cell[]::new));
     }
 
-    /** Writes the table on the page. */
+    /** Prints the table. */
     public void show() {
         page.table(table);
     }
 
-    /** Returns labels as people write them, by key. */
+    /** Formats labels as KEY=VALUE pairs, sorted by key. */
     static String text(Map<String, String> labels) {
         return new TreeMap<>(labels)
                 .entrySet().stream()

@@ -2,12 +2,12 @@ package io.quorumlb.lbctl.output;
 
 import com.google.protobuf.Message;
 
-/** Writes responses to standard output. */
+/** Prints responses to standard output. */
 public sealed interface Output permits JsonOutput, TextOutput, YamlOutput {
     /**
-     * Writes one response.
+     * Prints one response.
      *
-     * @param view how people see it; other formats do not look at it
+     * @param view renders the text form; other formats ignore it
      */
     <R extends Message> void print(R response, View<? super R> view);
 }

@@ -1,13 +1,13 @@
 package io.quorumlb.lbctl.output;
 
-/** How data is written. */
+/** The values of {@code --output}. */
 public enum OutputFormat {
-    /** Tables for people. */
+    /** Human-readable tables. */
     TABLE,
-    /** Tables of objects with more columns: labels, revision, ids. */
+    /** Tables with all columns, including labels, revisions and IDs. */
     WIDE,
     /** The proto3 JSON of the response. */
     JSON,
-    /** The same as YAML. */
+    /** The JSON form, printed as YAML. */
     YAML
 }

@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Text for people, line by line. */
+/** A buffer of human-readable output lines. */
 public final class Page {
     private final Palette palette;
     private final Width width;
     private final List<String> lines = new ArrayList<>();
 
-    /** How much a page shows of objects. */
+    /** The level of detail. */
     public enum Width {
         NORMAL,
         WIDE
@@ -22,12 +22,11 @@ public final class Page {
         this.width = width;
     }
 
-    /** Returns how much the page shows of objects. */
+    /** Returns the level of detail. */
     public Width width() {
         return width;
     }
 
-    /** Returns how the page is coloured. */
     Palette palette() {
         return palette;
     }
@@ -37,12 +36,12 @@ public final class Page {
         return line(new Cell(line, Cell.Tone.PLAIN));
     }
 
-    /** Adds a line of pieces, one behind the other. */
+    /** Adds a line that concatenates the cells. */
     public Page line(Cell... pieces) {
         return drawn(List.of(pieces).stream().map(palette::paint).collect(Collectors.joining()));
     }
 
-    /** Adds a line that was painted before: it has nobody's text in it. */
+    /** Adds an already styled line without escaping it. The line must contain no untrusted text. */
     Page drawn(String line) {
         lines.add(line);
         return this;
@@ -59,7 +58,7 @@ public final class Page {
         return this;
     }
 
-    /** Returns the lines, each with its end. */
+    /** Returns the lines, each terminated by a newline. */
     public String text() {
         return lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
     }

@@ -3,10 +3,10 @@ package io.quorumlb.lbctl.output;
 import io.quorumlb.lbctl.run.Console;
 import java.util.List;
 
-/** Turns meaning into colour, or leaves it away. */
+/** Applies ANSI colours if they are enabled. */
 public final class Palette {
     private static final String RESET = "\u001b[0m";
-    // Backgrounds of the 256-colour cube that black letters can be read on.
+    // Background colours of the 256-colour cube on which black text is legible.
     private static final List<Integer> BACKGROUNDS =
             List.of(117, 215, 120, 219, 229, 147, 210, 87, 156, 223, 183, 222, 159, 203, 191, 250);
 
@@ -17,15 +17,15 @@ public final class Palette {
         this.colour = colour;
     }
 
-    /** Returns the text of the cell, coloured by its tone. */
+    /** Returns the cell's text in the colour of its tone. */
     String paint(Cell cell) {
         return sgr(cell.tone().code(), cell.text());
     }
 
     /**
-     * Returns the text on a background.
+     * Returns the text on a coloured background.
      *
-     * @param index any number from 0; backgrounds repeat
+     * @param index any non-negative number; the colours repeat
      */
     String paint(int index, String text) {
         return sgr("30;48;5;" + BACKGROUNDS.get(index % BACKGROUNDS.size()), text);

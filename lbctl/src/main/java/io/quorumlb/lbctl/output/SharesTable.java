@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
 
-/** What a plan makes of the slots of a pool's members, one a row. */
+/** The table of each member's slots before and after a planned change. */
 public final class SharesTable {
     private static final double ALL = 100;
 
@@ -32,9 +32,9 @@ public final class SharesTable {
         return table;
     }
 
-    /** Returns the names of listeners as the end of a sentence; empty if there are none. */
+    /** Returns the listener names as a suffix for a heading; empty if there are none. */
     public static String behind(List<String> listeners) {
-        return listeners.isEmpty() ? "" : ", behind " + String.join(", ", listeners);
+        return listeners.isEmpty() ? "" : ", used by " + String.join(", ", listeners);
     }
 
     private static int sum(List<MemberSlots> members, ToIntFunction<MemberSlots> slots) {

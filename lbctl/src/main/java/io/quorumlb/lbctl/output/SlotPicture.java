@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.output;
 import java.util.Locale;
 import java.util.function.IntUnaryOperator;
 
-/** A picture of a slot table with a coloured letter for each slot. */
+/** Draws a slot table with one coloured letter per slot. */
 public final class SlotPicture {
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
     private static final String NOBODY = ".";
@@ -17,7 +17,7 @@ public final class SlotPicture {
         return LETTERS.substring(index % LETTERS.length(), (index % LETTERS.length()) + 1);
     }
 
-    /** Returns how many slots one cell stands for, so that a picture has at most 4096 cells. */
+    /** Returns the number of slots per cell that keeps the map within 4096 cells. */
     public static int step(int slots) {
         return Math.max(1, slots / CELLS_MAX);
     }
@@ -25,8 +25,8 @@ public final class SlotPicture {
     /**
      * Draws lines of 64 cells.
      *
-     * @param slots how many slots there are
-     * @param owner index of the member that owns a slot, negative for nobody
+     * @param slots the number of slots
+     * @param owner maps a slot to its member's index; negative if unassigned
      */
     public static void draw(int slots, IntUnaryOperator owner, Page page) {
         int digits = Integer.toString(slots).length();

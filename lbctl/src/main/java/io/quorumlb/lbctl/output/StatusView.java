@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The cluster on one page: verdict, nodes, pools on each node, problems. */
+/** Shows the cluster status: verdict, nodes, each pool's state on each node, and problems. */
 public final class StatusView implements View<GetClusterStatusResponse> {
     private static final int DIGEST_DIGITS = 16;
 
     @Override
     public void show(GetClusterStatusResponse status, Page page) {
         page.line(new Cell(status.getVerdict(), status.getConverged() ? Cell.Tone.GOOD : Cell.Tone.BAD));
-        page.line("cluster %s, answered by %s, revision %d%s%s"
+        page.line("cluster %s, reported by %s, revision %d%s%s"
                 .formatted(
                         status.getClusterId(),
                         status.getAnsweredBy(),
@@ -29,7 +29,7 @@ public final class StatusView implements View<GetClusterStatusResponse> {
                         page.width() == Page.Width.WIDE ? ", feature level " + status.getFeatureLevel() : ""));
         if (!status.getFeatureLevelHeldBy().isEmpty()) {
             page.line(new Cell(
-                    "feature level %d does not rise: %s"
+                    "feature level is held at %d: %s"
                             .formatted(status.getFeatureLevel(), status.getFeatureLevelHeldBy()),
                     Cell.Tone.DOUBTFUL));
         }
@@ -50,7 +50,7 @@ public final class StatusView implements View<GetClusterStatusResponse> {
                                 .replace('_', '-');
     }
 
-    /** Returns the digits of a digest that people compare, all of a shorter one. */
+    /** Abbreviates a digest for display. */
     public static String digest(String hex) {
         return hex.length() > DIGEST_DIGITS ? hex.substring(0, DIGEST_DIGITS) : hex;
     }
@@ -97,19 +97,19 @@ public final class StatusView implements View<GetClusterStatusResponse> {
                                 Cell.of(""),
                                 new Cell("UNREPORTED", Cell.Tone.BAD),
                                 Cell.of(""),
-                                Cell.of("nothing heard of this pool from " + node.getNode())));
+                                Cell.of("no report for this pool from " + node.getNode())));
             }
         }
         return table;
     }
 
-    /** Returns a digest, loud if it is not the one that is expected. */
+    /** Returns a digest, highlighted if it differs from the expected digest. */
     private static Cell beside(String digest, PoolReport report) {
         Cell cell = Cell.of(digest(digest));
         return digest.equals(report.getExpectedDigest()) ? cell : cell.toned(Cell.Tone.BAD);
     }
 
-    /** Returns how long ago the switch was read; what is known of its node may itself be old. */
+    /** Returns the time since the switch was read, including the age of the node's report. */
     private static String read(NodeStatus node) {
         SwitchReport datapath = node.getReport().getDatapath();
         return datapath.getConnected() ? Age.ofMillis(node.getAgeMillis() + datapath.getReadBackAgeMillis()) : "";
@@ -139,7 +139,9 @@ public final class StatusView implements View<GetClusterStatusResponse> {
             detail.append("as of ").append(Age.ofMillis(node.getAgeMillis())).append(" ago; ");
         }
         if (report.getGeneration() != pool.getGeneration()) {
-            detail.append("committed is ").append(pool.getGeneration()).append("; ");
+            detail.append("committed generation is ")
+                    .append(pool.getGeneration())
+                    .append("; ");
         }
         detail.append(report.getDetail());
         String text = detail.toString();
@@ -155,7 +157,7 @@ public final class StatusView implements View<GetClusterStatusResponse> {
         }
         page.gap();
         empty.forEach(pool -> page.line(new Cell(
-                "pool %s is empty since generation %s: its listeners do what 'lbctl listener list' says"
+                "pool %s has been empty since generation %s; its listeners apply their when-empty policy ('lbctl listener list')"
                         .formatted(pool.getName(), Long.toUnsignedString(pool.getEmptySince())),
                 Cell.Tone.BAD)));
     }
@@ -168,7 +170,7 @@ public final class StatusView implements View<GetClusterStatusResponse> {
                 .map(PoolStatus::getName)
                 .collect(Collectors.joining(", "));
         if (!pools.isEmpty()) {
-            page.gap().line("connections from before a change stay with their members: " + pools);
+            page.gap().line("pools with connections kept on their previous members: " + pools);
         }
     }
 
@@ -179,7 +181,7 @@ public final class StatusView implements View<GetClusterStatusResponse> {
         if (!any) {
             return;
         }
-        page.gap().line(new Cell("held by guards ('lbctl pool plan POOL' says more):", Cell.Tone.HEADING));
+        page.gap().line(new Cell("changes held by guards (details: 'lbctl pool plan POOL'):", Cell.Tone.HEADING));
         for (PoolStatus pool : status.getPoolsList()) {
             for (NodeStatus node : status.getNodesList()) {
                 node.getReport().getPoolsList().stream()
@@ -192,12 +194,12 @@ public final class StatusView implements View<GetClusterStatusResponse> {
         }
     }
 
-    /** What an operator asked for is shown loudly if it overrules what the nodes see. */
+    /** Shows member timers. Holds are highlighted, because they override the health checks. */
     private static void timed(GetClusterStatusResponse status, Page page) {
         if (status.getTimedMembersCount() == 0) {
             return;
         }
-        page.gap().line(new Cell("by an operator's word, for a time:", Cell.Tone.HEADING));
+        page.gap().line(new Cell("active holds, drains and ramps:", Cell.Tone.HEADING));
         for (TimedMember member : status.getTimedMembersList()) {
             TimersText.phrases(member.getTimers())
                     .forEach(phrase -> page.line(new Cell(

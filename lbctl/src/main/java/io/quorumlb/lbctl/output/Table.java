@@ -4,17 +4,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Rows under fixed column names; each column as wide as its widest cell, two spaces between. */
+/** A text table. Each column is as wide as its widest cell, and columns are two spaces apart. */
 public final class Table {
     private final List<Column> columns;
     private final List<List<Cell>> rows = new ArrayList<>();
 
-    /**
-     * A column.
-     *
-     * @param name heading
-     * @param alignment where the text stands
-     */
     private record Column(String name, Alignment alignment) {}
 
     private enum Alignment {
@@ -23,9 +17,9 @@ public final class Table {
     }
 
     /**
-     * Creates a table without rows.
+     * Creates an empty table.
      *
-     * @param headings column names; a leading {@code >} aligns to the right, for numbers
+     * @param headings the column names; a leading {@code >} right-aligns a numeric column
      */
     public Table(String... headings) {
         this.columns = List.of(headings).stream()
@@ -38,7 +32,7 @@ public final class Table {
     /**
      * Adds a row.
      *
-     * @throws IllegalArgumentException if there is not one cell for each column
+     * @throws IllegalArgumentException if the cell count differs from the column count
      */
     public void row(Cell... cells) {
         if (cells.length != columns.size()) {
@@ -47,7 +41,7 @@ public final class Table {
         rows.add(List.of(cells));
     }
 
-    /** Returns the lines, heading first, without blanks at their ends. */
+    /** Returns the heading and the rows, without trailing spaces. */
     public List<String> lines(Palette palette) {
         List<List<Cell>> all = new ArrayList<>();
         all.add(columns.stream()

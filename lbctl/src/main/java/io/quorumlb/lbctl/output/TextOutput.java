@@ -4,9 +4,9 @@ import com.google.protobuf.Message;
 import io.quorumlb.lbctl.run.Console;
 
 /**
- * Writes what people see of a response.
+ * Prints a response as human-readable text.
  *
- * @param width how much of it
+ * @param width the level of detail
  */
 public record TextOutput(Console console, Page.Width width) implements Output {
     @Override

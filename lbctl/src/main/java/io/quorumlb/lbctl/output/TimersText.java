@@ -5,11 +5,11 @@ import io.quorumlb.proto.v1.MemberTimers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says what is to become of a member by time, and how much of the time is left. */
+/** Describes a member's timers and their remaining time. */
 public final class TimersText {
     private TimersText() {}
 
-    /** Returns the timers with what is left at a time; events do not say it themselves. */
+    /** Returns the timers with the time remaining at the given instant, which events do not carry. */
     public static MemberTimers left(MemberTimers timers, long nowMillis) {
         MemberTimers.Builder left = timers.toBuilder();
         if (timers.hasHold()) {
@@ -26,7 +26,7 @@ public final class TimersText {
         return left.build();
     }
 
-    /** Returns one phrase for each; none if nothing is to become of it. */
+    /** Returns one description per active timer. */
     public static List<String> phrases(MemberTimers timers) {
         List<String> phrases = new ArrayList<>();
         if (timers.hasHold()) {
@@ -38,11 +38,11 @@ public final class TimersText {
                             reason.isEmpty() ? "" : ": " + reason));
         }
         if (timers.hasDrainEnd()) {
-            phrases.add(
-                    "deleted in %s".formatted(Age.ofMillis(timers.getDrainEnd().getLeftMillis())));
+            phrases.add("will be deleted in %s"
+                    .formatted(Age.ofMillis(timers.getDrainEnd().getLeftMillis())));
         }
         if (timers.hasRamp()) {
-            phrases.add("ramps, step %d of %d, %s left"
+            phrases.add("ramping up, step %d of %d, %s left"
                     .formatted(
                             timers.getRamp().getDone(),
                             timers.getRamp().getSteps(),

@@ -1,8 +1,8 @@
 package io.quorumlb.lbctl.output;
 
-/** How people see a response. */
+/** Renders a response as human-readable text. */
 @FunctionalInterface
 public interface View<R> {
-    /** Writes the response on the page. */
+    /** Prints the response to the page. */
     void show(R response, Page page);
 }

@@ -6,11 +6,11 @@ import io.quorumlb.lbctl.run.Console;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Writes the proto3 JSON of a response as YAML. */
+/** Prints the proto3 JSON form of a response as YAML. */
 public record YamlOutput(Console console) implements Output {
     @Override
     public <R extends Message> void print(R response, View<? super R> view) {
-        // All JSON is YAML.
+        // JSON is a subset of YAML.
         Object tree = new Load(LoadSettings.builder()
                         .setCodePointLimit(Integer.MAX_VALUE)
                         .build())

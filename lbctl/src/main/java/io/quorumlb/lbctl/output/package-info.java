@@ -1,4 +1,4 @@
-/** How answers are shown: as text for people, as JSON and as YAML. */
+/** Output formats: text, JSON and YAML. */
 @NullMarked
 package io.quorumlb.lbctl.output;
 

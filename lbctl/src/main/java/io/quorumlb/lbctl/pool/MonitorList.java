@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the health monitors. */
-@Command(description = "List the health monitors, one of each pool.")
+@Command(description = "List health monitors. Each pool has one.")
 public final class MonitorList implements SessionCommand {
     @Mixin
     private final ListOptions options = new ListOptions();

@@ -16,10 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Changes how the members of a pool are probed. */
-@Command(description = "Change how the members of a pool are probed. What is not given stays.")
+/** Updates a pool's health monitor. */
+@Command(description = "Update a pool's health monitor. Omitted options keep their current values.")
 public final class MonitorSet implements SessionCommand {
-    @Parameters(paramLabel = "POOL", description = "Name of the pool.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 
     @Mixin
@@ -27,7 +27,7 @@ public final class MonitorSet implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        // An option that cannot be read is said before anybody is asked.
+        // Validate the options before sending any request.
         var _ = change.of(HealthMonitor.getDefaultInstance());
         var request = ListHealthMonitorsRequest.newBuilder().setName(pool).build();
         return session.readAndWrite(stub -> stub.listHealthMonitors(request), present -> write(session, present));
@@ -37,8 +37,8 @@ public final class MonitorSet implements SessionCommand {
         PoolMonitor before = present.getMonitorsList().stream()
                 .filter(entry -> entry.getPool().equals(pool))
                 .findFirst()
-                .orElseThrow(
-                        () -> new CommandFailure(ExitCode.UNKNOWN, "the node lists another pool; ask another node"));
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCode.UNKNOWN, "the node returned a different pool; retry on another node"));
         HealthMonitor wanted = change.of(before.getMonitor());
         var request = SetHealthMonitorRequest.newBuilder()
                 .setPool(pool)
@@ -48,12 +48,13 @@ public final class MonitorSet implements SessionCommand {
         if (wanted.equals(before.getMonitor())) {
             return new Session.Write<>(
                     stub -> stub.setHealthMonitor(request),
-                    (response, page) -> page.line("nothing to change, revision %d".formatted(response.getRevision())));
+                    (response, page) -> page.line("no changes, revision %d".formatted(response.getRevision())));
         }
         return new Session.Write<>(stub -> stub.setHealthMonitor(request), (response, page) -> {
-            page.line("monitor of pool %s set, revision %d".formatted(pool, response.getRevision()));
-            session.say("if it fails most members they serve on, and 'lbctl status' says so in some seconds;"
-                    + " 'lbctl undo %d' takes it back".formatted(response.getRevision()));
+            page.line("monitor of pool %s updated, revision %d".formatted(pool, response.getRevision()));
+            session.say(
+                    "if most members fail the new check, they keep serving and 'lbctl status' reports it within seconds."
+                            + " To revert: lbctl undo %d".formatted(response.getRevision()));
         });
     }
 }

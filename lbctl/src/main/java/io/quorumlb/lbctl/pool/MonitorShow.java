@@ -8,10 +8,10 @@ import io.quorumlb.proto.v1.ListHealthMonitorsRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows the health monitor of one pool with all its fields. */
-@Command(description = "Show the health monitor of one pool with all its fields.")
+/** Shows all fields of a pool's health monitor. */
+@Command(description = "Show a pool's health monitor.")
 public final class MonitorShow implements SessionCommand {
-    @Parameters(paramLabel = "POOL", description = "Name of the pool.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 
     @Override

@@ -13,23 +13,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Takes deleted members out of the base of a pool's table. */
+/** Removes deleted members from the base of a pool's slot table. */
 @Command(
-        description =
-                "Take deleted members out of the base of a pool's table. This moves slots of the others: look first "
-                        + "with --dry-run.")
+        description = "Remove deleted members from a pool's slot table. This moves slots of other members,"
+                + " so preview it with --dry-run.")
 public final class PoolCompact implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the pool.")
+    @Parameters(paramLabel = "NAME", description = "Pool name.")
     private String name = "";
 
-    @Option(names = "--dry-run", description = "Only say what would move.")
+    @Option(names = "--dry-run", description = "Show how many slots would move, without changing anything.")
     private boolean dryRun;
 
     @Option(
             names = "--moved-max",
             paramLabel = "N",
             converter = CountConverter.class,
-            description = "Most slots that may move. Default: a quarter of the pool's slots.")
+            description = "Maximum number of slots to move. Default: a quarter of the pool's slots.")
     private int movedMax;
 
     @Mixin
@@ -56,11 +55,11 @@ public final class PoolCompact implements SessionCommand {
     }
 
     private String sentence(CompactPoolResponse response) {
-        return "pool %s: %d deleted members %s the base %s, %d slots %s, %d of them needlessly%s"
+        return "pool %s: %s %d deleted members %s, %d slots %s (%d collateral)%s"
                 .formatted(
                         name,
+                        dryRun ? "would remove" : "removed",
                         response.getRetiredCount(),
-                        dryRun ? "would leave" : "left",
                         response.getRetiredList(),
                         response.getMoved(),
                         dryRun ? "would move" : "moved",

@@ -25,10 +25,10 @@ import picocli.CommandLine.Parameters;
 /** Creates a pool. */
 @Command(description = "Create a pool.")
 public final class PoolCreate implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "1..63 of A-Z, a-z, 0-9, '.', '_' and '-'.")
+    @Parameters(paramLabel = "NAME", description = "Pool name: 1..63 characters from A-Z, a-z, 0-9, '.', '_' and '-'.")
     private String name = "";
 
-    @Option(names = "--algorithm", paramLabel = "N", description = "Version of the hash algorithm, 1 or 2. Default: 2.")
+    @Option(names = "--algorithm", paramLabel = "N", description = "Slot table algorithm version, 1 or 2. Default: 2.")
     private String algorithm = "2";
 
     @Option(
@@ -42,8 +42,8 @@ public final class PoolCreate implements SessionCommand {
             names = "--min-eligible",
             paramLabel = "N",
             converter = CountConverter.MembersOrDefault.class,
-            description = "Once no member takes traffic, so many must until it is served again, or all that"
-                    + " are enabled if these are fewer; 1..65535. Default: 1.")
+            description = "Eligible members that an empty pool needs to serve again, 1..65535; capped at the number"
+                    + " of enabled members. Default: 1.")
     private Optional<Integer> minEligible = Optional.empty();
 
     @Mixin

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /** Deletes a pool. */
 @Command(description = "Delete a pool.")
 public final class PoolDelete implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the pool.")
+    @Parameters(paramLabel = "NAME", description = "Pool name.")
     private String name = "";
 
     @Mixin

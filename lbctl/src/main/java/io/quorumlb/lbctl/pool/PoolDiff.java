@@ -13,19 +13,19 @@ import io.quorumlb.proto.v1.MemberDifference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows what differs between two generations of a pool. */
-@Command(description = "Show what differs between two generations of a pool; status 1 if slots have moved.")
+/** Compares two generations of a pool. */
+@Command(description = "Compare two generations of a pool. Exits with 1 if any slot moved.")
 public final class PoolDiff implements SessionCommand {
     private static final int BAR_MAX = 30;
 
-    @Parameters(index = "0", paramLabel = "POOL", description = "Name of the pool.")
+    @Parameters(index = "0", paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 
     @Parameters(
             index = "1",
             paramLabel = "FROM",
             converter = RevisionConverter.class,
-            description = "Number of a generation; 'lbctl pool history' lists them.")
+            description = "First generation; see 'lbctl pool history'.")
     private long from;
 
     @Parameters(
@@ -33,7 +33,7 @@ public final class PoolDiff implements SessionCommand {
             paramLabel = "TO",
             arity = "0..1",
             converter = RevisionConverter.class,
-            description = "Number of another one. Default: the present one.")
+            description = "Second generation. Default: the current generation.")
     private long to;
 
     @Override
@@ -48,7 +48,7 @@ public final class PoolDiff implements SessionCommand {
     }
 
     private void show(DiffGenerationsResponse diff, Page page) {
-        page.line("pool %s, generation %d -> %d: %d of %d slots have another owner, %d of them needlessly"
+        page.line("pool %s, generation %d -> %d: %d of %d slots moved (%d collateral)"
                 .formatted(
                         pool,
                         diff.getFrom(),
@@ -80,7 +80,7 @@ public final class PoolDiff implements SessionCommand {
         return before == after ? Integer.toString(after) : before + " -> " + after;
     }
 
-    /** What a member has in both is solid; what it has lost or won stands behind that. */
+    /** Draws the retained share as #, followed by + for gained or - for lost slots. */
     private static String bars(MemberDifference member, int most) {
         int before = length(member.getMemberSlotsBefore(), most);
         int after = length(member.getMemberSlotsAfter(), most);

@@ -16,11 +16,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Shows how a pool's table is guarded, or changes that. */
+/** Shows or updates a pool's guards. */
 @Command(
-        description = "Show how a pool's table is kept from changing too much or too often; with options, change that.")
+        description =
+                "Show or update a pool's guards (safety limits). Guards limit how much and how often the slot table changes.")
 public final class PoolGuardsCommand implements SessionCommand {
-    @Parameters(paramLabel = "POOL", description = "Name of the pool.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 
     @Mixin
@@ -41,7 +42,7 @@ public final class PoolGuardsCommand implements SessionCommand {
                 .setGuards(guards)
                 .build();
         return session.write(stub -> stub.setPoolGuards(request), (response, page) -> {
-            page.line("pool %s guarded anew, revision %d".formatted(pool, response.getRevision()));
+            page.line("guards of pool %s updated, revision %d".formatted(pool, response.getRevision()));
             page.gap().table(table(response.getGuards()));
         });
     }
@@ -57,18 +58,30 @@ public final class PoolGuardsCommand implements SessionCommand {
 
     private static Table table(PoolGuards guards) {
         Table table = new Table("GUARD", ">VALUE", "MEANING");
-        row(table, "mass-failure", guards.getMassFailurePercent() + "%", "more down at once needs all fresh voters");
-        row(table, "max-moved", guards.getMovedMaxPercent() + "%", "most slots that a change may move without need");
-        row(table, "panic", guards.getPanicPercent() + "%", "less healthy weight: all enabled members; 0% is off");
+        row(
+                table,
+                "mass-failure",
+                guards.getMassFailurePercent() + "%",
+                "larger failures need all fresh voters to agree");
+        row(table, "max-moved", guards.getMovedMaxPercent() + "%", "maximum collateral slot movement per change");
+        row(
+                table,
+                "panic",
+                guards.getPanicPercent() + "%",
+                "below this healthy weight, use all enabled members; 0% is off");
         row(table, "flap-limit", guards.getFlapLimit() + "", "penalty above which a member is held down; 0 is off");
-        row(table, "flap-reuse", guards.getFlapReuse() + "", "penalty below which it may come back");
-        row(table, "flap-half-life", Age.exact(guards.getFlapHalfLifeMillis()), "the penalty halves in this time");
+        row(table, "flap-reuse", guards.getFlapReuse() + "", "penalty below which the member may return");
+        row(table, "flap-half-life", Age.exact(guards.getFlapHalfLifeMillis()), "half-life of the penalty");
         row(
                 table,
                 "min-generation-interval",
                 Age.exact(guards.getGenerationIntervalMillis()),
-                "between generations that only health asks for");
-        row(table, "settle-max", Age.exact(guards.getSettleMaxMillis()), "a new leader waits at most so long");
+                "minimum time between health-driven generations");
+        row(
+                table,
+                "settle-max",
+                Age.exact(guards.getSettleMaxMillis()),
+                "maximum wait of a new leader for observations");
         return table;
     }
 

@@ -24,21 +24,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists the generations of a pool, one a line. */
+/** Lists the generations of a pool. */
 @Command(
-        description =
-                "List the generations of a pool that are kept, newest first, one a line: when the asked node applied it, why, and who "
-                        + "had seen what; "
-                        + "-o wide: digests, and since when each had seen it.")
+        description = "List a pool's generations, newest first. Shows when the responding node applied each retained"
+                + " generation, and why. -o wide adds digests and the observations behind each generation.")
 public final class PoolHistory implements SessionCommand {
-    @Parameters(paramLabel = "POOL", description = "Name of the pool.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 
     @Option(
             names = "--limit",
             paramLabel = "N",
             converter = CountConverter.class,
-            description = "At most so many; 0 is all that are kept. Default: 0.")
+            description = "Maximum number of generations. Default: 0, which lists all retained generations.")
     private int limit;
 
     @Override
@@ -81,7 +79,8 @@ public final class PoolHistory implements SessionCommand {
 
     private static void showEvidence(Generation generation, Page page) {
         if (generation.getEvidenceCount() > 0) {
-            page.gap().line(new Cell("evidence for %d:".formatted(generation.getNumber()), Cell.Tone.HEADING));
+            page.gap()
+                    .line(new Cell("evidence for generation %d:".formatted(generation.getNumber()), Cell.Tone.HEADING));
             generation.getEvidenceList().forEach(evidence -> page.line(sentence(evidence)));
         }
     }
@@ -100,7 +99,7 @@ public final class PoolHistory implements SessionCommand {
 
     private static String sentence(GenerationEvidence named) {
         Evidence evidence = named.getEvidence();
-        return "%s: %s had seen it %s for %s%s"
+        return "%s: %s observed it %s for %s%s"
                 .formatted(
                         named.getMember(),
                         evidence.getObserver(),

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the pools. */
-@Command(description = "List the pools.")
+@Command(description = "List pools.")
 public final class PoolList implements SessionCommand {
     @Mixin
     private final ListOptions options = new ListOptions();

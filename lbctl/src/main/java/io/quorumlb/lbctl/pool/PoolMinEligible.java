@@ -10,17 +10,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Says how many members an empty pool needs to be served again. */
-@Command(description = "Say how many members must take traffic until an empty pool is served again.")
+/** Sets the number of eligible members that an empty pool needs to serve again. */
+@Command(description = "Set how many members an empty pool needs to serve again.")
 public final class PoolMinEligible implements SessionCommand {
-    @Parameters(index = "0", paramLabel = "POOL", description = "Name of the pool.")
+    @Parameters(index = "0", paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 
     @Parameters(
             index = "1",
             paramLabel = "N",
             converter = CountConverter.Members.class,
-            description = "1..65535; all enabled members are enough if these are fewer.")
+            description = "Number of eligible members, 1..65535; capped at the number of enabled members.")
     private int members;
 
     @Mixin
@@ -35,7 +35,7 @@ public final class PoolMinEligible implements SessionCommand {
                 .build();
         return session.write(
                 stub -> stub.setPoolMinEligible(request),
-                (response, page) -> page.line("pool %s, once empty, is so until %d members take traffic, revision %d"
+                (response, page) -> page.line("pool %s now needs %d eligible members to recover from empty, revision %d"
                         .formatted(pool, members, response.getRevision())));
     }
 }

@@ -12,23 +12,23 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lets the next generation of a pool pass guards. */
-@Command(description = "Let the next generation of a pool pass guards, once: look first with 'lbctl pool plan'.")
+/** Lets the next generation of a pool bypass its guards. */
+@Command(description = "Bypass a pool's guards for one generation. Review the change first with 'lbctl pool plan'.")
 public final class PoolOverride implements SessionCommand {
-    @Parameters(paramLabel = "POOL", description = "Name of the pool.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 
     @Option(
             names = "--guard",
             paramLabel = "GUARD",
-            description = "mass-failure, disruption, flapping, settling or disputed, or a reason code such as "
-                    + "mass-failure-held; may be repeated. Default: all.")
+            description = "Guard to bypass: mass-failure, disruption, flapping, settling, disputed, or a reason code"
+                    + " such as mass-failure-held. Repeatable. Default: all.")
     private List<String> guards = List.of();
 
     @Option(
             names = "--generation",
             paramLabel = "N",
-            description = "The generation that you have looked at; refused if there is another by now.")
+            description = "Generation that you reviewed. The command fails if it is no longer current.")
     private long generation;
 
     @Override
@@ -41,7 +41,7 @@ public final class PoolOverride implements SessionCommand {
         return session.write(
                 stub -> stub.overrideGuards(request),
                 (response, page) ->
-                        page.line("what follows generation %d of pool %s may pass the guards %s, revision %d"
+                        page.line("the successor of generation %d of pool %s may bypass guards %s, revision %d"
                                 .formatted(
                                         response.getOverride().getBaseGeneration(),
                                         pool,

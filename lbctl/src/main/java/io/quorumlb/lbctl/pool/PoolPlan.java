@@ -16,13 +16,12 @@ import io.quorumlb.proto.v1.PlannedGeneration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows what the leader would do about a pool now, and what holds it. */
+/** Shows the leader's next change to a pool and the guards that hold it back. */
 @Command(
-        description =
-                "Show what would be done about a pool now, which guards hold it back, and what it would make of each member's"
-                        + " slots. COLLATERAL are lost slots that no change of an effective weight asked for.")
+        description = "Show a pool's pending change and the guards that hold it. Lists the effect on each member's"
+                + " slots. COLLATERAL counts lost slots that no change in effective weight required.")
 public final class PoolPlan implements SessionCommand {
-    @Parameters(paramLabel = "POOL", description = "Name of the pool.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 
     @Override
@@ -33,15 +32,15 @@ public final class PoolPlan implements SessionCommand {
     }
 
     private void show(GetPoolPlanResponse plan, Page page) {
-        page.line("pool %s, generation %d%s, as %s sees it"
+        page.line("pool %s, generation %d%s, reported by %s"
                 .formatted(
                         pool, plan.getGeneration(), SharesTable.behind(plan.getListenersList()), plan.getAnsweredBy()));
         if (plan.hasNext()) {
             page.line("next: " + sentence(plan.getNext()));
         } else if (plan.getHoldsCount() == 0) {
-            page.line(new Cell("nothing is due and nothing is held", Cell.Tone.GOOD));
+            page.line(new Cell("no pending or held changes", Cell.Tone.GOOD));
         } else {
-            page.line("next: nothing");
+            page.line("next: no change");
         }
         plan.getHoldsList()
                 .forEach(hold -> page.line(
@@ -50,8 +49,7 @@ public final class PoolPlan implements SessionCommand {
                 && plan.hasUnguarded()
                 && !plan.getUnguarded().equals(plan.getNext())) {
             page.line("without guards: " + sentence(plan.getUnguarded()));
-            page.line("to let it pass once: lbctl pool override %s --generation %d"
-                    .formatted(pool, plan.getGeneration()));
+            page.line("to override once: lbctl pool override %s --generation %d".formatted(pool, plan.getGeneration()));
         }
         if (plan.hasNext() || plan.hasUnguarded()) {
             page.gap().table(SharesTable.of(plan.getMembersList()));

@@ -21,23 +21,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Configures a pool's members as they were in an earlier generation. */
+/** Restores the member configuration of an earlier generation. */
 @Command(
-        description =
-                "Configure a pool's members as they were in an earlier generation: weight, ceiling, enabled or drained."
-                        + " Members created since are drained; health and guards rule as ever.")
+        description = "Restore a pool's members to an earlier generation. Restores weights, ceilings and admin states,"
+                + " and drains members created since. Health checks and guards still apply.")
 public final class PoolRollback implements SessionCommand {
-    @Parameters(index = "0", paramLabel = "POOL", description = "Name of the pool.")
+    @Parameters(index = "0", paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 
     @Parameters(
             index = "1",
             paramLabel = "GENERATION",
             converter = RevisionConverter.class,
-            description = "Number of a generation; 'lbctl pool history' lists them.")
+            description = "Generation to restore; see 'lbctl pool history'.")
     private long generation;
 
-    @Option(names = "--dry-run", description = "Only show what would happen.")
+    @Option(names = "--dry-run", description = "Show the effect without changing anything.")
     private boolean dryRun;
 
     @Mixin
@@ -59,14 +58,14 @@ public final class PoolRollback implements SessionCommand {
                 stub -> stub.rollbackPool(request),
                 pool,
                 RollbackPoolResponse::getRevision,
-                "pool %s configured as in generation %d".formatted(pool, generation),
+                "pool %s rolled back to generation %d".formatted(pool, generation),
                 this::show);
     }
 
     private void show(RollbackPoolResponse response, Page page) {
         if (response.hasUpgrade()) {
             page.line(
-                    "its table goes back to algorithm %s and %d slots, once all nodes have built that: 'lbctl pool upgrade %s' shows how far they are"
+                    "the slot table reverts to algorithm %s and %d slots once all nodes have built it; for progress run 'lbctl pool upgrade %s'"
                             .formatted(
                                     EnumWord.lower(
                                             HashAlgorithm.class,
@@ -75,7 +74,7 @@ public final class PoolRollback implements SessionCommand {
                                     pool));
         }
         if (response.getMembersCount() == 0 && !response.hasUpgrade()) {
-            page.line("pool %s is configured as in generation %d already".formatted(pool, generation));
+            page.line("pool %s already matches generation %d".formatted(pool, generation));
             return;
         }
         Table table = new Table("MEMBER", "WEIGHT", "ADMIN", "CEILING", "NOTE");

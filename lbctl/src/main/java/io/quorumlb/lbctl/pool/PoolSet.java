@@ -17,25 +17,25 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Changes what can be changed of a pool, as one change. */
+/** Updates a pool in one revision. */
 @Command(
         description =
-                "Change a pool: whose members it has, monitor, guards, min-eligible, labels. What is not given stays.")
+                "Update a pool. Sets the linked pool, monitor, guards, min-eligible and labels in one revision. Omitted options keep their current values.")
 public final class PoolSet implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the pool.")
+    @Parameters(paramLabel = "NAME", description = "Pool name.")
     private String name = "";
 
     @Option(
             names = "--min-eligible",
             paramLabel = "N",
             converter = CountConverter.MembersOrDefault.class,
-            description = "Once it is empty, so many members must take traffic until it is not; 1..65535.")
+            description = "Eligible members that an empty pool needs to serve again, 1..65535.")
     private Optional<Integer> minEligible = Optional.empty();
 
     @Mixin
     private final FollowOptions follow = new FollowOptions();
 
-    @Option(names = "--unfollow", description = "Follow no pool any more: its members stay as they are, as its own.")
+    @Option(names = "--unfollow", description = "Stop following another pool and keep the current members.")
     private boolean unfollow;
 
     @Mixin
@@ -49,7 +49,7 @@ public final class PoolSet implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        // An option that cannot be read is said before anybody is asked.
+        // Validate the options before sending any request.
         var _ = changed(Pool.newBuilder().setFollow(name).setPort(1).build());
         var request = ListPoolsRequest.newBuilder().setName(name).build();
         return session.change(

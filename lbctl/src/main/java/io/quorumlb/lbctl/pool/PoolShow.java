@@ -8,10 +8,10 @@ import io.quorumlb.proto.v1.ListPoolsRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows one pool with all its fields. */
-@Command(description = "Show one pool with all its fields.")
+/** Shows all fields of a pool. */
+@Command(description = "Show a pool's configuration.")
 public final class PoolShow implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the pool.")
+    @Parameters(paramLabel = "NAME", description = "Pool name.")
     private String name = "";
 
     @Override

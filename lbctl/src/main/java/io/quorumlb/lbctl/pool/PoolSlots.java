@@ -8,9 +8,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Shows the slot table of a pool's current generation. */
-@Command(description = "Show the slot table of a pool's current generation.")
+@Command(description = "Show a pool's current slot table.")
 public final class PoolSlots implements SessionCommand {
-    @Parameters(paramLabel = "POOL", description = "Name of the pool.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 
     @Override

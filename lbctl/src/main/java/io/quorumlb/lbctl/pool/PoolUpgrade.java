@@ -18,42 +18,44 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Gives a pool that runs another algorithm or number of slots. */
+/** Changes the algorithm or slot count of a live pool. */
 @Command(
         description = {
-            "Give a pool that runs another algorithm or number of slots. All nodes build the other table beside the"
-                    + " present one; it comes into use when all have built the same, and is given up after ten minutes.",
-            "With neither: show what was asked for, and whom it waits for."
+            "Change a pool's algorithm or slot count. All nodes build the new table next to the current one."
+                    + " It takes effect once all have built the same table, and is abandoned after ten minutes.",
+            "Without --algorithm or --slots, shows the pending upgrade and the nodes it is waiting for."
         })
 public final class PoolUpgrade implements SessionCommand {
-    /** The cluster gives up an upgrade after this time; only then is its outcome certain. */
+    /** The cluster abandons an upgrade after this time, so only then is the outcome certain. */
     private static final Duration UPGRADE_MAX = Duration.ofMinutes(10);
 
-    @Parameters(paramLabel = "NAME", description = "Name of the pool.")
+    @Parameters(paramLabel = "NAME", description = "Pool name.")
     private String name = "";
 
     @Option(
             names = "--algorithm",
             paramLabel = "N",
-            description = "Version of the hash algorithm, 1 or 2. Default: it stays.")
+            description = "Slot table algorithm version, 1 or 2. Default: unchanged.")
     private Optional<String> algorithm = Optional.empty();
 
     @Option(
             names = "--slots",
             paramLabel = "M",
             converter = CountConverter.class,
-            description = "Number of slots, a power of two in 256..65536. Default: it stays.")
+            description = "Number of slots, a power of two in 256..65536. Default: unchanged.")
     private Optional<Integer> slots = Optional.empty();
 
     @Option(
             names = {"--plan", "--dry-run"},
-            description = "Only show what moves, what breaks and what it costs the switches.")
+            description = "Show the moved slots, broken connections and switch cost, without changing anything.")
     private boolean plan;
 
-    @Option(names = "--cancel", description = "Leave the pool the table that it has.")
+    @Option(names = "--cancel", description = "Cancel the pending upgrade.")
     private boolean cancel;
 
-    @Option(names = "--yes", description = "Do it although connections break. Fewer slots do that, more of them never.")
+    @Option(
+            names = "--yes",
+            description = "Proceed even if connections break. Only reducing the slot count breaks connections.")
     private boolean yes;
 
     @Mixin
@@ -64,7 +66,8 @@ public final class PoolUpgrade implements SessionCommand {
         boolean asks = algorithm.isPresent() || slots.isPresent();
         if (cancel && (asks || plan)) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "--cancel goes alone: 'lbctl pool upgrade %s --cancel'".formatted(name));
+                    ExitCode.USAGE,
+                    "--cancel cannot be combined with other options: 'lbctl pool upgrade %s --cancel'".formatted(name));
         }
         var request = UpgradePoolRequest.newBuilder().setPool(name).setMayBreak(yes);
         algorithm.ifPresent(given -> request.setAlgorithm(version(given)));
@@ -72,7 +75,7 @@ public final class PoolUpgrade implements SessionCommand {
         if (cancel) {
             return session.write(
                     stub -> stub.upgradePool(request.setCancel(true).build()),
-                    (response, page) -> page.line("pool %s keeps the table that it has, revision %d"
+                    (response, page) -> page.line("pool %s keeps its current slot table, revision %d"
                             .formatted(name, response.getRevision())));
         }
         UpgradePoolRequest question =
@@ -85,7 +88,7 @@ public final class PoolUpgrade implements SessionCommand {
         UpgradePoolResponse planned = session.ask(stub -> stub.upgradePool(question));
         if (planned.getPlan().getBroken() > 0 && !yes) {
             session.print(planned, view);
-            session.say("nothing is changed: connections would break; the same with --yes does it");
+            session.say("nothing was changed, because connections would break; add --yes to proceed");
             return ExitCode.NO;
         }
         session.allowLongerWaits(UPGRADE_MAX);
@@ -96,31 +99,34 @@ public final class PoolUpgrade implements SessionCommand {
                 name,
                 UpgradePoolResponse::getRevision,
                 planned.hasPlan()
-                        ? "pool %s is to get %s".formatted(name, UpgradeView.change(planned.getPlan()))
-                        : "pool %s has the table that is asked for".formatted(name));
+                        ? "pool %s is upgrading: %s".formatted(name, UpgradeView.change(planned.getPlan()))
+                        : "pool %s already has the requested slot table".formatted(name));
         if (level == WaitLevel.NONE || level == WaitLevel.COMMITTED) {
             return ended;
         }
         return ended == ExitCode.YES ? inUse(session, question) : waiting(session, ended);
     }
 
-    /** Typed as people say it: 2, v2 or V2. */
+    /** Accepts 2, v2 and V2. */
     private static HashAlgorithm version(String given) {
         String word = EnumWord.lower(given.strip());
         return EnumWord.parse(HashAlgorithm.values(), word.startsWith("v") ? word : "v" + word, "--algorithm");
     }
 
-    /** It may have been given up or cancelled while it was waited for: then the former table is what was proven. */
+    /**
+     * Checks that the new table is in use. If the upgrade was abandoned or cancelled during the wait, the wait verified
+     * the previous table.
+     */
     private ExitCode inUse(Session session, UpgradePoolRequest question) {
         if (!session.ask(stub -> stub.upgradePool(question)).hasPlan()) {
             return ExitCode.YES;
         }
-        session.say("pool %s has the table that it had: the other one was cancelled, or given up".formatted(name));
+        session.say("pool %s keeps its previous slot table: the upgrade was cancelled or timed out".formatted(name));
         return ExitCode.NO;
     }
 
     private ExitCode waiting(Session session, ExitCode ended) {
-        session.say("'lbctl pool upgrade %s' shows whom it waits for, with --cancel it is given up".formatted(name));
+        session.say("run 'lbctl pool upgrade %s' to see the pending nodes, or add --cancel to abort".formatted(name));
         return ended;
     }
 }

@@ -10,19 +10,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Waits until every reachable node has proven a pool's table from its switch. */
+/** Waits until every reachable node has verified a pool's slot table in its switch. */
 @Command(
-        description = "Wait until every reachable node has proven the pool's table from its switch, --timeout at most; "
-                + "without an option: the table of its present generation.")
+        description = "Wait until a pool's slot table is installed. Waits up to --timeout for every reachable node to"
+                + " verify the table in its switch. Without options, waits for the current generation.")
 public final class PoolWait implements SessionCommand {
-    @Parameters(paramLabel = "POOL", description = "Name of the pool.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 
     @Option(
             names = "--generation",
             paramLabel = "N",
             converter = RevisionConverter.class,
-            description = "Wait for this generation or a later one, from 1.")
+            description = "Wait for this generation or a later one (at least 1).")
     private long generation;
 
     @Option(
@@ -30,13 +30,13 @@ public final class PoolWait implements SessionCommand {
             paramLabel = "N",
             converter = RevisionConverter.class,
             description =
-                    "Wait for a generation that reflects this revision of the configuration, from 1: what a write answered.")
+                    "Wait for a generation that includes this configuration revision, as returned by a write (at least 1).")
     private long revision;
 
     @Override
     public ExitCode run(Session session) {
         if (generation > 0 && revision > 0) {
-            throw new CommandFailure(ExitCode.USAGE, "--generation and --revision: one of them only");
+            throw new CommandFailure(ExitCode.USAGE, "--generation and --revision are mutually exclusive");
         }
         return session.prove(new AwaitedProof(pool, generation, revision));
     }

@@ -3,15 +3,15 @@ package io.quorumlb.lbctl.pool;
 import java.util.List;
 
 /**
- * How evenly slots are spread over the members that take traffic.
+ * Statistics on the distribution of slots over the eligible members.
  *
- * @param members how many they are
- * @param average slots per member, 0 without members
- * @param deviation standard deviation of the slots per member
- * @param overprovision most slots of a member / average, 0 without members
+ * @param members the number of eligible members
+ * @param average the mean slots per member; 0 without members
+ * @param deviation the standard deviation of the slots per member
+ * @param overprovision the maximum divided by the mean; 0 without members
  */
 public record SlotBalance(int members, double average, double deviation, double overprovision) {
-    /** Computes it from the slots of each member that takes traffic. */
+    /** Computes the statistics from each eligible member's slot count. */
     public static SlotBalance of(List<Integer> slots) {
         double average = slots.stream().mapToInt(Integer::intValue).average().orElse(0);
         double variance = slots.stream()

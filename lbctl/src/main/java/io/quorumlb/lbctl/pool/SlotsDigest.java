@@ -12,16 +12,16 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What recomputing the digest from the slots that came gives. */
+/** The result of recomputing the digest from the slots in a response. */
 enum SlotsDigest {
-    /** The committed digest. */
+    /** The digest equals the committed digest. */
     EQUAL,
-    /** Another digest: the answer contradicts itself. */
+    /** The digest differs, so the response is inconsistent. */
     DIFFERENT,
     /** There is no generation yet, or this build does not know the algorithm. */
     NOT_CHECKED;
 
-    /** Compares the slots in the answer with the digest in it. */
+    /** Compares the slots in a response with its digest. */
     static SlotsDigest check(GetPoolSlotsResponse slots) {
         Optional<HashAlgoVersion> version = version(slots.getAlgorithm());
         if (version.isEmpty() || slots.getExpectedDigest().isEmpty()) {
@@ -42,7 +42,7 @@ enum SlotsDigest {
             String digest = SlotTable.readBack(definition, owners).digest().hex();
             return digest.equals(slots.getExpectedDigest()) ? EQUAL : DIFFERENT;
         } catch (IllegalArgumentException e) {
-            // Not a possible table: the number of slots, a key or an id is not one.
+            // The table is invalid: bad slot count, member key or member ID.
             return DIFFERENT;
         }
     }

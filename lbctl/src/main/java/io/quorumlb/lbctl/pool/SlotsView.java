@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A slot table: who has how many slots, and a picture with one letter for each slot.
+ * Shows a slot table: the slots per member, and a map with one letter per slot.
  *
- * @param pool name of the pool
+ * @param pool the pool name
  */
 record SlotsView(String pool) implements View<GetPoolSlotsResponse> {
     @Override
@@ -26,7 +26,7 @@ record SlotsView(String pool) implements View<GetPoolSlotsResponse> {
             page.line("pool %s has no generation yet".formatted(pool));
             return;
         }
-        String head = "pool %s, generation %d, algorithm %s, M %d, digest %s"
+        String head = "pool %s, generation %d, algorithm %s, %d slots, digest %s"
                 .formatted(
                         pool,
                         slots.getGeneration(),
@@ -41,8 +41,8 @@ record SlotsView(String pool) implements View<GetPoolSlotsResponse> {
 
     private static Cell verdict(GetPoolSlotsResponse slots) {
         return switch (SlotsDigest.check(slots)) {
-            case EQUAL -> new Cell(" (recomputed here: equal)", Cell.Tone.PLAIN);
-            case DIFFERENT -> new Cell(" (recomputed here: DIFFERENT)", Cell.Tone.BAD);
+            case EQUAL -> new Cell(" (recomputed locally: equal)", Cell.Tone.PLAIN);
+            case DIFFERENT -> new Cell(" (recomputed locally: DIFFERENT)", Cell.Tone.BAD);
             case NOT_CHECKED -> new Cell("", Cell.Tone.PLAIN);
         };
     }
@@ -78,7 +78,7 @@ record SlotsView(String pool) implements View<GetPoolSlotsResponse> {
                 .toList());
         return String.format(
                 Locale.ROOT,
-                "%d taking traffic: average %.2f slots, standard deviation %.2f, max/average %.4f",
+                "%d eligible members: average %.2f slots, standard deviation %.2f, max/average %.4f",
                 spread.members(),
                 spread.average(),
                 spread.deviation(),

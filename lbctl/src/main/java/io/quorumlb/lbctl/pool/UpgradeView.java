@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What another table does to a pool, and whom it waits for.
+ * Shows the effect of a pool upgrade and the nodes it is waiting for.
  *
- * @param pool its name
- * @param asked true if a table was asked for, false if the question was what waits
+ * @param pool the pool name
+ * @param asked true if the user requested a new table, false for a status query
  */
 record UpgradeView(String pool, boolean asked) implements View<UpgradePoolResponse> {
     private static final double ALL = 100;
 
-    /** What a row of a slot takes in Open vSwitch. */
+    /** The memory that one slot's flow uses in Open vSwitch. */
     private static final double ROW_KIB = 0.7;
 
     @Override
@@ -32,22 +32,22 @@ record UpgradeView(String pool, boolean asked) implements View<UpgradePoolRespon
         if (!response.hasPlan()) {
             page.line(
                     asked
-                            ? "pool %s has the table that is asked for".formatted(pool)
-                            : "no other table was asked for pool %s: --algorithm and --slots do that".formatted(pool));
+                            ? "pool %s already has the requested slot table".formatted(pool)
+                            : "pool %s has no pending upgrade; start one with --algorithm or --slots".formatted(pool));
             return;
         }
         PoolUpgradePlan plan = response.getPlan();
         page.line("pool %s: %s".formatted(pool, change(plan)));
-        page.line("%s of the slots go to another member; the connections of %s stay with their members"
-                .formatted(percent(plan.getMoved(), plan), plan.getBroken() == 0 ? "all" : "the others"));
+        page.line("%s of the slots move to another member; %s connections are kept"
+                .formatted(percent(plan.getMoved(), plan), plan.getBroken() == 0 ? "all" : "most"));
         if (plan.getBroken() > 0) {
             page.line(new Cell(
-                    "about %s of the connections break: a slot in place of %d remembers one of their members only"
+                    "about %s of the connections break: each new slot replaces %d and remembers only one of their members"
                             .formatted(percent(plan.getBroken(), plan), plan.getSlotsBefore() / plan.getSlots()),
                     Cell.Tone.BAD));
         }
         page.gap().table(members(plan)).gap();
-        page.line("each switch: %d rows for its slots in place of %d (%s), all pools together %d of %d"
+        page.line("per switch: %d slot flows instead of %d (%s); all pools use %d of %d"
                 .formatted(
                         plan.getRows(),
                         plan.getRowsBefore(),
@@ -55,7 +55,7 @@ record UpgradeView(String pool, boolean asked) implements View<UpgradePoolRespon
                         plan.getAllRows(),
                         plan.getAllRowsMax()));
         if (plan.getNodesCount() > 0 && !asked) {
-            page.line("it waits until %s for all nodes in service to build the same"
+            page.line("waiting until %s for all in-service nodes to build the same table"
                     .formatted(Instant.ofEpochMilli(plan.getUpgrade().getUntilMillis())));
             page.table(nodes(plan));
         }
@@ -82,7 +82,7 @@ record UpgradeView(String pool, boolean asked) implements View<UpgradePoolRespon
 
     private static String memory(int rows) {
         return rows == 0
-                ? "no more memory"
+                ? "no additional memory"
                 : String.format(
                         Locale.ROOT, "about %.1f MiB %s", Math.abs(rows) * ROW_KIB / 1024, rows > 0 ? "more" : "less");
     }

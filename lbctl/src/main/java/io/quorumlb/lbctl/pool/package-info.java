@@ -1,4 +1,4 @@
-/** The commands for pools, their tables and monitors. */
+/** The commands for pools, slot tables and health monitors. */
 @NullMarked
 package io.quorumlb.lbctl.pool;
 

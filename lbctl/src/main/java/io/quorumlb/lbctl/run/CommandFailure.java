@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.run;
 import java.util.List;
 import java.util.Optional;
 
-/** Ends a command with a sentence for people and an exit code; never shown as a stack trace. */
+/** Ends a command with an error message and an exit code. Never printed as a stack trace. */
 public final class CommandFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -14,14 +14,14 @@ public final class CommandFailure extends RuntimeException {
     /**
      * Creates a failure.
      *
-     * @param code what the process ends with
-     * @param sentence what happened and what to do next
+     * @param code the exit code
+     * @param sentence the cause and the next step
      */
     public CommandFailure(ExitCode code, String sentence) {
         this(code, List.of(sentence));
     }
 
-    /** Creates a failure that is printed as several lines. */
+    /** Creates a failure with a multi-line message. */
     public CommandFailure(ExitCode code, List<String> lines) {
         this(code, lines, Optional.empty());
     }
@@ -33,12 +33,12 @@ public final class CommandFailure extends RuntimeException {
         this.rejection = rejection;
     }
 
-    /** Returns this failure with the details that the node sent. */
+    /** Returns a copy with the error details from the node. */
     public CommandFailure withRejection(Rejection details) {
         return new CommandFailure(code, lines, Optional.of(details));
     }
 
-    /** Returns this failure with another exit code. */
+    /** Returns a copy with another exit code. */
     public CommandFailure withCode(ExitCode other) {
         return new CommandFailure(other, lines, rejection);
     }
@@ -53,12 +53,12 @@ public final class CommandFailure extends RuntimeException {
         return lines;
     }
 
-    /** Returns what the process ends with. */
+    /** Returns the exit code. */
     public ExitCode code() {
         return code;
     }
 
-    /** Returns what happened and what to do next. */
+    /** Returns the message: the cause and the next step. */
     public String sentence() {
         return String.valueOf(getMessage());
     }

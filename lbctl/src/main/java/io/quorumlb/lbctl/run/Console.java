@@ -7,12 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * Where a command writes and what surrounds it.
+ * The standard streams and environment of a command.
  *
- * @param out data
- * @param err talk
+ * @param out the stream for data
+ * @param err the stream for diagnostics
  * @param colour whether data may be coloured
- * @param environment variables of the process
+ * @param environment the environment variables
  */
 public record Console(PrintStream out, PrintStream err, Colour colour, Map<String, String> environment) {
     /** Whether escape sequences may be written. */
@@ -21,7 +21,7 @@ public record Console(PrintStream out, PrintStream err, Colour colour, Map<Strin
         OFF
     }
 
-    /** Returns the console of this process; colour only on a terminal and without NO_COLOR. */
+    /** Returns the console of this process. Colour requires a terminal and an unset NO_COLOR. */
     public static Console ofProcess() {
         Map<String, String> environment = System.getenv();
         boolean plain = !Boolean.getBoolean("lbctl.terminal")
@@ -34,21 +34,21 @@ public record Console(PrintStream out, PrintStream err, Colour colour, Map<Strin
                 environment);
     }
 
-    /** Returns true if data goes to a terminal. */
+    /** Returns true if standard output is a terminal. */
     public boolean terminal() {
         return colour == Colour.ON || Boolean.getBoolean("lbctl.terminal");
     }
 
     /**
-     * Brings out what was written so far.
+     * Flushes standard output.
      *
-     * @return false if somebody has closed the output, or its disk is full: nothing more will get there
+     * @return false if the output is closed or its disk is full; further writes are then lost
      */
     public boolean flushed() {
         return !out.checkError();
     }
 
-    /** Writes one line of talk. */
+    /** Prints a diagnostic line to standard error. */
     public void say(String sentence) {
         err.println("lbctl: " + PlainText.of(sentence));
     }

@@ -1,14 +1,14 @@
 package io.quorumlb.lbctl.run;
 
-/** What the exit status of the process says. */
+/** The exit status of the process. */
 public enum ExitCode {
-    /** True, or done. */
+    /** The command succeeded, or the condition is true. */
     YES(0),
-    /** Answered, but not so: not converged, refused, not proven in time. */
+    /** The cluster responded negatively: not converged, rejected, or not verified in time. */
     NO(1),
-    /** Not known: nobody answered, too few nodes are known, or the outcome of a write is open. */
+    /** The result is unknown: no node responded, too few nodes reported, or a write may or may not have committed. */
     UNKNOWN(2),
-    /** The command line is wrong; nothing was asked. */
+    /** The command line is invalid; no request was sent. */
     USAGE(64);
 
     private final int status;

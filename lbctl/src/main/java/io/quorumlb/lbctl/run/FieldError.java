@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.run;
 
 /**
- * A field of a request that a node rejected.
+ * A request field that a node rejected.
  *
- * @param field its path, for example {@code members[web/be1].address}; empty if the error concerns no field
+ * @param field the field path, for example {@code members[web/be1].address}; empty if the error has no field
  * @param message the node's description
  */
 public record FieldError(String field, String message) {}

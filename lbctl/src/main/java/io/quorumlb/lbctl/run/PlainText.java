@@ -3,11 +3,14 @@ package io.quorumlb.lbctl.run;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** Text of others, made fit for a line of a terminal: what would move the cursor, end the line or turn letters round is shown, not done. */
+/**
+ * Escapes untrusted text for a terminal. Characters that move the cursor, end the line or change the text direction are
+ * printed as escape sequences.
+ */
 public final class PlainText {
     private PlainText() {}
 
-    /** Returns the text; a control character in it is written as in Java, for example \\u001b. */
+    /** Returns the text with control characters escaped as in Java, for example \\u001b. */
     public static String of(String text) {
         if (text.codePoints().noneMatch(PlainText::isActive)) {
             return text;
@@ -31,7 +34,8 @@ public final class PlainText {
     }
 
     /**
-     * Escapes a document in which such characters occur only in double-quoted strings, as in JSON. Parsers read the same values.
+     * Escapes a document that has control characters only inside double-quoted strings, such as JSON. The parsed values
+     * do not change.
      */
     public static String ofDocument(String document) {
         return isPlainLines(document)
@@ -39,7 +43,7 @@ public final class PlainText {
                 : Arrays.stream(document.split("\n", -1)).map(PlainText::of).collect(Collectors.joining("\n"));
     }
 
-    /** Controls of C0 and C1, ends of lines and paragraphs, and what changes the direction of writing. */
+    /** Matches C0 and C1 controls, line and paragraph separators, and bidirectional controls. */
     private static boolean isActive(int letter) {
         return Character.isISOControl(letter)
                 || letter == 0x061c

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.run;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Tells how far long work is, every two seconds; short work says nothing. Safe for several threads. */
+/** Reports the progress of a long task every two seconds. A short task prints nothing. Thread-safe. */
 public final class Progress {
     private static final Duration PERIOD = Duration.ofSeconds(2);
 
@@ -13,18 +13,18 @@ public final class Progress {
     private final AtomicLong done = new AtomicLong();
     private TimeBudget silence = new TimeBudget(PERIOD);
 
-    /** Creates the progress of some work, for example {@code tables built}. */
+    /** Creates a reporter with a label, for example {@code tables built}. */
     public Progress(Console console, String what) {
         this.console = console;
         this.what = what;
     }
 
-    /** Adds to what is to be done. */
+    /** Adds to the total amount of work. */
     public void expect(long more) {
         all.addAndGet(more);
     }
 
-    /** Notes that one more is done. */
+    /** Records one completed unit of work. */
     public void advance() {
         long so = done.incrementAndGet();
         synchronized (this) {

@@ -14,7 +14,7 @@ public record Rejection(String reason, List<FieldError> errors) {
         errors = List.copyOf(errors);
     }
 
-    /** Returns true if the request expected another revision than the current one. */
+    /** Returns true if the request's expected revision differs from the current revision. */
     public boolean isConflict() {
         return reason.equals("CHANGED");
     }

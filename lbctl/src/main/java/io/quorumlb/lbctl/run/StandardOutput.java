@@ -6,11 +6,11 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** Text in UTF-8 that remembers why it could not be written: a reader that has enough is no trouble, a full disk is. */
+/** A UTF-8 stream that records why a write failed. A closed pipe is harmless, but a full disk is an error. */
 public final class StandardOutput extends PrintStream {
     private final Noting to;
 
-    /** Writes to a stream whenever it is flushed, or much has come together. */
+    /** Creates a stream that writes to the target when it is flushed or its buffer is full. */
     public StandardOutput(OutputStream to) {
         this(new Noting(to));
     }
@@ -20,7 +20,7 @@ public final class StandardOutput extends PrintStream {
         this.to = to;
     }
 
-    /** Returns whether it was a pipe that somebody has stopped reading, as {@code head} does. */
+    /** Returns true if the reader closed the pipe, as {@code head} does. */
     public boolean readerHasLeft() {
         return to.reason.contains("Broken pipe");
     }

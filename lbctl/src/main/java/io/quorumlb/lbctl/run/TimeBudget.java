@@ -2,15 +2,15 @@ package io.quorumlb.lbctl.run;
 
 import java.time.Duration;
 
-/** The time that one command may take, counted on the monotonic clock. */
+/** The time limit of a command, measured on the monotonic clock. */
 public final class TimeBudget {
     private final long startNanos;
     private final Duration limit;
 
     /**
-     * Starts to count.
+     * Starts the clock.
      *
-     * @param limit whole time, above zero
+     * @param limit the total time; positive
      */
     public TimeBudget(Duration limit) {
         this(System.nanoTime(), limit);
@@ -26,17 +26,17 @@ public final class TimeBudget {
         return new TimeBudget(startNanos, limit.plus(extra));
     }
 
-    /** Returns what was granted. */
+    /** Returns the total time. */
     public Duration limit() {
         return limit;
     }
 
-    /** Returns what has passed. */
+    /** Returns the elapsed time. */
     Duration spent() {
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
-    /** Returns what is left, zero once it has passed. */
+    /** Returns the remaining time, or zero after the limit. */
     public Duration remaining() {
         Duration left = limit.minus(spent());
         return left.isNegative() ? Duration.ZERO : left;

@@ -1,4 +1,4 @@
-/** How a command runs: its time, its exit code, what went wrong, and where it writes. */
+/** The runtime of a command: time limit, exit code, errors and output streams. */
 @NullMarked
 package io.quorumlb.lbctl.run;
 

@@ -20,19 +20,25 @@ import picocli.CommandLine.Parameters;
 /** Creates a segment. */
 @Command(description = "Create a segment.")
 public final class SegmentCreate implements SessionCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "1..63 of A-Z, a-z, 0-9, '.', '_' and '-'.")
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "Segment name: 1..63 characters from A-Z, a-z, 0-9, '.', '_' and '-'.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "PREFIX", description = "For example 10.20.0.0/24 or fd00:20::/64.")
+    @Parameters(
+            index = "1",
+            paramLabel = "PREFIX",
+            description = "Network prefix, for example 10.20.0.0/24 or fd00:20::/64.")
     private String prefix = "";
 
-    @Option(names = "--prefix6", paramLabel = "PREFIX", description = "IPv6 network beside an IPv4 one.")
+    @Option(names = "--prefix6", paramLabel = "PREFIX", description = "IPv6 prefix, in addition to an IPv4 prefix.")
     private Optional<String> prefix6 = Optional.empty();
 
     @Option(
             names = "--gateway",
             paramLabel = "NODE=ADDRESS",
-            description = "Address that the node answers for in the segment; per node one of each version of IP.")
+            description = "Gateway address of a node in this segment, one per node and address family. Repeatable.")
     private List<String> gateways = new ArrayList<>();
 
     @Mixin
@@ -60,9 +66,9 @@ public final class SegmentCreate implements SessionCommand {
     }
 
     /**
-     * Returns the gateway of a text.
+     * Parses a gateway.
      *
-     * @throws CommandFailure if it is not NODE=ADDRESS
+     * @throws CommandFailure if the text is not NODE=ADDRESS
      */
     public static Gateway gateway(String text) {
         int equals = text.indexOf('=');

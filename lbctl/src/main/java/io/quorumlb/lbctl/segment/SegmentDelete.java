@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /** Deletes a segment. */
 @Command(description = "Delete a segment.")
 public final class SegmentDelete implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the segment.")
+    @Parameters(paramLabel = "NAME", description = "Segment name.")
     private String name = "";
 
     @Mixin

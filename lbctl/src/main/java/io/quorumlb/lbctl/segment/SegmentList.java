@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the segments. */
-@Command(description = "List the segments.")
+@Command(description = "List segments.")
 public final class SegmentList implements SessionCommand {
     @Mixin
     private final ListOptions options = new ListOptions();
@@ -56,7 +56,7 @@ public final class SegmentList implements SessionCommand {
         table.show();
     }
 
-    /** A node of an earlier version says no owner. */
+    /** Older nodes do not report an owner. */
     private static boolean away(Gateway gateway) {
         return !gateway.getOwner().isEmpty() && !gateway.getOwner().equals(gateway.getNode());
     }

@@ -16,19 +16,21 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Changes what can be changed of a segment, as one change. */
-@Command(description = "Change a segment: address families, gateways, labels. What is not given stays.")
+/** Updates a segment in one revision. */
+@Command(
+        description =
+                "Update a segment. Sets the address families, gateways and labels in one revision. Omitted options keep their current values.")
 public final class SegmentSet implements SessionCommand {
     private static final String NONE = "none";
 
-    @Parameters(paramLabel = "NAME", description = "Name of the segment.")
+    @Parameters(paramLabel = "NAME", description = "Segment name.")
     private String name = "";
 
     @Option(
             names = "--gateway",
             paramLabel = "NODE=ADDRESS",
-            description = "Address that the node answers for in the segment; those given take the place of all it has."
-                    + " With --prefix or --prefix6 they replace only the gateways of their own address family.")
+            description = "Gateway address of a node. Repeatable; the list replaces all current gateways."
+                    + " With --prefix or --prefix6 it replaces only the gateways of the same address family.")
     private List<String> gateways = new ArrayList<>();
 
     @Option(
@@ -48,7 +50,7 @@ public final class SegmentSet implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        // An option that cannot be read is said before anybody is asked.
+        // Validate the options before sending any request.
         var _ = changed(Segment.getDefaultInstance());
         var request = ListSegmentsRequest.newBuilder().setName(name).build();
         return session.change(
@@ -71,7 +73,10 @@ public final class SegmentSet implements SessionCommand {
                 .build();
     }
 
-    /** Adding a family must not drop the gateways that the members of the other family reply through. */
+    /**
+     * Returns true if a gateway survives the update. Adding an address family must keep the other family's gateways,
+     * which its members reply through.
+     */
     private boolean keeps(Gateway present, List<Gateway> given) {
         if (prefix.isEmpty() && prefix6.isEmpty()) {
             return given.isEmpty();

@@ -8,10 +8,10 @@ import io.quorumlb.proto.v1.ListSegmentsRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows one segment with all its fields. */
-@Command(description = "Show one segment with all its fields.")
+/** Shows all fields of a segment. */
+@Command(description = "Show a segment's configuration.")
 public final class SegmentShow implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the segment.")
+    @Parameters(paramLabel = "NAME", description = "Segment name.")
     private String name = "";
 
     @Override

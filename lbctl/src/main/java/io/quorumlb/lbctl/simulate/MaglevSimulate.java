@@ -20,12 +20,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows what the tables of a pool would look like and what failures would move, without a cluster. */
+/** Simulates a pool's slot tables and the effect of member failures, without a cluster. */
 @Command(
         description = {
-            "Show the slot tables that members would get, and what moves when they fail. Asks no cluster.",
+            "Simulate slot tables and member failures. Does not contact a cluster.",
             "",
-            "Both versions of the hash algorithm are shown side by side, to choose version and number of slots."
+            "Compares both algorithm versions, to help choose a version and a slot count."
         })
 public final class MaglevSimulate implements SessionCommand {
     private static final int PAIRS_MAX = 2000;
@@ -34,21 +34,21 @@ public final class MaglevSimulate implements SessionCommand {
             arity = "0..*",
             paramLabel = "MEMBER",
             description = "ADDRESS:PORT[=WEIGHT[/EFFECTIVE]], for example 10.20.0.2:8080=3 or [2001:db8::1]:80=3/0."
-                    + " Default weight: 1; an effective weight below it is that of a member that is out or ramps.")
+                    + " The default weight is 1. A lower effective weight models a member that is down or ramping up.")
     private List<String> members = new ArrayList<>();
 
     @Option(
             names = "--file",
             paramLabel = "FILE",
             description =
-                    "Members too, a line for each: ADDRESS:PORT [WEIGHT [EFFECTIVE]], comments behind #. - reads standard input.")
+                    "File with more members, or - for standard input. Each line is ADDRESS:PORT [WEIGHT [EFFECTIVE]]; # starts a comment.")
     private Optional<String> file = Optional.empty();
 
     @Option(
             names = "--members",
             paramLabel = "N",
             converter = CountConverter.class,
-            description = "That many members of weight 1 with made-up addresses, beside those given.")
+            description = "Add this many generated members of weight 1.")
     private int generated = 0;
 
     @Option(
@@ -62,13 +62,13 @@ public final class MaglevSimulate implements SessionCommand {
             names = "--pool-id",
             paramLabel = "ID",
             converter = CountConverter.class,
-            description = "Id of the pool, 1..65535: another id spreads otherwise. Default: 1.")
+            description = "Pool ID, 1..65535, which salts the hash. Default: 1.")
     private int poolId = 1;
 
     @Option(
             names = "--picture",
             paramLabel = "N",
-            description = "Version whose slots are drawn: 1, 2 or none. Default: 2.")
+            description = "Algorithm version whose slot map is drawn: 1, 2 or none. Default: 2.")
     private String picture = "2";
 
     @Override
@@ -78,9 +78,10 @@ public final class MaglevSimulate implements SessionCommand {
         members.forEach(given::add);
         given.generate(generated);
         if (given.list().isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, "no members: give some, --file or --members N");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "no members: give them as arguments, with --file or with --members N");
         }
-        MaglevSimulation simulation = simulate(given.list(), session.progress("tables with failures built"));
+        MaglevSimulation simulation = simulate(given.list(), session.progress("failure scenarios simulated"));
         session.print(simulation, new SimulationView(SimulationView.Picture.parse(picture)));
         boolean possible = simulation.getTablesList().stream()
                 .anyMatch(table -> table.getRefusal().isEmpty());
@@ -105,7 +106,7 @@ public final class MaglevSimulate implements SessionCommand {
             }
             simulations.add(new Simulation(definition, PAIRS_MAX, progress));
         }
-        // Side by side: with many members and slots thousands of tables are built.
+        // Runs in parallel, because a large pool needs thousands of tables.
         simulation.addAllTables(
                 simulations.parallelStream().map(Simulation::run).toList());
         return simulation.build();

@@ -8,7 +8,7 @@ import io.quorumlb.maglev.TableMember;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads members for a simulation; ids are given in the order in which they come. */
+/** Collects the members of a simulation and assigns IDs in input order. */
 final class SimulatedMembers {
     private static final char COMMENT = '#';
     private static final int BYTES_MAX = 8 << 20;
@@ -21,7 +21,7 @@ final class SimulatedMembers {
      * Adds a member.
      *
      * @param text {@code ADDRESS:PORT[=WEIGHT[/EFFECTIVE]]}
-     * @throws CommandFailure naming what is wrong
+     * @throws CommandFailure if the text is invalid
      */
     void add(String text) {
         int equals = text.indexOf('=');
@@ -51,13 +51,13 @@ final class SimulatedMembers {
             return Integer.parseInt(text);
         }
         throw new IllegalArgumentException(
-                "%s '%s' of member %s is not a whole number 0..%d".formatted(what, text, key, TableMember.WEIGHT_MAX));
+                "%s '%s' of member %s is not an integer in 0..%d".formatted(what, text, key, TableMember.WEIGHT_MAX));
     }
 
     /**
-     * Adds the members of a file: a line for each, {@code ADDRESS:PORT [WEIGHT [EFFECTIVE]]}, comments behind #.
+     * Adds the members in a file. Each line is {@code ADDRESS:PORT [WEIGHT [EFFECTIVE]]}, and # starts a comment.
      *
-     * @throws CommandFailure if the file cannot be read or a line is wrong
+     * @throws CommandFailure if the file is unreadable or a line is invalid
      */
     void add(InputFile file) {
         int number = 0;
@@ -81,16 +81,16 @@ final class SimulatedMembers {
     private void add(String[] words) {
         if (words.length > 3) {
             throw new IllegalArgumentException(
-                    "%d words: ADDRESS:PORT [WEIGHT [EFFECTIVE]] expected".formatted(words.length));
+                    "found %d fields; expected ADDRESS:PORT [WEIGHT [EFFECTIVE]]".formatted(words.length));
         }
         String weight = words.length > 1 ? words[1] : "1";
         add(words[0], weight, words.length > 2 ? words[2] : weight);
     }
 
     /**
-     * Adds members of weight 1 with addresses nobody has, to see what a number of members does.
+     * Adds members of weight 1 with addresses from the benchmarking range.
      *
-     * @throws CommandFailure if there are more than 65536
+     * @throws CommandFailure if the count exceeds 65536
      */
     void generate(int count) {
         if (count > GENERATED_MAX) {
@@ -103,7 +103,7 @@ final class SimulatedMembers {
         }
     }
 
-    /** Returns the members in the order in which they came. */
+    /** Returns the members in input order. */
     List<TableMember> list() {
         return List.copyOf(members);
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Builds a pool's table under one version, and those after failures of one and of two members. */
+/** Builds a pool's slot table with one algorithm version, and the tables after one and two member failures. */
 final class Simulation {
     private final PoolDefinition definition;
     private final TableBuilder builder = new TableBuilder();
@@ -26,10 +26,10 @@ final class Simulation {
     private final Progress progress;
 
     /**
-     * Builds the table.
+     * Builds the initial table.
      *
-     * @param pairsMax how many pairs of failures are tried at most
-     * @param progress hears of each failure that was tried
+     * @param pairsMax the maximum number of failure pairs to simulate
+     * @param progress advanced after each simulated failure
      */
     Simulation(PoolDefinition definition, int pairsMax, Progress progress) {
         this.definition = definition;
@@ -38,7 +38,7 @@ final class Simulation {
         this.progress = progress;
     }
 
-    /** Tries the failures and returns everything as a message. */
+    /** Simulates the failures and returns the results. */
     SimulatedTable run() {
         Balance balance = Balance.of(table);
         Map<Integer, Integer> indexById = new TreeMap<>();
@@ -107,7 +107,7 @@ final class Simulation {
                 .build();
     }
 
-    /** Tries all pairs in both orders; evenly spread ones if there are too many. */
+    /** Simulates all ordered pairs, or an evenly spaced sample if there are too many. */
     private void pairs(List<Integer> taking, SimulatedTable.Builder result) {
         long all = (long) taking.size() * (taking.size() - 1);
         long step = Math.max(1, (all + pairsMax - 1) / pairsMax);

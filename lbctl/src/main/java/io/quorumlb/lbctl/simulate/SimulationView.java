@@ -18,27 +18,28 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * A simulation: shares, statistics, what failures move, and a picture of the slots.
+ * Shows a simulation: shares, statistics, slot movement on failures, and a slot map.
  *
- * @param picture which table is drawn
+ * @param picture selects the table to draw
  */
 record SimulationView(Picture picture) implements View<MaglevSimulation> {
     private static final int ROWS_MAX = 100;
 
-    /** Which table is drawn. */
+    /** The table to draw. */
     enum Picture {
         VERSION_1,
         VERSION_2,
         NONE;
 
-        /** Reads {@code 1}, {@code 2} or {@code none}. */
+        /** Parses {@code 1}, {@code 2} or {@code none}. */
         static Picture parse(String text) {
             return switch (text) {
                 case "1", "v1" -> VERSION_1;
                 case "2", "v2" -> VERSION_2;
                 case "none" -> NONE;
                 default ->
-                    throw new CommandFailure(ExitCode.USAGE, "--picture: '%s' is none of [1, 2, none]".formatted(text));
+                    throw new CommandFailure(
+                            ExitCode.USAGE, "--picture: '%s' is not one of [1, 2, none]".formatted(text));
             };
         }
 
@@ -53,7 +54,7 @@ record SimulationView(Picture picture) implements View<MaglevSimulation> {
 
     @Override
     public void show(MaglevSimulation simulation, Page page) {
-        page.line("pool %d, M %d, %d members"
+        page.line("pool %d, %d slots, %d members"
                 .formatted(simulation.getPoolId(), simulation.getSlots(), simulation.getMembersCount()));
         for (SimulatedTable table : simulation.getTablesList()) {
             page.line("version %s: digest %s, generation digest %s"
@@ -63,7 +64,7 @@ record SimulationView(Picture picture) implements View<MaglevSimulation> {
                             StatusView.digest(table.getGenerationDigest())));
             if (!table.getRefusal().isEmpty()) {
                 page.line(new Cell(
-                        "version %s would be refused: %s".formatted(version(table), table.getRefusal()),
+                        "version %s would be rejected: %s".formatted(version(table), table.getRefusal()),
                         Cell.Tone.BAD));
             }
         }
@@ -72,7 +73,7 @@ record SimulationView(Picture picture) implements View<MaglevSimulation> {
         page.gap().table(statistics(simulation));
         page.gap().line("if one member fails:").table(failures(simulation));
         left(page, simulation.getTables(0).getFailuresCount());
-        page.gap().line("if two members fail, one after the other:").table(pairs(simulation));
+        page.gap().line("if two members fail in sequence:").table(pairs(simulation));
         drawn(simulation, page);
     }
 
@@ -115,9 +116,9 @@ record SimulationView(Picture picture) implements View<MaglevSimulation> {
         statistic(rows, simulation, "average", 2, SimulatedTable::getAverage);
         statistic(rows, simulation, "standard deviation", 2, SimulatedTable::getStandardDeviation);
         statistic(rows, simulation, "coefficient of variation", 4, SimulatedTable::getCoefficientOfVariation);
-        statistic(rows, simulation, "greatest / exact share", 4, SimulatedTable::getOverprovision);
-        statistic(rows, simulation, "most above exact share", 2, SimulatedTable::getSurplus);
-        statistic(rows, simulation, "most below exact share", 2, SimulatedTable::getShortfall);
+        statistic(rows, simulation, "maximum / exact share", 4, SimulatedTable::getOverprovision);
+        statistic(rows, simulation, "maximum surplus", 2, SimulatedTable::getSurplus);
+        statistic(rows, simulation, "maximum shortfall", 2, SimulatedTable::getShortfall);
         return rows;
     }
 
@@ -181,8 +182,7 @@ record SimulationView(Picture picture) implements View<MaglevSimulation> {
                     int step = SlotPicture.step(table.getOwnersCount());
                     page.gap()
                             .line("slots of version %s%s:"
-                                    .formatted(
-                                            version(table), step == 1 ? "" : ", one of %d in a row".formatted(step)));
+                                    .formatted(version(table), step == 1 ? "" : ", one in every %d".formatted(step)));
                     SlotPicture.draw(table.getOwnersCount(), slot -> table.getOwners(slot) - 1, page);
                 });
     }

@@ -1,4 +1,4 @@
-/** The command that shows tables and failures without a cluster. */
+/** The command that simulates slot tables and failures offline. */
 @NullMarked
 package io.quorumlb.lbctl.simulate;
 
