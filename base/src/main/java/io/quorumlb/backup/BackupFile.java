@@ -28,7 +28,7 @@ public final class BackupFile {
     /** The maximum file size. */
     public static final int BYTES_MAX = 1 << 30;
 
-    private static final String FIRST = "quorumlb backup, format ";
+    private static final String MAGIC = "quorumlb backup, format ";
     private static final String DIGEST = "digest";
     private static final String ENCRYPTED = "encrypted";
     private static final String BYTES = "bytes";
@@ -73,7 +73,7 @@ public final class BackupFile {
 
     /** Returns the digest of a state. */
     public static String digest(byte[] state) {
-        return sum(state);
+        return sha256(state);
     }
 
     /** Returns true if the backup was read from an encrypted file. */
@@ -88,15 +88,16 @@ public final class BackupFile {
         lines.add(new HeaderLine(DIGEST, digest()));
         if (passphrase.isPresent()) {
             Passphrase.Sealed sealed = passphrase.get().encrypt(content);
-            lines.add(new HeaderLine(ENCRYPTED, sealed.how()));
+            lines.add(new HeaderLine(ENCRYPTED, sealed.parameters()));
             content = sealed.content();
         }
         lines.add(new HeaderLine(BYTES, Integer.toString(content.length)));
-        var head = new StringBuilder(FIRST).append(FORMAT).append('\n');
+        var head = new StringBuilder(MAGIC).append(FORMAT).append('\n');
         lines.forEach(line -> head.append(line).append('\n'));
         byte[] text = head.toString().getBytes(StandardCharsets.UTF_8);
-        byte[] end =
-                "%s\n\n".formatted(new HeaderLine(CHECKSUM, sum(text, content))).getBytes(StandardCharsets.UTF_8);
+        byte[] end = "%s\n\n"
+                .formatted(new HeaderLine(CHECKSUM, sha256(text, content)))
+                .getBytes(StandardCharsets.UTF_8);
         var file = new ByteArrayOutputStream(text.length + end.length + content.length);
         file.writeBytes(text);
         file.writeBytes(end);
@@ -114,36 +115,36 @@ public final class BackupFile {
     public static BackupFile read(byte[] file, Optional<Passphrase> passphrase) throws BackupException {
         int end = lineEnd(file, 0);
         String first = text(file, 0, end);
-        if (!first.startsWith(FIRST)) {
+        if (!first.startsWith(MAGIC)) {
             throw new BackupException("is not a quorumlb backup; create one with 'lbctl backup FILE'");
         }
-        requireKnown(first.substring(FIRST.length()));
+        checkFormat(first.substring(MAGIC.length()));
         List<HeaderLine> lines = new ArrayList<>();
         int checked = end + 1;
         int at = checked;
         while (lines.isEmpty() || !lines.getLast().name().equals(CHECKSUM)) {
             end = lineEnd(file, at);
             if (end == file.length) {
-                throw cut();
+                throw wrongLength();
             }
             lines.add(HeaderLine.parse(text(file, at, end)));
             checked = at;
             at = end + 1;
         }
         if (at >= file.length) {
-            throw cut();
+            throw wrongLength();
         }
         byte[] content = Arrays.copyOfRange(file, at + 1, file.length);
         byte[] text = Arrays.copyOf(file, checked);
-        if (!HeaderLine.value(lines, CHECKSUM).equals(sum(text, content)) || file[at] != '\n') {
+        if (!HeaderLine.value(lines, CHECKSUM).equals(sha256(text, content)) || file[at] != '\n') {
             throw String.valueOf(content.length).equals(HeaderLine.value(lines, BYTES))
                     ? damaged("the checksum does not match")
-                    : cut();
+                    : wrongLength();
         }
         return open(lines, content, passphrase);
     }
 
-    private static void requireKnown(String format) throws BackupException {
+    private static void checkFormat(String format) throws BackupException {
         if (!format.matches("[1-9]\\d{0,8}")) {
             throw damaged("the format '%s' is not a number".formatted(format));
         }
@@ -157,26 +158,26 @@ public final class BackupFile {
 
     private static BackupFile open(List<HeaderLine> lines, byte[] content, Optional<Passphrase> passphrase)
             throws BackupException {
-        Optional<String> how = lines.stream()
+        Optional<String> encryption = lines.stream()
                 .filter(line -> line.name().equals(ENCRYPTED))
                 .map(HeaderLine::value)
                 .findFirst();
-        if (how.isPresent() && passphrase.isEmpty()) {
+        if (encryption.isPresent() && passphrase.isEmpty()) {
             throw new BackupException("is encrypted: pass the passphrase with --passphrase-file FILE");
         }
-        byte[] plain = how.isPresent() ? passphrase.orElseThrow().decrypt(how.get(), content) : content;
-        var backup = new BackupFile(BackupHeader.of(lines), decompress(plain), how.isPresent());
+        byte[] plain = encryption.isPresent() ? passphrase.orElseThrow().decrypt(encryption.get(), content) : content;
+        var backup = new BackupFile(BackupHeader.of(lines), decompress(plain), encryption.isPresent());
         if (!backup.digest().equals(HeaderLine.value(lines, DIGEST))) {
             throw damaged("the state does not match the digest in the header");
         }
         return backup;
     }
 
-    static BackupException damaged(String why) {
-        return new BackupException("is damaged: %s; use another copy or an older backup".formatted(why));
+    static BackupException damaged(String reason) {
+        return new BackupException("is damaged: %s; use another copy or an older backup".formatted(reason));
     }
 
-    private static BackupException cut() {
+    private static BackupException wrongLength() {
         return damaged("the file is truncated or has extra bytes");
     }
 
@@ -211,7 +212,7 @@ public final class BackupFile {
         }
     }
 
-    private static String sum(byte[]... parts) {
+    private static String sha256(byte[]... parts) {
         try {
             MessageDigest sum = MessageDigest.getInstance("SHA-256");
             Arrays.stream(parts).forEach(sum::update);

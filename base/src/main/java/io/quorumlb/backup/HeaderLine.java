@@ -4,7 +4,7 @@ import java.util.List;
 
 /** A {@code name: value} line in a backup header. */
 record HeaderLine(String name, String value) {
-    private static final String BETWEEN = ": ";
+    private static final String SEPARATOR = ": ";
 
     /** Returns the value of the first line of that name. */
     static String value(List<HeaderLine> lines, String name) throws BackupException {
@@ -16,16 +16,16 @@ record HeaderLine(String name, String value) {
     }
 
     static HeaderLine parse(String line) throws BackupException {
-        int end = line.indexOf(BETWEEN);
+        int end = line.indexOf(SEPARATOR);
         if (end < 1) {
             throw BackupFile.damaged("the header has a line without a name");
         }
-        return new HeaderLine(line.substring(0, end), line.substring(end + BETWEEN.length()));
+        return new HeaderLine(line.substring(0, end), line.substring(end + SEPARATOR.length()));
     }
 
     @Override
     public String toString() {
         // Keep the value on one line, even if a pool name contains a line break.
-        return name + BETWEEN + value.replaceAll("\\R", " ");
+        return name + SEPARATOR + value.replaceAll("\\R", " ");
     }
 }

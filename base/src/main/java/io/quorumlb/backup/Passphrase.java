@@ -31,16 +31,16 @@ public final class Passphrase {
 
     /** The ciphertext, and the encryption parameters for the header. */
     static final class Sealed {
-        private final String how;
+        private final String parameters;
         private final byte[] content;
 
-        private Sealed(String how, byte[] content) {
-            this.how = how;
+        private Sealed(String parameters, byte[] content) {
+            this.parameters = parameters;
             this.content = content;
         }
 
-        String how() {
-            return how;
+        String parameters() {
+            return parameters;
         }
 
         byte[] content() {
@@ -64,19 +64,19 @@ public final class Passphrase {
         }
     }
 
-    byte[] decrypt(String how, byte[] content) throws BackupException {
-        List<String> words = List.of(how.split(" "));
-        if (words.size() != 5 || !how.startsWith(METHOD + " ")) {
+    byte[] decrypt(String parameters, byte[] content) throws BackupException {
+        List<String> fields = List.of(parameters.split(" "));
+        if (fields.size() != 5 || !parameters.startsWith(METHOD + " ")) {
             throw new BackupException(
-                    "uses an encryption method that this version does not support: '%s'".formatted(how));
+                    "uses an encryption method that this version does not support: '%s'".formatted(parameters));
         }
         try {
-            int rounds = Integer.parseInt(words.get(2));
+            int rounds = Integer.parseInt(fields.get(2));
             if (rounds < 1 || rounds > ROUNDS_MAX) {
                 throw BackupFile.damaged("the header specifies %d PBKDF2 rounds".formatted(rounds));
             }
             HexFormat hex = HexFormat.of();
-            return cipher(Cipher.DECRYPT_MODE, rounds, hex.parseHex(words.get(3)), hex.parseHex(words.get(4)))
+            return cipher(Cipher.DECRYPT_MODE, rounds, hex.parseHex(fields.get(3)), hex.parseHex(fields.get(4)))
                     .doFinal(content);
         } catch (AEADBadTagException _) {
             throw new BackupException("was encrypted with a different passphrase");

@@ -18,10 +18,10 @@ import java.util.TreeSet;
  * The nf_tables chains in one netlink datagram (linux/netfilter/nf_tables.h).
  *
  * @param guarded interfaces that have an ingress chain with policy drop
- * @param whole false if the kernel reports that the chains changed during the dump
+ * @param consistent false if the kernel reports that the chains changed during the dump
  * @param last true if the dump ends here
  */
-record ChainMessages(SortedSet<String> guarded, boolean whole, boolean last) {
+record ChainMessages(SortedSet<String> guarded, boolean consistent, boolean last) {
     private static final int NFTA_CHAIN_HOOK = 4;
     private static final int NFTA_CHAIN_POLICY = 5;
     private static final int NFTA_HOOK_HOOKNUM = 1;
@@ -48,14 +48,14 @@ record ChainMessages(SortedSet<String> guarded, boolean whole, boolean last) {
      */
     static ChainMessages parse(MemorySegment datagram) throws LinuxException {
         SortedSet<String> guarded = new TreeSet<>();
-        boolean whole = true;
+        boolean consistent = true;
         boolean last = false;
-        for (MemorySegment message : NetlinkAnswer.messages(datagram, "recv of chains")) {
-            whole &= (message.get(JAVA_SHORT_UNALIGNED, 6) & Netlink.NLM_F_DUMP_INTR) == 0;
+        for (MemorySegment message : NetlinkParser.messages(datagram, "recv of chains")) {
+            consistent &= (message.get(JAVA_SHORT_UNALIGNED, 6) & Netlink.NLM_F_DUMP_INTR) == 0;
             switch (message.get(JAVA_SHORT_UNALIGNED, 4)) {
                 case Netlink.NLMSG_DONE -> last = true;
                 case Netlink.NLMSG_ERROR -> {
-                    Netlink.acknowledged("netlink request for chains", message);
+                    Netlink.checkAck("netlink request for chains", message);
                     last = true;
                 }
                 case Netlink.NFT_NEWCHAIN -> guarded.addAll(guardedBy(message));
@@ -64,7 +64,7 @@ record ChainMessages(SortedSet<String> guarded, boolean whole, boolean last) {
                 }
             }
         }
-        return new ChainMessages(guarded, whole, last);
+        return new ChainMessages(guarded, consistent, last);
     }
 
     private static List<String> guardedBy(MemorySegment message) {

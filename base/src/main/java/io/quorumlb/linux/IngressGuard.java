@@ -27,7 +27,7 @@ public final class IngressGuard {
     private static final int NFTA_DEVICE_NAME = 1;
     private static final int NF_NETDEV_INGRESS = 0;
     private static final int NF_DROP = 0;
-    private static final int FIRST = -500;
+    private static final int HOOK_PRIORITY = -500;
     private static final int ENOENT = 2;
 
     private IngressGuard() {}
@@ -38,21 +38,21 @@ public final class IngressGuard {
      * @throws LinuxException if an interface does not exist, or the kernel rejects the request
      */
     public static void load(Collection<String> interfaces) throws LinuxException {
-        NetlinkBatch order = begin();
-        table(order, NFT_MSG_NEWTABLE);
-        message(order, Netlink.NFT_NEWCHAIN, NetlinkBatch.NLM_F_CREATE)
+        NetlinkBatch batch = begin();
+        table(batch, NFT_MSG_NEWTABLE);
+        message(batch, Netlink.NFT_NEWCHAIN, NetlinkBatch.NLM_F_CREATE)
                 .attribute(NFTA_CHAIN_TABLE, TABLE)
                 .attribute(NFTA_CHAIN_NAME, "ingress")
                 .nested(
                         NFTA_CHAIN_HOOK,
-                        () -> order.networkAttribute(NFTA_HOOK_HOOKNUM, NF_NETDEV_INGRESS)
-                                .networkAttribute(NFTA_HOOK_PRIORITY, FIRST)
+                        () -> batch.networkAttribute(NFTA_HOOK_HOOKNUM, NF_NETDEV_INGRESS)
+                                .networkAttribute(NFTA_HOOK_PRIORITY, HOOK_PRIORITY)
                                 .nested(
                                         NFTA_HOOK_DEVS,
-                                        () -> interfaces.forEach(name -> order.attribute(NFTA_DEVICE_NAME, name))))
+                                        () -> interfaces.forEach(name -> batch.attribute(NFTA_DEVICE_NAME, name))))
                 .networkAttribute(NFTA_CHAIN_POLICY, NF_DROP)
                 .attribute(NFTA_CHAIN_TYPE, "filter");
-        end(order, "loading the ingress guard of " + String.join(", ", interfaces));
+        commit(batch, "loading the ingress guard of " + String.join(", ", interfaces));
     }
 
     /**
@@ -60,11 +60,11 @@ public final class IngressGuard {
      *
      * @throws LinuxException if the kernel rejects the query
      */
-    public static boolean loaded() throws LinuxException {
+    public static boolean isLoaded() throws LinuxException {
         try {
             message(new NetlinkBatch(), NFT_MSG_GETTABLE, 0)
                     .attribute(NFTA_TABLE_NAME, TABLE)
-                    .orderOfFilter("reading the ingress guard");
+                    .executeNetfilter("reading the ingress guard");
             return true;
         } catch (LinuxException refused) {
             if (refused.errno() != ENOENT) {
@@ -76,7 +76,7 @@ public final class IngressGuard {
 
     /** Removes the table if it exists. */
     public static void remove() throws LinuxException {
-        end(begin(), "removing the ingress guard");
+        commit(begin(), "removing the ingress guard");
     }
 
     /**
@@ -84,25 +84,25 @@ public final class IngressGuard {
      * is missing.
      */
     private static NetlinkBatch begin() {
-        var order = new NetlinkBatch();
-        order.message(NFNL_MSG_BATCH_BEGIN, 0).bytes(0, 0, 0, NFNL_SUBSYS_NFTABLES);
-        table(order, NFT_MSG_NEWTABLE);
-        table(order, NFT_MSG_DELTABLE);
-        return order;
+        var batch = new NetlinkBatch();
+        batch.message(NFNL_MSG_BATCH_BEGIN, 0).bytes(0, 0, 0, NFNL_SUBSYS_NFTABLES);
+        table(batch, NFT_MSG_NEWTABLE);
+        table(batch, NFT_MSG_DELTABLE);
+        return batch;
     }
 
-    private static void end(NetlinkBatch order, String what) throws LinuxException {
-        order.message(NFNL_MSG_BATCH_END, 0)
+    private static void commit(NetlinkBatch batch, String operation) throws LinuxException {
+        batch.message(NFNL_MSG_BATCH_END, 0)
                 .bytes(0, 0, 0, NFNL_SUBSYS_NFTABLES)
-                .orderOfFilter(what);
+                .executeNetfilter(operation);
     }
 
-    private static void table(NetlinkBatch order, int type) {
-        message(order, type, type == NFT_MSG_NEWTABLE ? NetlinkBatch.NLM_F_CREATE : 0)
+    private static void table(NetlinkBatch batch, int type) {
+        message(batch, type, type == NFT_MSG_NEWTABLE ? NetlinkBatch.NLM_F_CREATE : 0)
                 .attribute(NFTA_TABLE_NAME, TABLE);
     }
 
-    private static NetlinkBatch message(NetlinkBatch order, int type, int flags) {
-        return order.message(type, flags | NetlinkBatch.NLM_F_ACK).bytes(NFPROTO_NETDEV, 0, 0, 0);
+    private static NetlinkBatch message(NetlinkBatch batch, int type, int flags) {
+        return batch.message(type, flags | NetlinkBatch.NLM_F_ACK).bytes(NFPROTO_NETDEV, 0, 0, 0);
     }
 }

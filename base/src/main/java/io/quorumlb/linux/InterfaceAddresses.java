@@ -42,15 +42,15 @@ public final class InterfaceAddresses {
                             .message(RTM_GETADDR, NetlinkBatch.NLM_F_DUMP)
                             .bytes(Netlink.AF_UNSPEC, 0, 0, 0)
                             .number(0)
-                            .whole(arena));
+                            .toDatagram(arena));
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
             boolean last = false;
             while (!last) {
-                MemorySegment answer = buffer.asSlice(0, Libc.recv(socket, buffer));
-                for (MemorySegment message : NetlinkAnswer.messages(answer, "dump of addresses")) {
+                MemorySegment response = buffer.asSlice(0, Libc.recv(socket, buffer));
+                for (MemorySegment message : NetlinkParser.messages(response, "dump of addresses")) {
                     switch (message.get(JAVA_SHORT_UNALIGNED, 4)) {
                         case Netlink.NLMSG_DONE -> last = true;
-                        case Netlink.NLMSG_ERROR -> Netlink.acknowledged("dump of addresses", message);
+                        case Netlink.NLMSG_ERROR -> Netlink.checkAck("dump of addresses", message);
                         case Netlink.RTM_NEWADDR -> address(message, index).ifPresent(found::add);
                         default -> {
                             // No other message type was requested.
@@ -70,8 +70,8 @@ public final class InterfaceAddresses {
             return Optional.empty();
         }
         int length = Byte.toUnsignedInt(message.get(JAVA_BYTE, Netlink.HEADER_BYTES + 1L));
-        return NetlinkAnswer.attribute(message, attributes, IFA_LOCAL)
-                .or(() -> NetlinkAnswer.attribute(message, attributes, IFA_ADDRESS))
+        return NetlinkParser.attribute(message, attributes, IFA_LOCAL)
+                .or(() -> NetlinkParser.attribute(message, attributes, IFA_ADDRESS))
                 .filter(bytes -> bytes.length == 4 || Byte.toUnsignedInt(bytes[0]) != MULTICAST)
                 .map(bytes -> new InterfacePrefix(IpAddress.ofBytes(bytes), length));
     }
@@ -99,22 +99,22 @@ public final class InterfaceAddresses {
     public static void remove(String name, InterfacePrefix address) throws LinuxException {
         try {
             change(name, address, Netlink.RTM_DELADDR, NetlinkBatch.NLM_F_ACK);
-        } catch (LinuxException refused) {
-            if (refused.errno() != EADDRNOTAVAIL) {
-                throw refused;
+        } catch (LinuxException error) {
+            if (error.errno() != EADDRNOTAVAIL) {
+                throw error;
             }
         }
     }
 
-    private static void change(String name, InterfacePrefix address, int order, int flags) throws LinuxException {
+    private static void change(String name, InterfacePrefix address, int messageType, int flags) throws LinuxException {
         byte[] bytes = address.address().bytes();
         new NetlinkBatch()
-                .message(order, flags)
+                .message(messageType, flags)
                 .bytes(Netlink.family(address.address()), address.length(), 0, 0)
                 .number(NetworkInterfaces.index(name))
                 .attribute(IFA_LOCAL, bytes)
                 .attribute(IFA_ADDRESS, bytes)
                 .attribute(IFA_FLAGS, Netlink.family(address.address()) == Netlink.AF_INET6 ? IFA_F_NODAD : 0)
-                .order("changing address %s on %s".formatted(address, name));
+                .execute("changing address %s on %s".formatted(address, name));
     }
 }

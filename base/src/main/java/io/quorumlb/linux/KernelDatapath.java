@@ -39,22 +39,22 @@ public final class KernelDatapath {
      * are. This is the case briefly while the switch starts, and for as long as {@code flow-restore-wait} is set.
      * Returns false if there is no datapath, or the kernel is too old to report its handlers.
      */
-    public static boolean unheard() throws LinuxException {
-        if (!tells(System.getProperty("os.version", ""))) {
+    public static boolean lacksUpcallHandlers() throws LinuxException {
+        if (!reportsUpcallHandlers(System.getProperty("os.version", ""))) {
             return false;
         }
         int socket = Netlink.openGeneric();
         try {
-            MemorySegment family = ask(
+            MemorySegment family = query(
                     socket,
                     new NetlinkBatch()
                             .message(GENL_ID_CTRL, 0)
                             .bytes(CTRL_CMD_GETFAMILY, 1, 0, 0)
                             .attribute(CTRL_ATTR_FAMILY_NAME, FAMILY));
             Optional<byte[]> number =
-                    NetlinkAnswer.attribute(family, Netlink.HEADER_BYTES + GENL_HEADER_BYTES, CTRL_ATTR_FAMILY_ID);
+                    NetlinkParser.attribute(family, Netlink.HEADER_BYTES + GENL_HEADER_BYTES, CTRL_ATTR_FAMILY_ID);
             int type = Short.toUnsignedInt(value(number, Short.BYTES).getShort());
-            return unheard(ask(
+            return lacksUpcallHandlers(query(
                     socket,
                     new NetlinkBatch()
                             .message(type, 0)
@@ -72,7 +72,7 @@ public final class KernelDatapath {
     }
 
     /** Returns whether a kernel release reports its upcall handlers, which Linux does since 6.1. */
-    static boolean tells(String release) {
+    static boolean reportsUpcallHandlers(String release) {
         Matcher number = RELEASE.matcher(release);
         return number.matches()
                 && (Integer.parseInt(number.group(1)) > 6
@@ -80,12 +80,12 @@ public final class KernelDatapath {
     }
 
     /** Checks the kernel's description of the datapath. Per-port dispatch always has handlers. */
-    static boolean unheard(MemorySegment datapath) throws LinuxException {
+    static boolean lacksUpcallHandlers(MemorySegment datapath) throws LinuxException {
         int from = Netlink.HEADER_BYTES + GENL_HEADER_BYTES + Integer.BYTES;
-        int features = value(NetlinkAnswer.attribute(datapath, from, OVS_DP_ATTR_USER_FEATURES), Integer.BYTES)
+        int features = value(NetlinkParser.attribute(datapath, from, OVS_DP_ATTR_USER_FEATURES), Integer.BYTES)
                 .getInt();
         return (features & OVS_DP_F_DISPATCH_UPCALL_PER_CPU) != 0
-                && NetlinkAnswer.attribute(datapath, from, OVS_DP_ATTR_PER_CPU_PIDS)
+                && NetlinkParser.attribute(datapath, from, OVS_DP_ATTR_PER_CPU_PIDS)
                         .isEmpty();
     }
 
@@ -96,19 +96,19 @@ public final class KernelDatapath {
                 .order(ByteOrder.nativeOrder());
     }
 
-    private static MemorySegment ask(int socket, NetlinkBatch question) throws LinuxException {
+    private static MemorySegment query(int socket, NetlinkBatch request) throws LinuxException {
         String call = "datapath query";
         try (Arena arena = Arena.ofConfined()) {
-            Libc.send(socket, question.whole(arena));
+            Libc.send(socket, request.toDatagram(arena));
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
-            List<MemorySegment> answer = NetlinkAnswer.messages(buffer.asSlice(0, Libc.recv(socket, buffer)), call);
-            if (answer.isEmpty()) {
+            List<MemorySegment> response = NetlinkParser.messages(buffer.asSlice(0, Libc.recv(socket, buffer)), call);
+            if (response.isEmpty()) {
                 throw new LinuxException(call, Errno.EPROTO);
             }
-            if (answer.getFirst().get(JAVA_SHORT_UNALIGNED, 4) == Netlink.NLMSG_ERROR) {
-                Netlink.acknowledged(call, answer.getFirst());
+            if (response.getFirst().get(JAVA_SHORT_UNALIGNED, 4) == Netlink.NLMSG_ERROR) {
+                Netlink.checkAck(call, response.getFirst());
             }
-            return MemorySegment.ofArray(answer.getFirst().toArray(JAVA_BYTE));
+            return MemorySegment.ofArray(response.getFirst().toArray(JAVA_BYTE));
         }
     }
 }

@@ -77,14 +77,14 @@ final class Libc {
          * @param state receives errno
          * @return a negative value on failure
          */
-        long make(MemorySegment state) throws Throwable;
+        long invoke(MemorySegment state) throws Throwable;
     }
 
     /** Invokes a function and returns its result. */
     private static long call(String name, Call call) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);
-            long result = call.make(state);
+            long result = call.invoke(state);
             if (result < 0) {
                 throw new LinuxException(name, (int) ERRNO.get(state, 0L));
             }
@@ -92,7 +92,7 @@ final class Libc {
         } catch (LinuxException failed) {
             throw failed;
         } catch (Throwable impossible) {
-            throw broken(name, impossible);
+            throw unexpected(name, impossible);
         }
     }
 
@@ -137,7 +137,7 @@ final class Libc {
     }
 
     /** Returns the number of bytes received, or empty if no data is available. */
-    static OptionalInt recvNow(int socket, MemorySegment buffer) throws LinuxException {
+    static OptionalInt recvNonBlocking(int socket, MemorySegment buffer) throws LinuxException {
         try {
             return OptionalInt.of(recv(socket, buffer, MSG_DONTWAIT));
         } catch (LinuxException failed) {
@@ -206,12 +206,12 @@ final class Libc {
                     : OptionalLong.of(Integer.toUnsignedLong(
                             found.reinterpret(PW_UID + Integer.BYTES).get(JAVA_INT, PW_UID)));
         } catch (Throwable impossible) {
-            throw broken("getpwnam", impossible);
+            throw unexpected("getpwnam", impossible);
         }
     }
 
     /** Wraps a Throwable from a method handle, which can only come from a bug in this class. */
-    private static IllegalStateException broken(String call, Throwable cause) {
+    private static IllegalStateException unexpected(String call, Throwable cause) {
         return new IllegalStateException("calling " + call, cause);
     }
 }

@@ -16,7 +16,7 @@ public final class LinkSettings {
     private LinkSettings() {}
 
     /** Returns true if the interface is administratively up, with or without carrier. */
-    public static boolean up(String name) throws IOException {
+    public static boolean isUp(String name) throws IOException {
         String flags =
                 Files.readString(Path.of("/sys/class/net", name, "flags")).strip();
         return (Integer.decode(flags) & IFF_UP) != 0;
@@ -28,14 +28,14 @@ public final class LinkSettings {
      * @throws LinuxException if there is no such interface, or the kernel rejects the request
      */
     public static void setUp(String name, boolean up) throws LinuxException {
-        link(name, up ? IFF_UP : 0, IFF_UP).order("setting " + name + (up ? " up" : " down"));
+        link(name, up ? IFF_UP : 0, IFF_UP).execute("setting " + name + (up ? " up" : " down"));
     }
 
     /**
      * Returns true if the kernel generates link-local addresses for the interface; false also if IPv6 is not available
      * on it.
      */
-    public static boolean makesLinkLocal(String name) throws IOException {
+    public static boolean generatesLinkLocal(String name) throws IOException {
         Path mode = Path.of("/proc/sys/net/ipv6/conf", name, "addr_gen_mode");
         return Files.exists(mode) && !Files.readString(mode).strip().equals(Byte.toString(NONE));
     }
@@ -45,14 +45,14 @@ public final class LinkSettings {
      *
      * @throws LinuxException if there is no such interface, or the kernel rejects the request
      */
-    public static void setMakesLinkLocal(String name, boolean makes) throws LinuxException {
-        NetlinkBatch order = link(name, 0, 0);
-        order.nested(
+    public static void setGeneratesLinkLocal(String name, boolean generate) throws LinuxException {
+        NetlinkBatch batch = link(name, 0, 0);
+        batch.nested(
                         IFLA_AF_SPEC,
-                        () -> order.nested(
+                        () -> batch.nested(
                                 Netlink.AF_INET6,
-                                () -> order.attribute(IFLA_INET6_ADDR_GEN_MODE, new byte[] {makes ? EUI64 : NONE})))
-                .order("setting addr_gen_mode of " + name);
+                                () -> batch.attribute(IFLA_INET6_ADDR_GEN_MODE, new byte[] {generate ? EUI64 : NONE})))
+                .execute("setting addr_gen_mode of " + name);
     }
 
     private static NetlinkBatch link(String name, int flags, int changed) throws LinuxException {

@@ -35,16 +35,17 @@ public final class MulticastGroups {
         change(interfaceName, group, Netlink.RTM_DELADDR, EADDRNOTAVAIL);
     }
 
-    private static void change(String interfaceName, Ipv6Address group, int order, int done) throws LinuxException {
+    private static void change(String interfaceName, Ipv6Address group, int messageType, int ignoredErrno)
+            throws LinuxException {
         int index = NetworkInterfaces.index(interfaceName);
         int socket = Netlink.open();
         try (Arena arena = Arena.ofConfined()) {
-            Libc.send(socket, Netlink.groupRequest(arena, order, index, group));
+            Libc.send(socket, Netlink.groupRequest(arena, messageType, index, group));
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
-            Netlink.acknowledged("changing a multicast group membership", buffer.asSlice(0, Libc.recv(socket, buffer)));
-        } catch (LinuxException refused) {
-            if (refused.errno() != done) {
-                throw refused;
+            Netlink.checkAck("changing a multicast group membership", buffer.asSlice(0, Libc.recv(socket, buffer)));
+        } catch (LinuxException error) {
+            if (error.errno() != ignoredErrno) {
+                throw error;
             }
         } finally {
             Libc.close(socket);

@@ -16,10 +16,10 @@ import java.util.Optional;
  * The neighbour entries in one netlink datagram (rtnetlink(7)).
  *
  * @param neighbours entries that have an IP address and a MAC address, in order
- * @param whole false if the kernel reports that the table changed during the dump
+ * @param consistent false if the kernel reports that the table changed during the dump
  * @param last true if a dump ends here, or a request was acknowledged
  */
-record NeighbourMessages(List<KernelNeighbour> neighbours, boolean whole, boolean last) {
+record NeighbourMessages(List<KernelNeighbour> neighbours, boolean consistent, boolean last) {
     NeighbourMessages {
         neighbours = List.copyOf(neighbours);
     }
@@ -31,14 +31,14 @@ record NeighbourMessages(List<KernelNeighbour> neighbours, boolean whole, boolea
      */
     static NeighbourMessages parse(MemorySegment datagram) throws LinuxException {
         List<KernelNeighbour> found = new ArrayList<>();
-        boolean whole = true;
+        boolean consistent = true;
         boolean last = false;
-        for (MemorySegment message : NetlinkAnswer.messages(datagram, "recv of neighbours")) {
-            whole &= (message.get(JAVA_SHORT_UNALIGNED, 6) & Netlink.NLM_F_DUMP_INTR) == 0;
+        for (MemorySegment message : NetlinkParser.messages(datagram, "recv of neighbours")) {
+            consistent &= (message.get(JAVA_SHORT_UNALIGNED, 6) & Netlink.NLM_F_DUMP_INTR) == 0;
             switch (message.get(JAVA_SHORT_UNALIGNED, 4)) {
                 case Netlink.NLMSG_DONE -> last = true;
                 case Netlink.NLMSG_ERROR -> {
-                    Netlink.acknowledged("netlink request for neighbours", message);
+                    Netlink.checkAck("netlink request for neighbours", message);
                     last = true;
                 }
                 case Netlink.RTM_NEWNEIGH -> neighbour(message).ifPresent(found::add);
@@ -47,7 +47,7 @@ record NeighbourMessages(List<KernelNeighbour> neighbours, boolean whole, boolea
                 }
             }
         }
-        return new NeighbourMessages(found, whole, last);
+        return new NeighbourMessages(found, consistent, last);
     }
 
     private static Optional<KernelNeighbour> neighbour(MemorySegment message) {
@@ -78,7 +78,7 @@ record NeighbourMessages(List<KernelNeighbour> neighbours, boolean whole, boolea
     }
 
     /** Returns the value of an attribute that has exactly the given size. */
-    private static Optional<MemorySegment> attribute(MemorySegment message, int wanted, int bytes) {
+    private static Optional<MemorySegment> attribute(MemorySegment message, int attributeType, int bytes) {
         long offset = Netlink.HEADER_BYTES + Netlink.NDMSG_BYTES;
         while (offset + Netlink.ATTRIBUTE_HEADER_BYTES <= message.byteSize()) {
             int length = Short.toUnsignedInt(message.get(JAVA_SHORT_UNALIGNED, offset));
@@ -86,7 +86,7 @@ record NeighbourMessages(List<KernelNeighbour> neighbours, boolean whole, boolea
             if (length < Netlink.ATTRIBUTE_HEADER_BYTES || offset + length > message.byteSize()) {
                 return Optional.empty();
             }
-            if (type == wanted && length == Netlink.ATTRIBUTE_HEADER_BYTES + bytes) {
+            if (type == attributeType && length == Netlink.ATTRIBUTE_HEADER_BYTES + bytes) {
                 return Optional.of(message.asSlice(offset + Netlink.ATTRIBUTE_HEADER_BYTES, bytes));
             }
             offset += Netlink.aligned(length);

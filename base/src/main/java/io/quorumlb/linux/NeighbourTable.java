@@ -21,9 +21,9 @@ public final class NeighbourTable {
      */
     public static List<KernelNeighbour> read() throws LinuxException {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
-            Optional<List<KernelNeighbour>> whole = dump();
-            if (whole.isPresent()) {
-                return whole.get();
+            Optional<List<KernelNeighbour>> entries = dump();
+            if (entries.isPresent()) {
+                return entries.get();
             }
         }
         throw new LinuxException("dump of neighbours", EBUSY);
@@ -56,13 +56,13 @@ public final class NeighbourTable {
             Libc.send(socket, Netlink.dumpRequest(arena));
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
             List<KernelNeighbour> found = new ArrayList<>();
-            boolean whole = true;
+            boolean consistent = true;
             while (true) {
                 NeighbourMessages messages = NeighbourMessages.parse(buffer.asSlice(0, Libc.recv(socket, buffer)));
                 found.addAll(messages.neighbours());
-                whole &= messages.whole();
+                consistent &= messages.consistent();
                 if (messages.last()) {
-                    return whole ? Optional.of(List.copyOf(found)) : Optional.empty();
+                    return consistent ? Optional.of(List.copyOf(found)) : Optional.empty();
                 }
             }
         } finally {

@@ -141,11 +141,14 @@ final class Netlink {
     }
 
     /** Builds a request that adds or deletes an {@code autojoin} multicast address on an interface. */
-    static MemorySegment groupRequest(Arena arena, int order, int interfaceIndex, Ipv6Address group) {
+    static MemorySegment groupRequest(Arena arena, int messageType, int interfaceIndex, Ipv6Address group) {
         int addressAt = HEADER_BYTES + IFADDRMSG_BYTES;
         int flagsAt = addressAt + ATTRIBUTE_HEADER_BYTES + IPV6_BYTES;
         MemorySegment request = arena.allocate(flagsAt + ATTRIBUTE_HEADER_BYTES + Integer.BYTES, 4);
-        header(request, order, NLM_F_REQUEST | NLM_F_ACK | (order == RTM_NEWADDR ? NLM_F_CREATE | NLM_F_EXCL : 0));
+        header(
+                request,
+                messageType,
+                NLM_F_REQUEST | NLM_F_ACK | (messageType == RTM_NEWADDR ? NLM_F_CREATE | NLM_F_EXCL : 0));
         request.set(JAVA_BYTE, HEADER_BYTES, (byte) AF_INET6);
         request.set(JAVA_BYTE, HEADER_BYTES + 1L, (byte) (IPV6_BYTES * Byte.SIZE));
         request.set(JAVA_INT_UNALIGNED, HEADER_BYTES + 4L, interfaceIndex);
@@ -158,10 +161,10 @@ final class Netlink {
     }
 
     /** Throws the error in a response. Error 0 is the acknowledgement. */
-    static void acknowledged(String call, MemorySegment answer) throws LinuxException {
-        boolean complete =
-                answer.byteSize() >= HEADER_BYTES + Integer.BYTES && answer.get(JAVA_SHORT_UNALIGNED, 4) == NLMSG_ERROR;
-        int error = complete ? -answer.get(JAVA_INT_UNALIGNED, HEADER_BYTES) : Errno.EPROTO;
+    static void checkAck(String call, MemorySegment response) throws LinuxException {
+        boolean complete = response.byteSize() >= HEADER_BYTES + Integer.BYTES
+                && response.get(JAVA_SHORT_UNALIGNED, 4) == NLMSG_ERROR;
+        int error = complete ? -response.get(JAVA_INT_UNALIGNED, HEADER_BYTES) : Errno.EPROTO;
         if (error != 0) {
             throw new LinuxException(call, error);
         }

@@ -53,15 +53,15 @@ final class NetlinkBatch {
     }
 
     NetlinkBatch attribute(int type, int value) {
-        return attribute(type, order(ByteOrder.nativeOrder(), value));
+        return attribute(type, execute(ByteOrder.nativeOrder(), value));
     }
 
     /** Adds a number in network byte order, as netfilter requires. */
     NetlinkBatch networkAttribute(int type, int value) {
-        return attribute(type, order(ByteOrder.BIG_ENDIAN, value));
+        return attribute(type, execute(ByteOrder.BIG_ENDIAN, value));
     }
 
-    private static byte[] order(ByteOrder order, int value) {
+    private static byte[] execute(ByteOrder order, int value) {
         return ByteBuffer.allocate(Integer.BYTES).order(order).putInt(value).array();
     }
 
@@ -92,7 +92,7 @@ final class NetlinkBatch {
     }
 
     /** Returns the finished datagram. */
-    MemorySegment whole(Arena arena) {
+    MemorySegment toDatagram(Arena arena) {
         finish();
         MemorySegment datagram = arena.allocate(out.position(), 4);
         MemorySegment.copy(MemorySegment.ofArray(out.array()), 0, datagram, 0, out.position());
@@ -100,26 +100,26 @@ final class NetlinkBatch {
     }
 
     /** Sends the batch on a routing socket and waits for its acknowledgements. */
-    void order(String what) throws LinuxException {
-        order(what, Netlink.open());
+    void execute(String operation) throws LinuxException {
+        execute(operation, Netlink.open());
     }
 
     /** Sends the batch on a netfilter socket and waits for its acknowledgements. */
-    void orderOfFilter(String what) throws LinuxException {
-        order(what, Netlink.openNetfilter());
+    void executeNetfilter(String operation) throws LinuxException {
+        execute(operation, Netlink.openNetfilter());
     }
 
-    private void order(String what, int socket) throws LinuxException {
+    private void execute(String operation, int socket) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
-            Libc.send(socket, whole(arena));
+            Libc.send(socket, toDatagram(arena));
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
             int left = acknowledgements;
             while (left > 0) {
-                MemorySegment answer = buffer.asSlice(0, Libc.recv(socket, buffer));
-                for (MemorySegment message : NetlinkAnswer.messages(answer, what)) {
+                MemorySegment response = buffer.asSlice(0, Libc.recv(socket, buffer));
+                for (MemorySegment message : NetlinkParser.messages(response, operation)) {
                     // Response data precedes the acknowledgement.
                     if (message.get(JAVA_SHORT_UNALIGNED, 4) == Netlink.NLMSG_ERROR) {
-                        Netlink.acknowledged(what, message);
+                        Netlink.checkAck(operation, message);
                         left--;
                     }
                 }

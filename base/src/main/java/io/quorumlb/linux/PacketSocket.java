@@ -14,7 +14,7 @@ import java.util.OptionalInt;
  * A packet socket for Ethernet frames of one kind on one interface (packet(7)). Only the thread that opened it may
  * read; any thread may send.
  */
-public final class PacketSocket implements Channel, AutoCloseable {
+public final class PacketSocket implements Pollable, AutoCloseable {
     private static final int AF_PACKET = 17;
     private static final int SOCK_RAW = 3;
     private static final int SOCK_CLOEXEC = 0x80000;
@@ -108,7 +108,7 @@ public final class PacketSocket implements Channel, AutoCloseable {
 
     /** Returns the next frame, truncated to 2048 bytes, or empty if none is available. */
     public Optional<byte[]> read() throws LinuxException {
-        OptionalInt length = Libc.recvNow(socket, buffer);
+        OptionalInt length = Libc.recvNonBlocking(socket, buffer);
         return length.isEmpty()
                 ? Optional.empty()
                 : Optional.of(buffer.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE));

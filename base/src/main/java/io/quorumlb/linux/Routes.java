@@ -94,17 +94,17 @@ public final class Routes {
      */
     public static void add(Route route) throws LinuxException {
         IpAddress gateway = route.gateway().orElseThrow();
-        NetlinkBatch order = new NetlinkBatch()
+        NetlinkBatch batch = new NetlinkBatch()
                 .message(RTM_NEWROUTE, NetlinkBatch.NLM_F_ACK | NetlinkBatch.NLM_F_CREATE | NetlinkBatch.NLM_F_REPLACE)
                 .bytes(Netlink.family(gateway), route.destination().length(), 0, 0)
                 .bytes(RT_TABLE_MAIN, RTPROT_BOOT, 0, RTN_UNICAST)
                 .number(0);
         if (route.destination().length() > 0) {
-            order.attribute(RTA_DST, route.destination().address().bytes());
+            batch.attribute(RTA_DST, route.destination().address().bytes());
         }
-        order.attribute(RTA_GATEWAY, gateway.bytes())
+        batch.attribute(RTA_GATEWAY, gateway.bytes())
                 .attribute(RTA_OIF, NetworkInterfaces.index(route.interfaceName()))
                 .attribute(RTA_PRIORITY, route.metric())
-                .order("adding route %s on %s".formatted(route.text(), route.interfaceName()));
+                .execute("adding route %s on %s".formatted(route.text(), route.interfaceName()));
     }
 }

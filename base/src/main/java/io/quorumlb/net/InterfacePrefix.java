@@ -38,7 +38,7 @@ public record InterfacePrefix(IpAddress address, int length) implements Comparab
     }
 
     /** Returns true if the address is in this prefix's subnet. */
-    public boolean reaches(IpAddress other) {
+    public boolean contains(IpAddress other) {
         if (other.family() != address.family()) {
             return false;
         }

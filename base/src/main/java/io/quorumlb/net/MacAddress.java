@@ -7,7 +7,7 @@ package io.quorumlb.net;
  */
 public record MacAddress(long value) implements Comparable<MacAddress> {
     private static final int BYTES = 6;
-    private static final long GROUP_BIT = 0x0100_0000_0000L;
+    private static final long MULTICAST_BIT = 0x0100_0000_0000L;
     private static final long VALUE_MAX = 0xffff_ffff_ffffL;
 
     /** Checks the range of the value. */
@@ -41,9 +41,9 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
      *
      * @throws IllegalArgumentException if the text is malformed, or the address is zero or multicast
      */
-    public static MacAddress ofStation(String text) {
+    public static MacAddress parseUnicast(String text) {
         MacAddress address = parse(text);
-        if (!address.isStation()) {
+        if (!address.isUnicast()) {
             throw new IllegalArgumentException(
                     "MAC address %s is not a unicast address: it is zero or multicast".formatted(address));
         }
@@ -70,8 +70,8 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
     }
 
     /** Returns whether a host can have this address: it is neither zero nor multicast. */
-    public boolean isStation() {
-        return value != 0 && (value & GROUP_BIT) == 0;
+    public boolean isUnicast() {
+        return value != 0 && (value & MULTICAST_BIT) == 0;
     }
 
     @Override

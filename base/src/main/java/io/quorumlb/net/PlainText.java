@@ -5,7 +5,7 @@ package io.quorumlb.net;
  * characters.
  */
 public final class PlainText {
-    private static final String CUT = "...";
+    private static final String ELLIPSIS = "...";
 
     private PlainText() {}
 
@@ -20,18 +20,18 @@ public final class PlainText {
         // Stop once the text is known to be too long, whatever its length.
         for (int i = 0; i < text.length() && plain.length() <= lengthMax; ) {
             int character = text.codePointAt(i);
-            plain.appendCodePoint(shown(character) ? character : '?');
+            plain.appendCodePoint(isPrintable(character) ? character : '?');
             i += Character.charCount(character);
         }
         if (plain.length() <= lengthMax) {
             return plain.toString();
         }
-        int end = lengthMax - CUT.length();
+        int end = lengthMax - ELLIPSIS.length();
         // Never split a surrogate pair.
-        return plain.substring(0, Character.isHighSurrogate(plain.charAt(end - 1)) ? end - 1 : end) + CUT;
+        return plain.substring(0, Character.isHighSurrogate(plain.charAt(end - 1)) ? end - 1 : end) + ELLIPSIS;
     }
 
-    private static boolean shown(int character) {
+    private static boolean isPrintable(int character) {
         return switch (Character.getType(character)) {
             case Character.CONTROL,
                     Character.FORMAT,

@@ -43,7 +43,7 @@ public sealed interface Traffic {
         /** Returns for example {@code tcp 80}. */
         @Override
         public String toString() {
-            return word(protocol) + " " + ports;
+            return label(protocol) + " " + ports;
         }
     }
 
@@ -71,7 +71,7 @@ public sealed interface Traffic {
         /** Returns for example {@code tcp all}. */
         @Override
         public String toString() {
-            return word(protocol) + " all";
+            return label(protocol) + " all";
         }
     }
 
@@ -133,7 +133,7 @@ public sealed interface Traffic {
      * Returns true if both can share a VIP, because any packet that both match has a more specific one. From most to
      * least specific: one port, a nested range, its enclosing range, all ports, all protocols.
      */
-    default boolean dividesWith(Traffic other) {
+    default boolean canShareVipWith(Traffic other) {
         if (!sharesProtocol(other) || !ports().overlaps(other.ports())) {
             return true;
         }
@@ -150,13 +150,13 @@ public sealed interface Traffic {
      *
      * @param ownPort the member's own port
      */
-    default boolean repliesAlike(Traffic other, int ownPort) {
+    default boolean sharesMemberPorts(Traffic other, int ownPort) {
         return transport().isPresent()
                 && transport().equals(other.transport())
                 && repliesFrom(ownPort).equals(other.repliesFrom(ownPort));
     }
 
-    private static String word(Protocol protocol) {
+    private static String label(Protocol protocol) {
         return switch (protocol) {
             case TCP -> "tcp";
             case UDP -> "udp";

@@ -34,7 +34,7 @@ public record JoinToken(String secret) {
     }
 
     /** Generates a random token. */
-    public static JoinToken make() {
+    public static JoinToken generate() {
         var random = new SecureRandom();
         var letters = new StringBuilder();
         for (int i = 0; i < LENGTH; i++) {
@@ -49,14 +49,14 @@ public record JoinToken(String secret) {
     }
 
     /** Encrypts content with this token. */
-    public byte[] lock(byte[] content) {
+    public byte[] encrypt(byte[] content) {
         byte[] nonce = new byte[NONCE_BYTES];
         new SecureRandom().nextBytes(nonce);
         try {
-            byte[] locked = cipher(Cipher.ENCRYPT_MODE, nonce).doFinal(content);
-            byte[] whole = Arrays.copyOf(nonce, nonce.length + locked.length);
-            System.arraycopy(locked, 0, whole, nonce.length, locked.length);
-            return whole;
+            byte[] ciphertext = cipher(Cipher.ENCRYPT_MODE, nonce).doFinal(content);
+            byte[] message = Arrays.copyOf(nonce, nonce.length + ciphertext.length);
+            System.arraycopy(ciphertext, 0, message, nonce.length, ciphertext.length);
+            return message;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java platform has AES", e);
         }
@@ -67,13 +67,13 @@ public record JoinToken(String secret) {
      *
      * @throws IllegalArgumentException if it was encrypted with another token, or has been modified
      */
-    public byte[] unlock(byte[] locked) {
-        if (locked.length < NONCE_BYTES) {
+    public byte[] decrypt(byte[] ciphertext) {
+        if (ciphertext.length < NONCE_BYTES) {
             throw new IllegalArgumentException("the join data is truncated");
         }
         try {
-            return cipher(Cipher.DECRYPT_MODE, Arrays.copyOf(locked, NONCE_BYTES))
-                    .doFinal(locked, NONCE_BYTES, locked.length - NONCE_BYTES);
+            return cipher(Cipher.DECRYPT_MODE, Arrays.copyOf(ciphertext, NONCE_BYTES))
+                    .doFinal(ciphertext, NONCE_BYTES, ciphertext.length - NONCE_BYTES);
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException("the join data was not encrypted with this token", e);
         }
@@ -85,10 +85,10 @@ public record JoinToken(String secret) {
         return cipher;
     }
 
-    private byte[] digest(String use) {
+    private byte[] digest(String purpose) {
         try {
             return MessageDigest.getInstance("SHA-256")
-                    .digest("quorumlb join %s %s".formatted(use, secret).getBytes(StandardCharsets.UTF_8));
+                    .digest("quorumlb join %s %s".formatted(purpose, secret).getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);
         }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 public final class TextFile {
     /** Maximum number of directory entries to search for a similar file name. */
-    private static final int NEIGHBOURS_MAX = 1_000;
+    private static final int SIBLINGS_MAX = 1_000;
 
     private TextFile() {}
 
@@ -65,7 +65,7 @@ public final class TextFile {
         } catch (UnreadableFileException e) {
             throw e;
         } catch (NoSuchFileException _) {
-            throw new UnreadableFileException("no such file" + meant(file));
+            throw new UnreadableFileException("no such file" + suggestion(file));
         } catch (AccessDeniedException _) {
             throw new UnreadableFileException("permission denied");
         } catch (FileSystemException e) {
@@ -84,17 +84,16 @@ public final class TextFile {
         return content;
     }
 
-    private static String meant(Path file) {
-        Path folder = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
-        if (!Files.isDirectory(folder)) {
-            return ", and no directory " + folder;
+    private static String suggestion(Path file) {
+        Path directory = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
+        if (!Files.isDirectory(directory)) {
+            return ", and no directory " + directory;
         }
-        try (Stream<Path> neighbours = Files.list(folder)) {
-            List<String> names = neighbours
-                    .limit(NEIGHBOURS_MAX)
-                    .map(neighbour -> String.valueOf(neighbour.getFileName()))
+        try (Stream<Path> siblings = Files.list(directory)) {
+            List<String> names = siblings.limit(SIBLINGS_MAX)
+                    .map(sibling -> String.valueOf(sibling.getFileName()))
                     .toList();
-            Optional<String> near = Nearest.of(String.valueOf(file.getFileName()), names);
+            Optional<String> near = Suggestions.closest(String.valueOf(file.getFileName()), names);
             return near.map("; did you mean '%s'?"::formatted).orElse("");
         } catch (IOException _) {
             return "";
@@ -103,21 +102,21 @@ public final class TextFile {
 
     /** Decodes content and replaces invalid bytes. For files in which only comments can contain non-ASCII text. */
     public static String decodeLoosely(byte[] content) {
-        Form form = Form.of(content);
-        return new String(content, form.mark(), content.length - form.mark(), form.charset());
+        Encoding encoding = Encoding.of(content);
+        return new String(content, encoding.bomLength(), content.length - encoding.bomLength(), encoding.charset());
     }
 
     /** Decodes content strictly and drops the byte order mark. */
     public static String decode(byte[] content) throws UnreadableFileException {
-        Form form = Form.of(content);
-        CharsetDecoder decoder = form.charset().newDecoder();
-        ByteBuffer in = ByteBuffer.wrap(content, form.mark(), content.length - form.mark());
+        Encoding encoding = Encoding.of(content);
+        CharsetDecoder decoder = encoding.charset().newDecoder();
+        ByteBuffer in = ByteBuffer.wrap(content, encoding.bomLength(), content.length - encoding.bomLength());
         CharBuffer out = CharBuffer.allocate((int) (in.remaining() * (double) decoder.maxCharsPerByte()) + 1);
         CoderResult result = decoder.decode(in, out, true);
         if (result.isError()) {
             long line = out.flip().chars().filter(letter -> letter == '\n').count() + 1;
             throw new UnreadableFileException("line %d: byte 0x%02x is not valid %s; save the file in UTF-8"
-                    .formatted(line, in.get(), form.charset()));
+                    .formatted(line, in.get(), encoding.charset()));
         }
         return out.flip().toString();
     }
@@ -126,31 +125,31 @@ public final class TextFile {
      * The encoding of a file.
      *
      * @param charset a Unicode charset
-     * @param mark length of the byte order mark
+     * @param bomLength length of the byte order mark
      */
-    private record Form(Charset charset, int mark) {
+    private record Encoding(Charset charset, int bomLength) {
         private static final int BYTE = 0xff;
 
         /**
          * Detects the encoding as YAML does: by the byte order mark, or by the zero bytes of a leading ASCII character.
          */
-        static Form of(byte[] content) {
+        static Encoding of(byte[] content) {
             int first = at(content, 0);
             int second = at(content, 1);
             int third = at(content, 2);
             if (first == 0xef && second == 0xbb && third == 0xbf) {
-                return new Form(StandardCharsets.UTF_8, 3);
+                return new Encoding(StandardCharsets.UTF_8, 3);
             }
             if (first == 0xff && second == 0xfe) {
-                return new Form(StandardCharsets.UTF_16LE, 2);
+                return new Encoding(StandardCharsets.UTF_16LE, 2);
             }
             if (first == 0xfe && second == 0xff) {
-                return new Form(StandardCharsets.UTF_16BE, 2);
+                return new Encoding(StandardCharsets.UTF_16BE, 2);
             }
             if (first > 0 && second == 0) {
-                return new Form(StandardCharsets.UTF_16LE, 0);
+                return new Encoding(StandardCharsets.UTF_16LE, 0);
             }
-            return new Form(first == 0 && second > 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8, 0);
+            return new Encoding(first == 0 && second > 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8, 0);
         }
 
         /** Returns a byte, or -1 past the end. */

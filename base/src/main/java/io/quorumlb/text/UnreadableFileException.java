@@ -6,12 +6,12 @@ import java.io.IOException;
 public final class UnreadableFileException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    UnreadableFileException(String why) {
-        super(why);
+    UnreadableFileException(String reason) {
+        super(reason);
     }
 
     /** Returns the reason, which is meant to follow "FILE: ". */
-    public String why() {
+    public String reason() {
         return String.valueOf(getMessage());
     }
 }

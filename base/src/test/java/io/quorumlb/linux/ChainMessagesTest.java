@@ -107,7 +107,7 @@ class ChainMessagesTest {
     void aDumpThatWasDisturbedIsNotWhole() throws LinuxException {
         byte[] disturbed = chain(INGRESS, DROP, text(3, "x-p2"));
         ByteBuffer.wrap(disturbed).order(ByteOrder.LITTLE_ENDIAN).putShort(6, (short) 0x12);
-        assertEquals(false, parse(disturbed).whole());
+        assertEquals(false, parse(disturbed).consistent());
     }
 
     static LongStream seeds() {

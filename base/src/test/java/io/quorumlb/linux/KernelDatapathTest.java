@@ -18,7 +18,8 @@ class KernelDatapathTest {
     private static final String RECEIVER = "08000800" + "53dc5b96";
 
     private static boolean unheard(String... parts) throws LinuxException {
-        return KernelDatapath.unheard(MemorySegment.ofArray(HexFormat.of().parseHex(HEADER + String.join("", parts))));
+        return KernelDatapath.lacksUpcallHandlers(
+                MemorySegment.ofArray(HexFormat.of().parseHex(HEADER + String.join("", parts))));
     }
 
     @Test
@@ -48,11 +49,11 @@ class KernelDatapathTest {
         "'', false"
     })
     void kernelsTellSince61(String release, boolean tells) {
-        assertEquals(tells, KernelDatapath.tells(release));
+        assertEquals(tells, KernelDatapath.reportsUpcallHandlers(release));
     }
 
     @Test
     void thisMachineAnswers() throws LinuxException {
-        assertEquals(false, KernelDatapath.unheard());
+        assertEquals(false, KernelDatapath.lacksUpcallHandlers());
     }
 }

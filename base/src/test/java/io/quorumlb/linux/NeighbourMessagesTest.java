@@ -35,7 +35,7 @@ class NeighbourMessagesTest {
             KernelNeighbour entry = entry(IpAddress.parse(address));
             NeighbourMessages read = NeighbourMessages.parse(Netlink.replaceRequest(arena, entry));
             assertEquals(List.of(entry), read.neighbours());
-            assertTrue(read.whole());
+            assertTrue(read.consistent());
         }
     }
 

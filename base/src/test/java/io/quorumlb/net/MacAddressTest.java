@@ -31,7 +31,7 @@ class MacAddressTest {
     @ParameterizedTest
     @ValueSource(strings = {"00:00:00:00:00:00", "ff:ff:ff:ff:ff:ff", "01:00:5e:00:00:01"})
     void nobodysAndGroupsAreNoStation(String text) {
-        var refused = assertThrows(IllegalArgumentException.class, () -> MacAddress.ofStation(text));
+        var refused = assertThrows(IllegalArgumentException.class, () -> MacAddress.parseUnicast(text));
         assertEquals(
                 "MAC address %s is not that of one station: it is zero or a group's".formatted(text),
                 refused.getMessage());

@@ -39,7 +39,7 @@ class TextFileTest {
         assertEquals(
                 "line 2: byte 0xfc is no text in UTF-8; save the file in UTF-8",
                 assertThrows(UnreadableFileException.class, () -> TextFile.decode(latin))
-                        .why());
+                        .reason());
     }
 
     @Test
@@ -56,7 +56,7 @@ class TextFileTest {
 
     private static String why(Path file) {
         return assertThrows(UnreadableFileException.class, () -> TextFile.read(file, MAX))
-                .why();
+                .reason();
     }
 
     @Test
@@ -66,6 +66,6 @@ class TextFileTest {
                 assertThrows(
                                 UnreadableFileException.class,
                                 () -> TextFile.read(new ByteArrayInputStream(new byte[] {'a', 'b', 'c'}), 2))
-                        .why());
+                        .reason());
     }
 }

@@ -37,7 +37,7 @@ final class ArchivableJar {
     static void rewrite(Path jar) throws IOException {
         Path rewritten = jar.resolveSibling(jar.getFileName() + ".new");
         ClassFile classes = ClassFile.of(ClassFile.StackMapsOption.GENERATE_STACK_MAPS);
-        ClassTransform newer = ClassTransform.dropping(element -> element instanceof ClassFileVersion)
+        ClassTransform upgrade = ClassTransform.dropping(element -> element instanceof ClassFileVersion)
                 .andThen(ClassTransform.endHandler(builder -> builder.withVersion(VERSION, 0)))
                 .andThen(ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL));
         try (JarFile from = new JarFile(jar.toFile());
@@ -45,12 +45,12 @@ final class ArchivableJar {
             for (JarEntry entry : Collections.list(from.entries())) {
                 byte[] content = from.getInputStream(entry).readAllBytes();
                 String name = entry.getName();
-                ZipEntry kept = new ZipEntry(name);
-                kept.setTime(entry.getTime());
-                to.putNextEntry(kept);
+                ZipEntry copy = new ZipEntry(name);
+                copy.setTime(entry.getTime());
+                to.putNextEntry(copy);
                 to.write(
                         name.endsWith(".class") && !name.endsWith("module-info.class")
-                                ? classes.transformClass(classes.parse(content), newer)
+                                ? classes.transformClass(classes.parse(content), upgrade)
                                 : content);
                 to.closeEntry();
             }

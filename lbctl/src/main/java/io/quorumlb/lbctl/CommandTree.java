@@ -11,7 +11,7 @@ import io.quorumlb.lbctl.cluster.ClusterSlotFunction;
 import io.quorumlb.lbctl.cluster.ClusterStatus;
 import io.quorumlb.lbctl.cluster.ClusterTransferLeader;
 import io.quorumlb.lbctl.cluster.Doctor;
-import io.quorumlb.lbctl.cluster.NeighList;
+import io.quorumlb.lbctl.cluster.NeighbourList;
 import io.quorumlb.lbctl.cluster.NodeDrops;
 import io.quorumlb.lbctl.cluster.Trace;
 import io.quorumlb.lbctl.config.ConfigDeleteContext;
@@ -40,7 +40,7 @@ import io.quorumlb.lbctl.listener.ListenerSet;
 import io.quorumlb.lbctl.listener.ListenerShow;
 import io.quorumlb.lbctl.listener.ListenerStats;
 import io.quorumlb.lbctl.listener.ListenerWhenEmpty;
-import io.quorumlb.lbctl.listener.Status;
+import io.quorumlb.lbctl.listener.StatusCommand;
 import io.quorumlb.lbctl.manifest.Apply;
 import io.quorumlb.lbctl.manifest.Backup;
 import io.quorumlb.lbctl.manifest.Diff;
@@ -53,11 +53,11 @@ import io.quorumlb.lbctl.member.MemberEnable;
 import io.quorumlb.lbctl.member.MemberExplain;
 import io.quorumlb.lbctl.member.MemberHoldCommand;
 import io.quorumlb.lbctl.member.MemberList;
-import io.quorumlb.lbctl.member.MemberMac;
 import io.quorumlb.lbctl.member.MemberRamp;
 import io.quorumlb.lbctl.member.MemberRelease;
 import io.quorumlb.lbctl.member.MemberReplace;
 import io.quorumlb.lbctl.member.MemberSet;
+import io.quorumlb.lbctl.member.MemberSetMac;
 import io.quorumlb.lbctl.member.MemberShow;
 import io.quorumlb.lbctl.member.MemberStats;
 import io.quorumlb.lbctl.member.MemberWeight;
@@ -65,7 +65,7 @@ import io.quorumlb.lbctl.node.NodeAdd;
 import io.quorumlb.lbctl.node.NodeMaintenanceCommand;
 import io.quorumlb.lbctl.node.NodeRemove;
 import io.quorumlb.lbctl.node.NodeReplace;
-import io.quorumlb.lbctl.node.NodeVote;
+import io.quorumlb.lbctl.node.NodeSetRole;
 import io.quorumlb.lbctl.pool.MonitorList;
 import io.quorumlb.lbctl.pool.MonitorSet;
 import io.quorumlb.lbctl.pool.MonitorShow;
@@ -108,7 +108,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 final class CommandTree {
     /** A command or a group of commands. */
-    private sealed interface Word {
+    private sealed interface Entry {
         String name();
     }
 
@@ -119,7 +119,7 @@ final class CommandTree {
      * @param description the help text of a command without options, or empty. Such a command skips annotation
      *     scanning, whose first use in a process costs as much as an RPC.
      */
-    private record Verb(String name, Supplier<SessionCommand> command, List<String> description) implements Word {
+    private record Verb(String name, Supplier<SessionCommand> command, List<String> description) implements Entry {
         Verb(String name, Supplier<SessionCommand> command) {
             this(name, command, List.of());
         }
@@ -130,7 +130,7 @@ final class CommandTree {
      *
      * @param description the help text
      */
-    private record Noun(String name, String description, List<Verb> verbs) implements Word {
+    private record Noun(String name, String description, List<Verb> verbs) implements Entry {
         Noun(String name, String description, Verb... verbs) {
             this(name, description, List.of(verbs));
         }
@@ -138,8 +138,8 @@ final class CommandTree {
 
     private static final String HELP = "help";
 
-    private static final List<Word> WORDS = List.of(
-            new Verb("status", Status::new, Status.DESCRIPTION),
+    private static final List<Entry> ENTRIES = List.of(
+            new Verb("status", StatusCommand::new, StatusCommand.DESCRIPTION),
             new Noun(
                     "cluster",
                     "Inspect and manage the cluster.",
@@ -183,7 +183,7 @@ final class CommandTree {
                     new Verb("enable", MemberEnable::new),
                     new Verb("weight", MemberWeight::new),
                     new Verb("ramp", MemberRamp::new),
-                    new Verb("set-mac", MemberMac::new),
+                    new Verb("set-mac", MemberSetMac::new),
                     new Verb("create", MemberCreate::new),
                     new Verb("replace", MemberReplace::new),
                     new Verb("delete", MemberDelete::new),
@@ -225,8 +225,8 @@ final class CommandTree {
                     new Verb("add", NodeAdd::new),
                     new Verb("remove", NodeRemove::new),
                     new Verb("replace", NodeReplace::new),
-                    new Verb("promote", NodeVote.Promote::new),
-                    new Verb("demote", NodeVote.Demote::new),
+                    new Verb("promote", NodeSetRole.Promote::new),
+                    new Verb("demote", NodeSetRole.Demote::new),
                     new Verb("maintenance", NodeMaintenanceCommand::new),
                     new Verb("drops", NodeDrops::new)),
             new Verb("trace", Trace::new),
@@ -235,7 +235,7 @@ final class CommandTree {
             new Verb("export", Export::new),
             new Verb("backup", Backup::new),
             new Verb("schema", Schema::new),
-            new Noun("neigh", "Inspect ARP/ND neighbours.", new Verb("list", NeighList::new)),
+            new Noun("neigh", "Inspect ARP/ND neighbours.", new Verb("list", NeighbourList::new)),
             new Noun("maglev", "Analyse slot tables offline.", new Verb("simulate", MaglevSimulate::new)),
             new Verb("history", History::new),
             new Verb("undo", Undo::new),
@@ -265,21 +265,21 @@ final class CommandTree {
             new Verb("doctor", Doctor::new),
             new Verb("events", Events::new),
             new Verb("watch", Watch::new),
-            new Verb("completion", () -> new Completion(Lbctl::whole)));
+            new Verb("completion", () -> new Completion(Lbctl::fullCommandLine)));
 
     private CommandTree() {}
 
     /** Returns true if any argument is the name of a top-level command. */
-    static boolean knowsOneOf(String... line) {
+    static boolean containsCommand(String... line) {
         SortedSet<String> words = new TreeSet<>(List.of(line));
-        return WORDS.stream().anyMatch(word -> words.contains(word.name()));
+        return ENTRIES.stream().anyMatch(word -> words.contains(word.name()));
     }
 
     /**
      * Rewrites 'help member list' and 'member help list' to 'member list --help'. Drops the help option after an
      * unknown command, so that the error lists the valid commands.
      */
-    static String[] helped(String... line) {
+    static String[] rewriteHelpCommand(String... line) {
         List<String> words = new ArrayList<>(List.of(line));
         int nouns = words.isEmpty() || noun(words.getFirst()).isEmpty() ? 0 : 1;
         if (words.size() > nouns && words.get(nouns).equals(HELP)) {
@@ -298,7 +298,7 @@ final class CommandTree {
         }
         Optional<Noun> noun = noun(words.getFirst());
         return noun.isEmpty()
-                ? WORDS.stream().noneMatch(word -> word.name().equals(words.getFirst()))
+                ? ENTRIES.stream().noneMatch(word -> word.name().equals(words.getFirst()))
                 : words.size() > 1
                         && !words.get(1).startsWith("-")
                         && noun.get().verbs().stream()
@@ -306,7 +306,7 @@ final class CommandTree {
     }
 
     private static Optional<Noun> noun(String name) {
-        return WORDS.stream()
+        return ENTRIES.stream()
                 .filter(word -> word.name().equals(name))
                 .filter(Noun.class::isInstance)
                 .map(Noun.class::cast)
@@ -324,7 +324,7 @@ final class CommandTree {
     }
 
     private static void add(CommandLine root, Predicate<String> named) {
-        for (Word word : WORDS) {
+        for (Entry word : ENTRIES) {
             if (named.test(word.name())) {
                 switch (word) {
                     case Verb verb -> add(root, verb);

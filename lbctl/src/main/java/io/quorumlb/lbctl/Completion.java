@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -25,11 +25,11 @@ final class Completion implements SessionCommand {
         /** Returns the name as typed on the command line. */
         @Override
         public String toString() {
-            return EnumWord.lower(name());
+            return EnumNames.lower(name());
         }
     }
 
-    private final Supplier<CommandLine> whole;
+    private final Supplier<CommandLine> fullCommandLine;
 
     @Parameters(paramLabel = "SHELL", description = "Shell: bash or zsh.")
     private Shell shell = Shell.BASH;
@@ -37,21 +37,21 @@ final class Completion implements SessionCommand {
     /**
      * Creates the command.
      *
-     * @param whole builds the command line with all commands; called only when the command runs
+     * @param fullCommandLine builds the command line with all commands; called only when the command runs
      */
-    Completion(Supplier<CommandLine> whole) {
-        this.whole = whole;
+    Completion(Supplier<CommandLine> fullCommandLine) {
+        this.fullCommandLine = fullCommandLine;
     }
 
     @Override
     public ExitCode run(Session session) {
-        String script = AutoComplete.bash("lbctl", whole.get());
-        session.copy(
+        String script = AutoComplete.bash("lbctl", fullCommandLine.get());
+        session.printRaw(
                 switch (shell) {
                     case BASH -> script;
                     // zsh needs this first line to autoload the file.
                     case ZSH -> "#compdef lbctl\n" + script;
                 });
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 }

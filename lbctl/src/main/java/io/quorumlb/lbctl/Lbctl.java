@@ -64,40 +64,43 @@ final class Lbctl {
      * @return the exit status: 0 success, 1 failure, 2 unknown, 64 usage error
      */
     static int run(String[] args, Console console) {
-        int status = runOnce(CommandTree.helped(args), console);
-        if (console.flushed()) {
+        int status = runOnce(CommandTree.rewriteHelpCommand(args), console);
+        if (console.flush()) {
             return status;
         }
-        if (!(console.out() instanceof StandardOutput output && output.readerHasLeft())) {
-            console.say("cannot write to standard output (disk full?); the output is incomplete");
+        if (!(console.out() instanceof StandardOutput output && output.isBrokenPipe())) {
+            console.printMessage("cannot write to standard output (disk full?); the output is incomplete");
         }
-        return status == ExitCode.YES.status() ? ExitCode.UNKNOWN.status() : status;
+        return status == ExitCode.SUCCESS.status() ? ExitCode.UNKNOWN.status() : status;
     }
 
     private static int runOnce(String[] args, Console console) {
         List<String> words = List.of(args);
-        return CommandTree.knowsOneOf(args) && !words.contains("-h") && !words.contains("--help")
+        return CommandTree.containsCommand(args) && !words.contains("-h") && !words.contains("--help")
                 // Parse invalid arguments again with all commands registered, so that the error can list them.
                 ? execute(args, console, line -> CommandTree.addNamed(line, args), _ -> runWithAll(args, console))
                 : runWithAll(args, console);
     }
 
     private static int runWithAll(String[] args, Console console) {
-        return execute(args, console, CommandTree::addAll, failure -> misused(failure, console));
+        return execute(args, console, CommandTree::addAll, failure -> reportUsageError(failure, console));
     }
 
     /** Returns the command line with all commands registered, for inspection. */
-    static CommandLine whole() {
+    static CommandLine fullCommandLine() {
         CommandLine line = line(new GlobalOptions());
         CommandTree.addAll(line);
         return line;
     }
 
     private static int execute(
-            String[] args, Console console, Consumer<CommandLine> adding, ToIntFunction<ParameterException> misused) {
+            String[] args,
+            Console console,
+            Consumer<CommandLine> registration,
+            ToIntFunction<ParameterException> usageErrorHandler) {
         var options = new GlobalOptions();
         CommandLine line = line(options);
-        adding.accept(line);
+        registration.accept(line);
         var session = new Session(options, console);
         return line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8))
@@ -105,15 +108,15 @@ final class Lbctl {
                 // A --reason may start with @.
                 .setExpandAtFiles(false)
                 .setUsageHelpWidth(HELP_WIDTH)
-                .setParameterExceptionHandler((failure, _) -> misused.applyAsInt(failure))
+                .setParameterExceptionHandler((failure, _) -> usageErrorHandler.applyAsInt(failure))
                 .setExecutionStrategy(parsed -> execute(parsed, session, console))
                 .execute(args);
     }
 
     private static int execute(ParseResult parsed, Session session, Console console) {
-        Integer helped = CommandLine.executeHelpRequest(parsed);
-        if (helped != null) {
-            return helped;
+        Integer helpStatus = CommandLine.executeHelpRequest(parsed);
+        if (helpStatus != null) {
+            return helpStatus;
         }
         CommandLine last = parsed.asCommandLineList().getLast();
         if (!(last.getCommand() instanceof SessionCommand command)) {
@@ -121,18 +124,18 @@ final class Lbctl {
         }
         try {
             return command.run(session).status();
-        } catch (CommandFailure known) {
-            known.lines().forEach(console::say);
-            return known.code().status();
-        } catch (RuntimeException defect) {
-            console.say("internal error: %s; please report it together with the command line".formatted(defect));
+        } catch (CommandFailure failure) {
+            failure.lines().forEach(console::printMessage);
+            return failure.code().status();
+        } catch (RuntimeException bug) {
+            console.printMessage("internal error: %s; please report it together with the command line".formatted(bug));
             return ExitCode.UNKNOWN.status();
         }
     }
 
-    private static int misused(ParameterException failure, Console console) {
-        console.say(UsageProblem.sentence(failure));
-        console.say("run '%s --help' for usage"
+    private static int reportUsageError(ParameterException failure, Console console) {
+        console.printMessage(UsageErrors.message(failure));
+        console.printMessage("run '%s --help' for usage"
                 .formatted(failure.getCommandLine().getCommandSpec().qualifiedName()));
         return ExitCode.USAGE.status();
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
 import io.grpc.Status;
-import io.quorumlb.lbctl.file.SiteReader;
+import io.quorumlb.lbctl.file.ManifestReader;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.StandardOutput;
@@ -86,8 +86,8 @@ class ApplyCommandsTest {
     void applyShowsWhatItHasDone() {
         node.answers("Apply", response().toBuilder().clearPools().build())
                 .answers("ListServices", ListServicesResponse.getDefaultInstance());
-        Ran.at(node, "apply -f " + file + " --prune --expected-revision 6")
-                .endsWith(ExitCode.YES)
+        CommandResult.at(node, "apply -f " + file + " --prune --expected-revision 6")
+                .endsWith(ExitCode.SUCCESS)
                 .writes("create segment p2\nset member web/be1: weight 1 -> 2\n2 changes, revision 7\n");
         assertEquals("web", asked().getSite().getPools(0).getName());
         assertTrue(asked().getPrune() && !asked().getDryRun());
@@ -102,14 +102,19 @@ class ApplyCommandsTest {
         node.answers(
                 "Export",
                 ExportResponse.newBuilder().setSite(site).setRevision(5).build());
-        String exported = Ran.at(node, "export").endsWith(ExitCode.YES).out();
+        String exported =
+                CommandResult.at(node, "export").endsWith(ExitCode.SUCCESS).out();
         assertEquals("revision: 5\npools:\n- name: 'no'\n", exported);
         Files.writeString(Path.of(file), exported);
         node.answers("Apply", NOTHING);
         node.answers("Apply", response());
-        assertEquals("", Ran.at(node, "diff -f " + file).endsWith(ExitCode.YES).err());
-        Ran.at(node, "diff -f " + file)
-                .endsWith(ExitCode.NO)
+        assertEquals(
+                "",
+                CommandResult.at(node, "diff -f " + file)
+                        .endsWith(ExitCode.SUCCESS)
+                        .err());
+        CommandResult.at(node, "diff -f " + file)
+                .endsWith(ExitCode.FAILURE)
                 .says("was made from revision 5, the configuration is at 7: 'lbctl apply' refuses it");
         assertEquals(5, asked().getSite().getRevision());
     }
@@ -118,7 +123,9 @@ class ApplyCommandsTest {
     void whoAppliesAnExportIsToldHowToGoOnWithIt() throws IOException {
         Files.writeString(Path.of(file), "revision: 5\npools:\n- name: web\n  slots: 1024\n");
         node.answers("Apply", response().toBuilder().clearPools().build());
-        String said = Ran.at(node, "apply -f " + file).endsWith(ExitCode.YES).out();
+        String said = CommandResult.at(node, "apply -f " + file)
+                .endsWith(ExitCode.SUCCESS)
+                .out();
         assertTrue(
                 said.endsWith(
                         "revision 7\nto go on with %s, write 'revision: 7' there in place of 5\n".formatted(file)),
@@ -128,20 +135,22 @@ class ApplyCommandsTest {
     @Test
     void aRefusedComparisonIsNoDifference() {
         node.fails("Apply", Status.INVALID_ARGUMENT.withDescription("pools[web]: slots 1000 is no power of two"));
-        Ran.at(node, "diff -f " + file).endsWith(ExitCode.UNKNOWN).says("slots 1000 is no power of two");
-        Ran.at(node, "apply --dry-run -f " + file).endsWith(ExitCode.NO);
+        CommandResult.at(node, "diff -f " + file).endsWith(ExitCode.UNKNOWN).says("slots 1000 is no power of two");
+        CommandResult.at(node, "apply --dry-run -f " + file).endsWith(ExitCode.FAILURE);
     }
 
     @Test
     void applyWithNothingToDoSaysSo() {
         node.answers("Apply", NOTHING);
-        Ran.at(node, "apply -f " + file).endsWith(ExitCode.YES).writes("nothing to change, revision 7\n");
+        CommandResult.at(node, "apply -f " + file).endsWith(ExitCode.SUCCESS).writes("nothing to change, revision 7\n");
     }
 
     @Test
     void aDryRunShowsThePlan() {
         node.answers("Apply", response());
-        Ran.at(node, "apply --dry-run -f " + file).endsWith(ExitCode.YES).writes("""
+        CommandResult.at(node, "apply --dry-run -f " + file)
+                .endsWith(ExitCode.SUCCESS)
+                .writes("""
                         create segment p2
                         set member web/be1: weight 1 -> 2
                         2 changes would be made at revision 7
@@ -174,7 +183,7 @@ class ApplyCommandsTest {
                 .setBefore(256)
                 .setAfter(256);
         node.answers("Apply", plan.build());
-        Ran ran = Ran.at(node, "diff --prune -f " + file).endsWith(ExitCode.NO);
+        CommandResult ran = CommandResult.at(node, "diff --prune -f " + file).endsWith(ExitCode.FAILURE);
         assertTrue(
                 ran.out()
                         .endsWith(
@@ -185,11 +194,13 @@ class ApplyCommandsTest {
     @Test
     void diffEndsLikeDiff() {
         node.answers("Apply", response());
-        Ran.at(node, "diff -f " + file).endsWith(ExitCode.NO);
+        CommandResult.at(node, "diff -f " + file).endsWith(ExitCode.FAILURE);
         assertTrue(asked().getDryRun() && !asked().getPrune());
         try (FakeNode other = new FakeNode()) {
             other.answers("Apply", NOTHING);
-            Ran.at(other, "diff --prune -f " + file).endsWith(ExitCode.YES).writes("nothing to change, revision 7\n");
+            CommandResult.at(other, "diff --prune -f " + file)
+                    .endsWith(ExitCode.SUCCESS)
+                    .writes("nothing to change, revision 7\n");
         }
     }
 
@@ -203,7 +214,8 @@ class ApplyCommandsTest {
                         .setGeneration(5)
                         .addProvenBy("n1")
                         .build());
-        Ran ran = Ran.at(node, "apply --wait installed -f " + file).endsWith(ExitCode.YES);
+        CommandResult ran =
+                CommandResult.at(node, "apply --wait installed -f " + file).endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().contains("2 changes, revision 7\nPROVEN: pool web, generation 5\n"), ran.out());
     }
 
@@ -224,7 +236,7 @@ class ApplyCommandsTest {
                         Duration.ofMillis(250),
                         "ExplainMember",
                         ExplainMemberResponse.newBuilder().setEffectiveWeight(1).build());
-        Ran.at(node, "apply --wait serving --timeout 2500ms -f " + file)
+        CommandResult.at(node, "apply --wait serving --timeout 2500ms -f " + file)
                 .endsWith(ExitCode.UNKNOWN)
                 .says("web/be1 serves")
                 .says("no time was left to see whether web/be");
@@ -234,17 +246,20 @@ class ApplyCommandsTest {
     void aRefusalIsToldAsItIs() {
         node.fails(
                 "Apply", Status.INVALID_ARGUMENT.withDescription("members[web/be1]: weight 1001 is outside 0..1000"));
-        Ran.at(node, "apply -f " + file).endsWith(ExitCode.NO).writes("").says("members[web/be1]: weight 1001");
+        CommandResult.at(node, "apply -f " + file)
+                .endsWith(ExitCode.FAILURE)
+                .writes("")
+                .says("members[web/be1]: weight 1001");
     }
 
     @Test
     void exportWritesWhatApplyReads() throws IOException {
-        Site site = SiteReader.read("f", Files.readString(Path.of(file)));
+        Site site = ManifestReader.read("f", Files.readString(Path.of(file)));
         node.answers("Export", ExportResponse.newBuilder().setSite(site).build());
-        Ran yaml = Ran.at(node, "export").endsWith(ExitCode.YES);
+        CommandResult yaml = CommandResult.at(node, "export").endsWith(ExitCode.SUCCESS);
         assertEquals("pools:\n- name: web\n  slots: 1024\n", yaml.out());
-        Ran json = Ran.at(node, "export -o json").endsWith(ExitCode.YES);
-        assertEquals(site, SiteReader.read("f", json.out()));
+        CommandResult json = CommandResult.at(node, "export -o json").endsWith(ExitCode.SUCCESS);
+        assertEquals(site, ManifestReader.read("f", json.out()));
     }
 
     @Test
@@ -253,7 +268,7 @@ class ApplyCommandsTest {
         InputStream before = System.in;
         System.setIn(new ByteArrayInputStream("members: [{name: be1}]".getBytes(StandardCharsets.UTF_8)));
         try {
-            Ran.at(node, "apply -f -").endsWith(ExitCode.YES);
+            CommandResult.at(node, "apply -f -").endsWith(ExitCode.SUCCESS);
         } finally {
             System.setIn(before);
         }
@@ -262,19 +277,19 @@ class ApplyCommandsTest {
 
     @Test
     void whatCannotBeReadAsksNobody() throws IOException {
-        Ran.at(node, "apply").endsWith(ExitCode.USAGE).says("--file");
-        Ran.at(node, "apply -f " + directory.resolve("nil"))
+        CommandResult.at(node, "apply").endsWith(ExitCode.USAGE).says("--file");
+        CommandResult.at(node, "apply -f " + directory.resolve("nil"))
                 .endsWith(ExitCode.USAGE)
                 .says("--file %s: there is no such file".formatted(directory.resolve("nil")));
-        Ran.at(node, "apply -f " + directory).endsWith(ExitCode.USAGE).says("it is a folder");
+        CommandResult.at(node, "apply -f " + directory).endsWith(ExitCode.USAGE).says("it is a folder");
         Path odd = directory.resolve("odd");
         Files.write(odd, new byte[] {'#', '\n', (byte) 0xfc});
-        Ran.at(node, "diff -f " + odd).endsWith(ExitCode.USAGE).says("line 2: byte 0xfc is no text in UTF-8");
+        CommandResult.at(node, "diff -f " + odd).endsWith(ExitCode.USAGE).says("line 2: byte 0xfc is no text in UTF-8");
         Files.writeString(odd, "pools:\n- nam: web\n");
-        Ran.at(node, "diff -f " + odd)
+        CommandResult.at(node, "diff -f " + odd)
                 .endsWith(ExitCode.USAGE)
                 .says("odd:2: pools[0]: field 'nam' is not known, did you mean 'name'?");
-        Ran.at(node, "apply -f " + file + " --expected-revision -1")
+        CommandResult.at(node, "apply -f " + file + " --expected-revision -1")
                 .endsWith(ExitCode.USAGE)
                 .says("--expected-revision");
         assertEquals(List.of(), node.requests());
@@ -303,12 +318,12 @@ class ApplyCommandsTest {
                                 .addServices(service("d", "10.99.0.4", ServiceState.SERVICE_STATE_IDLE))
                                 .build());
         Files.writeString(Path.of(file), "listeners:\n- {name: a, vip: 10.99.0.1, protocol: tcp, port: 80}\n");
-        Ran.at(node, "apply --prune " + file)
-                .endsWith(ExitCode.NO)
+        CommandResult.at(node, "apply --prune " + file)
+                .endsWith(ExitCode.FAILURE)
                 .says("--prune would take 2 of 3 services from their clients: b, c. A file with a part of the site is"
                         + " applied with the labels of that part, as in -l team=a; if they are to go: --allow-outage");
         assertEquals(1, node.requests().size());
-        Ran.at(node, "apply --prune --allow-outage " + file).endsWith(ExitCode.YES);
+        CommandResult.at(node, "apply --prune --allow-outage " + file).endsWith(ExitCode.SUCCESS);
         assertEquals(Protocol.PROTOCOL_TCP, asked().getSite().getListeners(0).getProtocol());
 
         Files.writeString(Path.of(file), """
@@ -316,7 +331,7 @@ class ApplyCommandsTest {
                 - {name: a, vip: 10.99.0.1, protocol: tcp, port: 80}
                 - {name: renamed, vip: 10.99.0.3, protocol: tcp, port: 80}
                 """);
-        Ran.at(node, "apply --prune " + file).endsWith(ExitCode.YES);
+        CommandResult.at(node, "apply --prune " + file).endsWith(ExitCode.SUCCESS);
     }
 
     @Test
@@ -325,13 +340,13 @@ class ApplyCommandsTest {
         for (String text : List.of("", "segments:\n", "---\n", "{}")) {
             Files.writeString(Path.of(file), text);
             for (String command : List.of("apply", "diff")) {
-                Ran.at(node, command + " --prune -f " + file)
+                CommandResult.at(node, command + " --prune -f " + file)
                         .endsWith(ExitCode.USAGE)
                         .says("--prune would delete the whole configuration: add --allow-empty");
             }
         }
         assertEquals(List.of(), node.requests());
-        Ran.at(node, "apply --prune --allow-empty -f " + file).endsWith(ExitCode.YES);
+        CommandResult.at(node, "apply --prune --allow-empty -f " + file).endsWith(ExitCode.SUCCESS);
         assertTrue(asked().getPrune());
     }
 

@@ -92,8 +92,8 @@ class BackupCommandsTest {
     void keepsTheStateWithoutSecretsAndSaysSo() throws IOException {
         answers(STATE, "node n2 knows no leader: what others have committed since entry 4711 is not in it");
         Path file = directory.resolve("shop.backup");
-        Ran.at(node, "backup " + file)
-                .endsWith(ExitCode.YES)
+        CommandResult.at(node, "backup " + file)
+                .endsWith(ExitCode.SUCCESS)
                 .says("knows no leader")
                 .says("what may be a secret is left out");
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
@@ -104,7 +104,7 @@ class BackupCommandsTest {
                 kept.getPools(0).getMonitor().getHeadersMap().toString());
         assertFalse(new String(written.state(), StandardCharsets.ISO_8859_1).contains("s3cret"), "nor in the history");
 
-        Ran verified = Ran.line("backup --verify " + file).endsWith(ExitCode.YES);
+        CommandResult verified = CommandResult.line("backup --verify " + file).endsWith(ExitCode.SUCCESS);
         for (String part : new String[] {
             "is a whole backup of cluster shop",
             "from n2, at entry 4711, revision 88",
@@ -113,8 +113,10 @@ class BackupCommandsTest {
         }) {
             assertTrue(verified.out().contains(part), verified::toString);
         }
-        Ran.line("backup -o json --verify " + file).endsWith(ExitCode.YES);
-        Ran.at(node, "backup " + file).endsWith(ExitCode.NO).says("is there already; nothing was written");
+        CommandResult.line("backup -o json --verify " + file).endsWith(ExitCode.SUCCESS);
+        CommandResult.at(node, "backup " + file)
+                .endsWith(ExitCode.FAILURE)
+                .says("is there already; nothing was written");
     }
 
     @Test
@@ -122,8 +124,9 @@ class BackupCommandsTest {
         answers(STATE, "");
         Path file = directory.resolve("shop.backup");
         Path words = Files.writeString(directory.resolve("words"), "correct horse\n");
-        Ran.at(node, "backup %s --passphrase-file %s".formatted(file, words)).endsWith(ExitCode.YES);
-        Ran.line("backup --verify " + file).endsWith(ExitCode.NO).says("is encrypted: name the file");
+        CommandResult.at(node, "backup %s --passphrase-file %s".formatted(file, words))
+                .endsWith(ExitCode.SUCCESS);
+        CommandResult.line("backup --verify " + file).endsWith(ExitCode.FAILURE).says("is encrypted: name the file");
         BackupFile written = BackupFile.read(Files.readAllBytes(file), Optional.of(new Passphrase("correct horse")));
         assertEquals(STATE, ClusterSnapshot.parseFrom(written.state()));
     }
@@ -132,10 +135,12 @@ class BackupCommandsTest {
     void aDamagedOneIsNoBackup() throws IOException {
         answers(STATE, "");
         Path file = directory.resolve("shop.backup");
-        Ran.at(node, "backup " + file).endsWith(ExitCode.YES);
+        CommandResult.at(node, "backup " + file).endsWith(ExitCode.SUCCESS);
         byte[] whole = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(whole, whole.length - 5));
-        Ran.line("backup --verify " + file).endsWith(ExitCode.NO).says("is damaged: a part of it is missing");
+        CommandResult.line("backup --verify " + file)
+                .endsWith(ExitCode.FAILURE)
+                .says("is damaged: a part of it is missing");
     }
 
     @Test
@@ -156,7 +161,7 @@ class BackupCommandsTest {
                                 .setReport(NodeReport.newBuilder().setAppliedIndex(102)))
                         .addNodes(NodeStatus.newBuilder().setNode("n3"))
                         .build());
-        Ran ran = Ran.at(node, "cluster recover").endsWith(ExitCode.YES);
+        CommandResult ran = CommandResult.at(node, "cluster recover").endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().contains("No majority for 12m00s"), ran::toString);
         assertTrue(ran.out().contains("node n2 has the most"), ran::toString);
     }
@@ -164,6 +169,6 @@ class BackupCommandsTest {
     @Test
     void withALeaderThereIsNothingToRecover() {
         var _ = node.answers("GetClusterStatus", GetClusterStatusResponse.getDefaultInstance());
-        Ran.at(node, "cluster recover").endsWith(ExitCode.NO);
+        CommandResult.at(node, "cluster recover").endsWith(ExitCode.FAILURE);
     }
 }

@@ -33,12 +33,14 @@ class CaTest {
     @BeforeEach
     void init() {
         ca = directory.resolve("ca");
-        Ran ran = Ran.line("ca init --ca " + ca).endsWith(ExitCode.YES).says("keep " + ca.resolve("ca.key"));
+        CommandResult ran = CommandResult.line("ca init --ca " + ca)
+                .endsWith(ExitCode.SUCCESS)
+                .says("keep " + ca.resolve("ca.key"));
         assertTrue(ran.out().contains("authority quorumlb authority"), ran.out());
     }
 
-    private Ran run(String line) {
-        return Ran.line("%s --ca %s".formatted(line, ca));
+    private CommandResult run(String line) {
+        return CommandResult.line("%s --ca %s".formatted(line, ca));
     }
 
     private static X509Certificate certificate(Path file) {
@@ -51,7 +53,7 @@ class CaTest {
 
     @Test
     void keysAreTheirOwnersAlone() throws Exception {
-        run("ca issue n1 --for node --address 192.0.2.11").endsWith(ExitCode.YES);
+        run("ca issue n1 --for node --address 192.0.2.11").endsWith(ExitCode.SUCCESS);
         assertEquals("rwx------", mode(ca));
         assertEquals("rw-------", mode(ca.resolve("ca.key")));
         assertEquals("rw-------", mode(ca.resolve("n1/node.key")));
@@ -64,29 +66,32 @@ class CaTest {
 
     @Test
     void whomItIsForAndUntilWhenIsShown() {
-        Ran ran = run("ca issue n1 --for node --address 192.0.2.11,lb1.example.org")
-                .endsWith(ExitCode.YES);
+        CommandResult ran = run("ca issue n1 --for node --address 192.0.2.11,lb1.example.org")
+                .endsWith(ExitCode.SUCCESS);
         String day = Instant.now().plus(Duration.ofDays(365)).toString().substring(0, 10);
         assertTrue(ran.out().contains("node n1"), ran.out());
         assertTrue(ran.out().contains("127.0.0.1 192.0.2.11"), ran.out());
         assertTrue(ran.out().contains("lb1.example.org localhost n1"), ran.out());
         assertTrue(ran.out().contains(day), ran.out());
-        String json =
-                run("ca issue anna --for admin -o json").endsWith(ExitCode.YES).out();
+        String json = run("ca issue anna --for admin -o json")
+                .endsWith(ExitCode.SUCCESS)
+                .out();
         assertTrue(json.contains("\"for\": \"admin anna\""), json);
     }
 
     @Test
     void whatIsThereStaysUnlessItIsSaidOtherwise() throws Exception {
         byte[] authority = Files.readAllBytes(ca.resolve("ca.key"));
-        Ran.line("ca init --ca " + ca).endsWith(ExitCode.NO).says("ca.key is there already; nothing was written");
+        CommandResult.line("ca init --ca " + ca)
+                .endsWith(ExitCode.FAILURE)
+                .says("ca.key is there already; nothing was written");
         assertArrayEquals(authority, Files.readAllBytes(ca.resolve("ca.key")));
 
-        run("ca issue n1 --for node").endsWith(ExitCode.YES);
+        run("ca issue n1 --for node").endsWith(ExitCode.SUCCESS);
         String key = Files.readString(ca.resolve("n1/node.key"));
-        run("ca issue n1 --for node").endsWith(ExitCode.NO).says("node.key is there already; nothing was written");
+        run("ca issue n1 --for node").endsWith(ExitCode.FAILURE).says("node.key is there already; nothing was written");
         assertEquals(key, Files.readString(ca.resolve("n1/node.key")));
-        run("ca issue n1 --for node --replace").endsWith(ExitCode.YES);
+        run("ca issue n1 --for node --replace").endsWith(ExitCode.SUCCESS);
         assertNotEquals(key, Files.readString(ca.resolve("n1/node.key")));
     }
 
@@ -94,19 +99,19 @@ class CaTest {
     void anotherAuthorityOfTheSameFolderStays() throws Exception {
         Path access = Files.createDirectory(directory.resolve("access"));
         Files.writeString(access.resolve("ca.crt"), "two of them");
-        run("ca issue n1 --for node --out " + access).endsWith(ExitCode.NO).says("ca.crt is there already");
+        run("ca issue n1 --for node --out " + access).endsWith(ExitCode.FAILURE).says("ca.crt is there already");
         assertEquals("two of them", Files.readString(access.resolve("ca.crt")));
         assertTrue(Files.notExists(access.resolve("node.key")));
     }
 
     @Test
     void aRenewedCertificateSaysTheSameOfTheSameKeyInTheSamePlace() throws Exception {
-        run("ca issue n1 --for node --address 192.0.2.11 --days 2").endsWith(ExitCode.YES);
+        run("ca issue n1 --for node --address 192.0.2.11 --days 2").endsWith(ExitCode.SUCCESS);
         Path file = ca.resolve("n1/node.crt");
         String key = Files.readString(ca.resolve("n1/node.key"));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         X509Certificate before = certificate(file);
-        run("ca renew " + file).endsWith(ExitCode.YES);
+        run("ca renew " + file).endsWith(ExitCode.SUCCESS);
         X509Certificate after = certificate(file);
         assertEquals(before.getPublicKey(), after.getPublicKey());
         assertEquals(before.getSubjectX500Principal(), after.getSubjectX500Principal());
@@ -120,8 +125,8 @@ class CaTest {
     @Test
     void nothingIsGoodForLongerThanItsAuthority() {
         Path young = directory.resolve("young");
-        Ran.line("ca init --days 30 --ca " + young).endsWith(ExitCode.YES);
-        Ran.line("ca issue n1 --for node --ca " + young).endsWith(ExitCode.YES);
+        CommandResult.line("ca init --days 30 --ca " + young).endsWith(ExitCode.SUCCESS);
+        CommandResult.line("ca issue n1 --for node --ca " + young).endsWith(ExitCode.SUCCESS);
         assertEquals(
                 certificate(young.resolve("ca.crt")).getNotAfter(),
                 certificate(young.resolve("n1/node.crt")).getNotAfter());
@@ -130,8 +135,8 @@ class CaTest {
     @Test
     void certificatesOfOthersAreNotRenewed() {
         Path other = directory.resolve("other");
-        Ran.line("ca init --name other --ca " + other).endsWith(ExitCode.YES);
-        Ran.line("ca issue n1 --for node --ca " + other).endsWith(ExitCode.YES);
+        CommandResult.line("ca init --name other --ca " + other).endsWith(ExitCode.SUCCESS);
+        CommandResult.line("ca issue n1 --for node --ca " + other).endsWith(ExitCode.SUCCESS);
         run("ca renew " + other.resolve("n1/node.crt"))
                 .endsWith(ExitCode.USAGE)
                 .says("it is signed by CN=other, not by this authority, CN=quorumlb authority: name another --ca");
@@ -140,12 +145,12 @@ class CaTest {
     @Test
     void aRequestIsSignedForWhomTheLineSays() {
         Path out = directory.resolve("n2");
-        Ran.line("ca request n2 --for node --address 192.0.2.12 --out " + out)
-                .endsWith(ExitCode.YES)
+        CommandResult.line("ca request n2 --for node --address 192.0.2.12 --out " + out)
+                .endsWith(ExitCode.SUCCESS)
                 .writes(out.resolve("node.csr") + "\n");
         run("ca issue n2 --for node --csr %s --out %s".formatted(out.resolve("node.csr"), out))
-                .endsWith(ExitCode.YES);
-        run("ca issue eve --for viewer --csr " + out.resolve("node.csr")).endsWith(ExitCode.YES);
+                .endsWith(ExitCode.SUCCESS);
+        run("ca issue eve --for viewer --csr " + out.resolve("node.csr")).endsWith(ExitCode.SUCCESS);
         assertEquals(
                 "CN=eve,OU=quorumlb-viewer",
                 certificate(ca.resolve("eve/client.crt"))
@@ -181,7 +186,7 @@ class CaTest {
                 "ca| one of: init, issue, renew, request",
             })
     void wrongWordsAreNamedWithTheirLimit(String line, String said) {
-        Ran.line(line).endsWith(ExitCode.USAGE).says(said).writes("");
+        CommandResult.line(line).endsWith(ExitCode.USAGE).says(said).writes("");
     }
 
     @Test
@@ -191,10 +196,10 @@ class CaTest {
                 .endsWith(ExitCode.USAGE)
                 .says("it has no request (-----BEGIN CERTIFICATE REQUEST-----)");
         Path mixed = Files.createDirectory(directory.resolve("mixed"));
-        run("ca issue n1 --for node").endsWith(ExitCode.YES);
+        run("ca issue n1 --for node").endsWith(ExitCode.SUCCESS);
         Files.copy(ca.resolve("ca.crt"), mixed.resolve("ca.crt"));
         Files.copy(ca.resolve("n1/node.key"), mixed.resolve("ca.key"));
-        Ran.line("ca issue n2 --for node --ca " + mixed)
+        CommandResult.line("ca issue n2 --for node --ca " + mixed)
                 .endsWith(ExitCode.USAGE)
                 .says("the key is not that of " + mixed.resolve("ca.crt"));
     }

@@ -21,10 +21,10 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.node.access.Access;
 import io.quorumlb.node.access.AccessSettings;
+import io.quorumlb.node.access.ClientAccess;
 import io.quorumlb.node.access.PeerAccess;
 import io.quorumlb.node.access.PeerSettings;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
@@ -60,7 +60,7 @@ class CaTrustTest {
     private static Path directory;
 
     private final BlockingQueue<Instant> ends = new LinkedBlockingQueue<>();
-    private final BlockingQueue<RefusedPeer> refused = new LinkedBlockingQueue<>();
+    private final BlockingQueue<RejectedPeer> refused = new LinkedBlockingQueue<>();
 
     @BeforeAll
     static void issue() {
@@ -72,7 +72,7 @@ class CaTrustTest {
                 "ca issue page --for viewer --ca %s/ca",
                 "ca init --ca %s/other",
                 "ca issue n2 --for node --ca %s/other")) {
-            Ran.line(line.formatted(directory)).endsWith(ExitCode.YES);
+            CommandResult.line(line.formatted(directory)).endsWith(ExitCode.SUCCESS);
         }
     }
 
@@ -112,13 +112,15 @@ class CaTrustTest {
                 PeerAccess second = node(N2, directory.resolve("ca/n2"));
                 PeerAccess stranger = node(N2, directory.resolve("other/n2"))) {
             Server server = serve(
-                    first.port(), new HealthStatusManager().getHealthService().bindService());
+                    first.serverCredentials(),
+                    new HealthStatusManager().getHealthService().bindService());
             try {
-                assertEquals(ServingStatus.SERVING, call(server, second.toward(N1), CaTrustTest::health));
+                assertEquals(ServingStatus.SERVING, call(server, second.channelCredentials(N1), CaTrustTest::health));
                 assertEquals(List.of(), List.copyOf(refused));
                 assertThrows(
-                        StatusRuntimeException.class, () -> call(server, stranger.toward(N1), CaTrustTest::health));
-                RefusedPeer told = refused.poll(SECONDS_MAX, TimeUnit.SECONDS);
+                        StatusRuntimeException.class,
+                        () -> call(server, stranger.channelCredentials(N1), CaTrustTest::health));
+                RejectedPeer told = refused.poll(SECONDS_MAX, TimeUnit.SECONDS);
                 assertTrue(String.valueOf(told).contains("is not trusted"), String.valueOf(told));
             } finally {
                 server.shutdownNow().awaitTermination();
@@ -131,8 +133,9 @@ class CaTrustTest {
         Path folder = directory.resolve("ca/n1");
         try (PeerAccess _ = node(N1, folder)) {
             Instant before = ends.take();
-            Ran.line("ca renew --days 300 %s --ca %s".formatted(folder.resolve("node.crt"), directory.resolve("ca")))
-                    .endsWith(ExitCode.YES);
+            CommandResult.line("ca renew --days 300 %s --ca %s"
+                            .formatted(folder.resolve("node.crt"), directory.resolve("ca")))
+                    .endsWith(ExitCode.SUCCESS);
             Instant now = before;
             while (now.equals(before)) {
                 now = Optional.ofNullable(ends.poll(SECONDS_MAX, TimeUnit.SECONDS))
@@ -145,9 +148,10 @@ class CaTrustTest {
     @Test
     void whatWasSignedStaysGoodWhenTheAuthorityIsRenewed() throws Exception {
         Path ca = directory.resolve("renewed");
-        Ran.line("ca init --days 20 --ca " + ca).endsWith(ExitCode.YES);
-        Ran.line("ca issue n1 --for node --ca " + ca).endsWith(ExitCode.YES);
-        Ran.line("ca renew %s --ca %s".formatted(ca.resolve("ca.crt"), ca)).endsWith(ExitCode.YES);
+        CommandResult.line("ca init --days 20 --ca " + ca).endsWith(ExitCode.SUCCESS);
+        CommandResult.line("ca issue n1 --for node --ca " + ca).endsWith(ExitCode.SUCCESS);
+        CommandResult.line("ca renew %s --ca %s".formatted(ca.resolve("ca.crt"), ca))
+                .endsWith(ExitCode.SUCCESS);
         var settings = new PeerSettings(
                 ca.resolve("n1/node.crt"), ca.resolve("n1/node.key"), ca.resolve("ca.crt"), PeerTls.REQUIRE);
         // It refuses to open with a certificate that its peers would refuse.
@@ -160,7 +164,7 @@ class CaTrustTest {
         Path folder = directory.resolve("ca/n2");
         var settings = new AccessSettings.Secured(
                 folder.resolve("node.crt"), folder.resolve("node.key"), folder.resolve("ca.crt"), Optional.empty());
-        try (Access access = Access.open(settings, N2, ends::add)) {
+        try (ClientAccess access = ClientAccess.open(settings, N2, ends::add)) {
             Server server = serve(access.grpc(), access.guarded(new NoPools()));
             try {
                 assertEquals(0, call(server, client("page"), CaTrustTest::pools));

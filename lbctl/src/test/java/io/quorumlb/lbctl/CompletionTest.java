@@ -25,7 +25,8 @@ class CompletionTest {
     private SortedSet<String> completed(String... words) throws IOException, InterruptedException {
         Path script = directory.resolve("lbctl.bash");
         Files.writeString(
-                script, Ran.line("completion bash").endsWith(ExitCode.YES).out());
+                script,
+                CommandResult.line("completion bash").endsWith(ExitCode.SUCCESS).out());
         String line = """
                 source %s
                 COMP_WORDS=(lbctl "$@")
@@ -55,7 +56,8 @@ class CompletionTest {
 
     @Test
     void everyCommandIsInTheScript() {
-        String script = Ran.line("completion bash").endsWith(ExitCode.YES).out();
+        String script =
+                CommandResult.line("completion bash").endsWith(ExitCode.SUCCESS).out();
         for (String noun : List.of("cluster", "pool", "member", "doctor", "events", "watch", "completion")) {
             assertTrue(script.contains("_picocli_lbctl_" + noun), noun);
         }
@@ -63,13 +65,14 @@ class CompletionTest {
 
     @Test
     void zshTakesTheSameScript() {
-        String bash = Ran.line("completion bash").endsWith(ExitCode.YES).out();
-        Ran.line("completion zsh").endsWith(ExitCode.YES).writes("#compdef lbctl\n" + bash);
+        String bash =
+                CommandResult.line("completion bash").endsWith(ExitCode.SUCCESS).out();
+        CommandResult.line("completion zsh").endsWith(ExitCode.SUCCESS).writes("#compdef lbctl\n" + bash);
         assertTrue(bash.contains("bashcompinit"), "zsh needs it");
     }
 
     @Test
     void anotherShellIsRefused() {
-        Ran.line("completion fish").endsWith(ExitCode.USAGE).says("fish");
+        CommandResult.line("completion fish").endsWith(ExitCode.USAGE).says("fish");
     }
 }

@@ -31,15 +31,18 @@ class ControlCharactersTest {
                                 .setReason(reason)));
         try (var node = new FakeNode().answers("ListMembers", builder.build())) {
             for (String format : new String[] {"table", "yaml", "json"}) {
-                String out = Ran.at(node, "--timeout 60s -o %s member list".formatted(format))
-                        .endsWith(ExitCode.YES)
+                String out = CommandResult.at(node, "--timeout 60s -o %s member list".formatted(format))
+                        .endsWith(ExitCode.SUCCESS)
                         .out();
                 assertTrue(out.contains("disk"), out);
                 assertFalse(out.contains(raw), format);
             }
             var parsed = ListMembersResponse.newBuilder();
             JsonFormat.parser()
-                    .merge(Ran.at(node, "--timeout 60s -o json member list").out(), parsed);
+                    .merge(
+                            CommandResult.at(node, "--timeout 60s -o json member list")
+                                    .out(),
+                            parsed);
             assertEquals(reason, parsed.getMembers(0).getTimers().getHold().getReason());
         }
         var tree = Map.of("reason", reason);

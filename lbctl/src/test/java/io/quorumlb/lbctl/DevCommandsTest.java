@@ -59,38 +59,42 @@ class DevCommandsTest {
         program.join();
     }
 
-    private Ran run(String line) {
-        return Ran.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, endpoints), Console.Colour.OFF, line);
+    private CommandResult run(String line) {
+        return CommandResult.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, endpoints), Console.Colour.OFF, line);
     }
 
     @Test
     void whatFailsIsToldAndHealedByItsName() {
-        run("dev fail web/be1").endsWith(ExitCode.YES).writes("probes of web/be1 fail\n'lbctl dev heal' ends that\n");
+        run("dev fail web/be1")
+                .endsWith(ExitCode.SUCCESS)
+                .writes("probes of web/be1 fail\n'lbctl dev heal' ends that\n");
         run("dev fail pool mail --seen-by n1,n2")
                 .writes("probes of all members of mail from n1, n2 fail\n'lbctl dev heal' ends that\n");
         run("dev faults").writes("probes of web/be1 fail\nprobes of all members of mail from n1, n2 fail\n");
         run("dev heal web/be9")
-                .endsWith(ExitCode.NO)
+                .endsWith(ExitCode.FAILURE)
                 .says("'web/be9' has not failed; these have: member web/be1, pool mail");
         run("dev heal member web/be1").writes("member web/be1 works again\n");
         run("dev heal").writes("pool mail works again\n");
-        run("dev heal").endsWith(ExitCode.YES).writes("nothing had failed\n");
+        run("dev heal").endsWith(ExitCode.SUCCESS).writes("nothing had failed\n");
     }
 
     @Test
     void aNodeThatIsGoneIsHealedThroughAnother() {
-        Ran gone = run("dev fail n1").endsWith(ExitCode.YES);
+        CommandResult gone = run("dev fail n1").endsWith(ExitCode.SUCCESS);
         assertEquals("""
                 n1 is gone: its ports refuse connections
                 'lbctl --endpoints 127.0.0.1:23113,127.0.0.1:23123 dev heal' ends that
                 """, gone.out());
-        run("dev heal n1").endsWith(ExitCode.YES).writes("node n1 works again\n");
+        run("dev heal n1").endsWith(ExitCode.SUCCESS).writes("node n1 works again\n");
     }
 
     @Test
     void slipsAreNamed() {
-        run("dev fail web/be9").endsWith(ExitCode.NO).says("there is no member 'web/be9'; there are: web/be1, web/be2");
-        run("dev fail n9").endsWith(ExitCode.NO).says("there is no node 'n9'; there are n1, n2, n3");
+        run("dev fail web/be9")
+                .endsWith(ExitCode.FAILURE)
+                .says("there is no member 'web/be9'; there are: web/be1, web/be2");
+        run("dev fail n9").endsWith(ExitCode.FAILURE).says("there is no node 'n9'; there are n1, n2, n3");
         run("dev fail member").endsWith(ExitCode.USAGE).says("which member? For example: member web/be1");
         run("dev fail disk n1").endsWith(ExitCode.USAGE).says("'disk' cannot fail: member, pool, node, link or switch");
     }
@@ -98,8 +102,8 @@ class DevCommandsTest {
     @Test
     void aRealClusterFailsByItselfOnly() {
         try (var node = new FakeNode()) {
-            Ran.at(node, "dev fail n1")
-                    .endsWith(ExitCode.NO)
+            CommandResult.at(node, "dev fail n1")
+                    .endsWith(ExitCode.FAILURE)
                     .says("this is a real cluster: only one of 'lbnode dev' fails on command");
         }
     }

@@ -53,9 +53,10 @@ class ExternalCaTest {
         assertTrue(Files.readString(directory.resolve("ca.key")).contains(header));
         openssl("req -x509 -key ca.key -subj /CN=intermediate -CA root.crt -CAkey root.key -out ca.crt");
 
-        Ran.line("ca issue n1 --for node --ca " + directory).endsWith(ExitCode.YES);
+        CommandResult.line("ca issue n1 --for node --ca " + directory).endsWith(ExitCode.SUCCESS);
         Path certificate = directory.resolve("n1/node.crt");
-        Ran.line("ca renew %s --ca %s".formatted(certificate, directory)).endsWith(ExitCode.YES);
+        CommandResult.line("ca renew %s --ca %s".formatted(certificate, directory))
+                .endsWith(ExitCode.SUCCESS);
         assertEquals(
                 2,
                 PemFile.certificates(new InputFile("FILE", certificate.toString()))

@@ -39,16 +39,16 @@ class FailoverTest {
         second.close();
     }
 
-    private Ran atBoth(String line) {
-        return Ran.line("--endpoints %s,%s %s".formatted(first.endpoint(), second.endpoint(), line));
+    private CommandResult atBoth(String line) {
+        return CommandResult.line("--endpoints %s,%s %s".formatted(first.endpoint(), second.endpoint(), line));
     }
 
     @Test
     void deadEndpointIsPassedOver() {
         String dead = first.endpoint();
         first.close();
-        Ran.line("--endpoints %s,%s cluster status".formatted(dead, second.endpoint()))
-                .endsWith(ExitCode.YES)
+        CommandResult.line("--endpoints %s,%s cluster status".formatted(dead, second.endpoint()))
+                .endsWith(ExitCode.SUCCESS)
                 .says("lbctl: %s connection refused; asking the next node\n".formatted(dead))
                 .writesGolden("converged.txt");
     }
@@ -66,18 +66,18 @@ class FailoverTest {
                                 .setGeneration(6)
                                 .addProvenBy("n1")
                                 .build());
-        Ran ran = atBoth("member drain web/be1").endsWith(ExitCode.YES);
+        CommandResult ran = atBoth("member drain web/be1").endsWith(ExitCode.SUCCESS);
         assertFalse(ran.err().contains("asking the next node"), ran.err());
     }
 
     @Test
     void allAddressesOfANameAreTried() {
         String port = second.endpoint().substring("127.0.0.1:".length());
-        Ran.line("--endpoints %s:%s cluster status".formatted(SeveralAddresses.NAME, port))
-                .endsWith(ExitCode.YES)
+        CommandResult.line("--endpoints %s:%s cluster status".formatted(SeveralAddresses.NAME, port))
+                .endsWith(ExitCode.SUCCESS)
                 .writesGolden("converged.txt");
         second.fails("ListPools", Status.UNAVAILABLE.withDescription("no leader is known"));
-        Ran.line("--endpoints %s:%s pool list".formatted(SeveralAddresses.NAME, port))
+        CommandResult.line("--endpoints %s:%s pool list".formatted(SeveralAddresses.NAME, port))
                 .endsWith(ExitCode.UNKNOWN)
                 .says("no leader is known");
         assertEquals(3, second.requests().size());
@@ -87,8 +87,9 @@ class FailoverTest {
     void deadEndpointIsPassedOverByWritesToo() {
         String dead = first.endpoint();
         first.close();
-        Ran ran = Ran.line("--endpoints %s,%s member drain web/be1".formatted(dead, second.endpoint()))
-                .endsWith(ExitCode.YES);
+        CommandResult ran = CommandResult.line(
+                        "--endpoints %s,%s member drain web/be1".formatted(dead, second.endpoint()))
+                .endsWith(ExitCode.SUCCESS);
         assertEquals(1, ran.err().split("asking the next node", -1).length - 1, ran.err());
     }
 
@@ -97,8 +98,9 @@ class FailoverTest {
         // Its kernel still completes the handshake, but nobody reads what comes.
         try (var frozen = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             String endpoint = "127.0.0.1:" + frozen.getLocalPort();
-            Ran.line("--endpoints %s,%s --timeout 2s member drain web/be1".formatted(endpoint, second.endpoint()))
-                    .endsWith(ExitCode.YES)
+            CommandResult.line("--endpoints %s,%s --timeout 2s member drain web/be1"
+                            .formatted(endpoint, second.endpoint()))
+                    .endsWith(ExitCode.SUCCESS)
                     .says(endpoint + " no answer in ");
         }
     }
@@ -107,7 +109,7 @@ class FailoverTest {
     void everybodyDeadIsUnknownAndNamesThem() {
         String dead = first.endpoint();
         first.close();
-        Ran.line("cluster status --endpoints %s,nosuch.invalid:7403".formatted(dead))
+        CommandResult.line("cluster status --endpoints %s,nosuch.invalid:7403".formatted(dead))
                 .endsWith(ExitCode.UNKNOWN)
                 .says("no node could answer: %s connection refused, nosuch.invalid:7403 unknown host".formatted(dead))
                 .writes("");
@@ -117,7 +119,7 @@ class FailoverTest {
     void writeThatANodeCannotServeGoesToTheNext() {
         first.fails("DrainMember", Status.UNAVAILABLE.withDescription("no leader is known"));
         atBoth("member drain web/be1 --wait committed")
-                .endsWith(ExitCode.YES)
+                .endsWith(ExitCode.SUCCESS)
                 .says("no leader is known; asking the next node")
                 .writes("web/be1 drained, revision 18\n");
     }
@@ -126,7 +128,7 @@ class FailoverTest {
     void writeThatMayHaveBeenDoneIsAskedAgainUnderTheSameId() {
         first.breaksOff("DrainMember");
         atBoth("member drain web/be1 --wait committed")
-                .endsWith(ExitCode.YES)
+                .endsWith(ExitCode.SUCCESS)
                 .says("the connection broke; asking the next node")
                 .writes("web/be1 drained, revision 18\n");
         assertEquals(1, ids().size(), () -> "of both nodes: " + ids());
@@ -138,7 +140,7 @@ class FailoverTest {
     void writeWithoutAnAnswerLeavesTimeForTheNextNode() {
         first.neverAnswers("DrainMember");
         atBoth("member drain web/be1 --wait committed --timeout 4s")
-                .endsWith(ExitCode.YES)
+                .endsWith(ExitCode.SUCCESS)
                 .says("asking the next node");
         assertEquals(1, ids().size(), () -> "of both nodes: " + ids());
     }
@@ -153,8 +155,8 @@ class FailoverTest {
     @Test
     void eachWriteHasAnIdOfItsOwn() {
         String line = "--endpoints %s member drain web/be1 --wait committed".formatted(second.endpoint());
-        Ran.line(line).endsWith(ExitCode.YES);
-        Ran.line(line).endsWith(ExitCode.YES);
+        CommandResult.line(line).endsWith(ExitCode.SUCCESS);
+        CommandResult.line(line).endsWith(ExitCode.SUCCESS);
         assertEquals(2, second.requests().size());
         assertEquals(2, ids().size(), () -> "of both writes: " + ids());
     }
@@ -168,19 +170,19 @@ class FailoverTest {
     @Test
     void readIsRepeatedWheneverNoAnswerComes() {
         first.breaksOff("GetClusterStatus");
-        atBoth("cluster status").endsWith(ExitCode.YES).says("the connection broke; asking the next node");
+        atBoth("cluster status").endsWith(ExitCode.SUCCESS).says("the connection broke; asking the next node");
     }
 
     @Test
     void slowReadLeavesTimeForTheNextNode() {
         first.neverAnswers("GetClusterStatus");
-        atBoth("cluster status --timeout 1s").endsWith(ExitCode.YES).says("asking the next node");
+        atBoth("cluster status --timeout 1s").endsWith(ExitCode.SUCCESS).says("asking the next node");
     }
 
     @Test
     void refusalIsFinal() {
         first.fails("GetClusterStatus", Status.PERMISSION_DENIED.withDescription("viewers only"));
-        atBoth("cluster status").endsWith(ExitCode.NO).says("refused: viewers only");
+        atBoth("cluster status").endsWith(ExitCode.FAILURE).says("refused: viewers only");
         assertEquals(0, second.requests().size());
     }
 }

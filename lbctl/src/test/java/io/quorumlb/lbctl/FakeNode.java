@@ -84,8 +84,8 @@ final class FakeNode implements AutoCloseable {
             var addresses = new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1")));
             gateway = new JsonGateway(
                     ServerInterceptors.intercept(service.build(), new Ear()),
-                    new HostNames(new TreeSet<>(List.of(SeveralAddresses.NAME)), HostNames.Others.REFUSED));
-            server = HttpEndpoint.start(addresses, 0, gateway, tls, HttpLimits.USUAL);
+                    new HostNames(new TreeSet<>(List.of(SeveralAddresses.NAME)), HostNames.UnknownNames.REJECTED));
+            server = HttpEndpoint.start(addresses, 0, gateway, tls, HttpLimits.DEFAULT);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -216,7 +216,7 @@ final class FakeNode implements AutoCloseable {
 
     /** Listens on a unix socket as well. */
     LocalEndpoint local(Path socket) throws IOException {
-        return LocalEndpoint.start(socket, "quorumlb", gateway, HttpLimits.USUAL);
+        return LocalEndpoint.start(socket, "quorumlb", gateway, HttpLimits.DEFAULT);
     }
 
     String endpoint() {

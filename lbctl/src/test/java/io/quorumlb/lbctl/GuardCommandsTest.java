@@ -57,10 +57,10 @@ class GuardCommandsTest {
                 ListPoolsResponse.newBuilder()
                         .addPools(Pool.newBuilder().setName("web").setGuards(GUARDS))
                         .build());
-        Ran ran = Ran.at(node, "pool guards web").endsWith(ExitCode.YES);
+        CommandResult ran = CommandResult.at(node, "pool guards web").endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().contains("max-moved                  40%  most slots"), ran.out());
         assertTrue(ran.out().contains("min-generation-interval  200ms"), ran.out());
-        Ran.at(node, "pool guards wob").endsWith(ExitCode.NO).writes("pool wob does not exist\n");
+        CommandResult.at(node, "pool guards wob").endsWith(ExitCode.FAILURE).writes("pool wob does not exist\n");
     }
 
     @Test
@@ -71,8 +71,9 @@ class GuardCommandsTest {
                         .setRevision(18)
                         .setGuards(GUARDS)
                         .build());
-        Ran ran = Ran.at(node, "pool guards web --max-moved 40% --min-generation-interval 0 --flap-half-life 2m")
-                .endsWith(ExitCode.YES);
+        CommandResult ran = CommandResult.at(
+                        node, "pool guards web --max-moved 40% --min-generation-interval 0 --flap-half-life 2m")
+                .endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().startsWith("pool web guarded anew, revision 18\n"), ran.out());
         assertEquals(
                 SetPoolGuardsRequest.newBuilder()
@@ -90,8 +91,10 @@ class GuardCommandsTest {
         node.answers(
                 "CreatePool",
                 CreatePoolResponse.newBuilder().setId(4).setRevision(18).build());
-        Ran.at(node, "pool create web --panic 30% --flap-limit 0 --flap-reuse 0 --mass-failure 100 --settle-max 1s")
-                .endsWith(ExitCode.YES);
+        CommandResult.at(
+                        node,
+                        "pool create web --panic 30% --flap-limit 0 --flap-reuse 0 --mass-failure 100 --settle-max 1s")
+                .endsWith(ExitCode.SUCCESS);
         CreatePoolRequest request = (CreatePoolRequest) node.onlyRequest();
         assertEquals(
                 PoolGuards.newBuilder()
@@ -107,7 +110,7 @@ class GuardCommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"--max-moved 101%", "--panic half", "--min-generation-interval 5h", "--flap-limit -1"})
     void whatMakesNoSenseIsUsage(String options) {
-        Ran.at(node, "pool guards web " + options).endsWith(ExitCode.USAGE);
+        CommandResult.at(node, "pool guards web " + options).endsWith(ExitCode.USAGE);
     }
 
     @Test
@@ -121,8 +124,8 @@ class GuardCommandsTest {
                                 .addGuards(Guard.GUARD_DISRUPTION)
                                 .setBaseGeneration(7))
                         .build());
-        Ran.at(node, "pool override web --guard mass-failure-held --guard disruption --generation 7")
-                .endsWith(ExitCode.YES)
+        CommandResult.at(node, "pool override web --guard mass-failure-held --guard disruption --generation 7")
+                .endsWith(ExitCode.SUCCESS)
                 .writes(
                         "what follows generation 7 of pool web may pass the guards mass-failure, disruption, revision 18\n");
         assertEquals(
@@ -133,8 +136,9 @@ class GuardCommandsTest {
                         .setBaseGeneration(7)
                         .build(),
                 node.onlyRequest());
-        Ran.at(node, "pool override web --guard held-down-flapping").endsWith(ExitCode.YES);
-        Ran ran = Ran.at(node, "pool override web --guard dog").endsWith(ExitCode.USAGE);
+        CommandResult.at(node, "pool override web --guard held-down-flapping").endsWith(ExitCode.SUCCESS);
+        CommandResult ran =
+                CommandResult.at(node, "pool override web --guard dog").endsWith(ExitCode.USAGE);
         assertTrue(ran.err().contains("none of"), ran.err());
     }
 
@@ -160,7 +164,7 @@ class GuardCommandsTest {
                                 slots("be2", 256, 504).setGained(256).setLost(8).setCollateral(8))
                         .addMembers(slots("be3", 512, 520).setGained(8))
                         .build());
-        Ran.at(node, "pool plan web").endsWith(ExitCode.NO).writes("""
+        CommandResult.at(node, "pool plan web").endsWith(ExitCode.FAILURE).writes("""
                 pool web, generation 7, behind www, www6, as n1 sees it
                 next: nothing
                 held: mass-failure-held: 3 of 4
@@ -191,7 +195,7 @@ class GuardCommandsTest {
                                 .setMoved(256))
                         .addMembers(slots("be1", 0, 256).setGained(256))
                         .build());
-        Ran ran = Ran.at(node, "pool plan web").endsWith(ExitCode.YES);
+        CommandResult ran = CommandResult.at(node, "pool plan web").endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().endsWith("""
                 MEMBER  SLOTS  AFTER  SHARE  SHARE AFTER  GAINED  LOST  COLLATERAL
                 be1         0    256      -       100.0%     256     0           0
@@ -206,7 +210,7 @@ class GuardCommandsTest {
                         .setGeneration(7)
                         .setAnsweredBy("n1")
                         .build());
-        Ran.at(node, "pool plan web").endsWith(ExitCode.YES).writes("""
+        CommandResult.at(node, "pool plan web").endsWith(ExitCode.SUCCESS).writes("""
                 pool web, generation 7, as n1 sees it
                 nothing is due and nothing is held
                 """);
@@ -234,8 +238,8 @@ class GuardCommandsTest {
                                                 .setSinceMillis(1240)
                                                 .setDetail("timeout after 500 ms"))))
                         .build());
-        Ran.at(node, "-o wide pool history web --limit 3")
-                .endsWith(ExitCode.YES)
+        CommandResult.at(node, "-o wide pool history web --limit 3")
+                .endsWith(ExitCode.SUCCESS)
                 .writes("""
                 GENERATION  REVISION  TIME  CAUSE   ELIGIBLE  REASON                      DIGEST
                          8        17  -     health       3/4  be1 down (seen by 3 nodes)  abababababababab
@@ -255,12 +259,12 @@ class GuardCommandsTest {
                 .getPoolsBuilder(0)
                 .addHolds(Hold.newBuilder().setCode("disruption-held").setDetail("too much"));
         node.answers("GetClusterStatus", status.build());
-        Ran ran = Ran.at(node, "cluster status").endsWith(ExitCode.YES);
+        CommandResult ran = CommandResult.at(node, "cluster status").endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().contains("pool web: disruption-held: too much\n"), ran.out());
         var members = ObjectSamples.members().toBuilder();
         members.getMembersBuilder(0).setHeldDown("flapping, penalty 5000");
         node.answers("ListMembers", members.build());
-        Ran listed = Ran.at(node, "member list").endsWith(ExitCode.YES);
+        CommandResult listed = CommandResult.at(node, "member list").endsWith(ExitCode.SUCCESS);
         assertTrue(listed.out().contains("(held_down: flapping, penalty 5000)"), listed.out());
     }
 }

@@ -43,17 +43,17 @@ class GuardMessagesTest {
 
     /** Creates a pool with members a and b and a listener; any drain exceeds the pool's limit of moved slots. */
     private void createGuardedPool(String name, int number) {
-        cluster.run("pool create %s --max-moved 100%% --rise 1".formatted(name)).endsWith(ExitCode.YES);
+        cluster.run("pool create %s --max-moved 100%% --rise 1".formatted(name)).endsWith(ExitCode.SUCCESS);
         cluster.run("listener create %1$s 10.98.0.%2$d:80 --pool %1$s".formatted(name, number))
-                .endsWith(ExitCode.YES);
+                .endsWith(ExitCode.SUCCESS);
         createMember(name, "a", "10.20.0.201:" + number);
         createMember(name, "b", "10.20.0.202:" + number);
-        cluster.run("pool guards %s --max-moved 10%%".formatted(name)).endsWith(ExitCode.YES);
+        cluster.run("pool guards %s --max-moved 10%%".formatted(name)).endsWith(ExitCode.SUCCESS);
     }
 
     private void createMember(String pool, String name, String address) {
         cluster.run("member create %s %s --pool %s --segment p2 --wait serving".formatted(name, address, pool))
-                .endsWith(ExitCode.YES);
+                .endsWith(ExitCode.SUCCESS);
     }
 
     private static long count(String text, String part) {
@@ -69,38 +69,45 @@ class GuardMessagesTest {
                 - {name: b, pool: applied, segment: p2, address: "10.20.0.202:1", admin: drained}
                 """);
 
-        Ran ran = cluster.run("apply -f " + file).endsWith(ExitCode.NO).says("disruption guard");
+        CommandResult ran =
+                cluster.run("apply -f " + file).endsWith(ExitCode.FAILURE).says("disruption guard");
 
-        cluster.run("apply -f " + file).endsWith(ExitCode.NO).says("disruption guard");
-        cluster.run("apply --wait committed -f " + file).endsWith(ExitCode.YES).says("disruption guard");
+        cluster.run("apply -f " + file).endsWith(ExitCode.FAILURE).says("disruption guard");
+        cluster.run("apply --wait committed -f " + file)
+                .endsWith(ExitCode.SUCCESS)
+                .says("disruption guard");
         String status = cluster.run("status").out();
         assertFalse(status.contains(" 2/0 "), status);
         String explained = cluster.run("member explain applied/a").out();
         assertFalse(explained.contains("takes no traffic"), explained);
         Matcher override = Pattern.compile("'lbctl (pool override [^']+)'").matcher(ran.err());
         assertTrue(override.find(), ran::toString);
-        cluster.run(override.group(1)).endsWith(ExitCode.YES);
-        cluster.run("pool wait applied").endsWith(ExitCode.YES);
-        assertEquals("", cluster.run("apply -f " + file).endsWith(ExitCode.YES).err());
+        cluster.run(override.group(1)).endsWith(ExitCode.SUCCESS);
+        cluster.run("pool wait applied").endsWith(ExitCode.SUCCESS);
+        assertEquals(
+                "", cluster.run("apply -f " + file).endsWith(ExitCode.SUCCESS).err());
     }
 
     @Test
     void heldDrainNamesTheGuardOnce() {
         createGuardedPool("drained", 2);
 
-        Ran ran = cluster.runWithDefaultTimeout("member drain drained/a").endsWith(ExitCode.NO);
+        CommandResult ran =
+                cluster.runWithDefaultTimeout("member drain drained/a").endsWith(ExitCode.FAILURE);
 
         assertEquals(1, count(ran.err() + ran.out(), "would move"), ran::toString);
         assertFalse(ran.err().contains("waiting for"), ran::toString);
-        cluster.run("member set drained/b --weight 0").endsWith(ExitCode.YES).says("disruption guard");
+        cluster.run("member set drained/b --weight 0")
+                .endsWith(ExitCode.SUCCESS)
+                .says("disruption guard");
     }
 
     @Test
     void holdInAFollowingPoolIsReported() {
         createGuardedPool("leading", 3);
-        cluster.run("pool guards leading --max-moved 100%").endsWith(ExitCode.YES);
+        cluster.run("pool guards leading --max-moved 100%").endsWith(ExitCode.SUCCESS);
         cluster.run("pool create following --follow leading --port 33 --max-moved 10%")
-                .endsWith(ExitCode.YES);
+                .endsWith(ExitCode.SUCCESS);
         cluster.runUntil("member explain following/a", ran -> ran.status() == 0);
         cluster.runUntil("member explain following/b", ran -> ran.status() == 0);
 
@@ -109,7 +116,7 @@ class GuardMessagesTest {
 
     @Test
     void dryRunOfANewPoolBreaksNoConnections() throws IOException {
-        Ran ran = cluster.run("apply --dry-run -f " + manifest("""
+        CommandResult ran = cluster.run("apply --dry-run -f " + manifest("""
                 pools:
                 - name: new
                   slots: 256
@@ -123,7 +130,7 @@ class GuardMessagesTest {
 
     @Test
     void planOmitsDeletedMembersWithoutSlots() throws IOException {
-        cluster.run("member delete mail/mx2 --wait installed").endsWith(ExitCode.YES);
+        cluster.run("member delete mail/mx2 --wait installed").endsWith(ExitCode.SUCCESS);
         Path file = manifest("members: [{name: mx2, pool: mail, segment: p2, address: 10.20.0.204:25}]");
 
         String plan = cluster.run("pool plan mail -o json").out();
@@ -137,10 +144,10 @@ class GuardMessagesTest {
     void monitorThatFailsAllMembersIsNotCalledADisagreement() {
         // Probes of loopback members are real, and the dev cluster's own port does not serve this path.
         cluster.run("pool create real --monitor tcp --interval 500ms --rise 1 --fall 1")
-                .endsWith(ExitCode.YES);
+                .endsWith(ExitCode.SUCCESS);
         cluster.run("member create a 127.0.0.1:23304 --pool real --segment loopback --wait serving")
-                .endsWith(ExitCode.YES);
-        cluster.run("monitor set real --monitor http --path /missing").endsWith(ExitCode.YES);
+                .endsWith(ExitCode.SUCCESS);
+        cluster.run("monitor set real --monitor http --path /missing").endsWith(ExitCode.SUCCESS);
 
         String explained = cluster.runUntil(
                         "member explain real/a",
@@ -164,20 +171,21 @@ class GuardMessagesTest {
             }
             node.answers("WaitForGeneration", slow.setProven(true).build());
 
-            Ran.at(node, "pool upgrade web --slots 2048").endsWith(ExitCode.YES);
+            CommandResult.at(node, "pool upgrade web --slots 2048").endsWith(ExitCode.SUCCESS);
         }
     }
 
     @Test
     void undoProposesARevisionThatItAccepts() {
-        cluster.run("member set mail/mx1 --label rack=7").endsWith(ExitCode.YES);
-        cluster.run("pool override mail").endsWith(ExitCode.YES);
+        cluster.run("member set mail/mx1 --label rack=7").endsWith(ExitCode.SUCCESS);
+        cluster.run("pool override mail").endsWith(ExitCode.SUCCESS);
 
-        Ran ran = cluster.run("undo").endsWith(ExitCode.YES);
+        CommandResult ran = cluster.run("undo").endsWith(ExitCode.SUCCESS);
 
         Matcher proposal = Pattern.compile("'lbctl (undo \\d+)' ").matcher(ran.out());
         assertTrue(proposal.find(), ran::toString);
-        String undone = cluster.run(proposal.group(1)).endsWith(ExitCode.YES).out();
+        String undone =
+                cluster.run(proposal.group(1)).endsWith(ExitCode.SUCCESS).out();
         assertTrue(undone.contains("mail/mx1"), undone);
     }
 }

@@ -31,8 +31,8 @@ class LocalNodeTest {
     void itIsAskedByItsSocket() throws IOException {
         Path socket = directory.resolve("api.sock");
         try (var _ = node.local(socket)) {
-            Ran.line("--endpoints unix:%s cluster status".formatted(socket))
-                    .endsWith(ExitCode.YES)
+            CommandResult.line("--endpoints unix:%s cluster status".formatted(socket))
+                    .endsWith(ExitCode.SUCCESS)
                     .writesGolden("converged.txt");
         }
     }
@@ -40,8 +40,8 @@ class LocalNodeTest {
     @Test
     void othersAreAskedWhenItIsDown() {
         Path socket = directory.resolve("api.sock");
-        Ran.line("--endpoints unix:%s,%s cluster status".formatted(socket, node.endpoint()))
-                .endsWith(ExitCode.YES)
+        CommandResult.line("--endpoints unix:%s,%s cluster status".formatted(socket, node.endpoint()))
+                .endsWith(ExitCode.SUCCESS)
                 .says("lbctl: unix:%s cannot be opened: No such file or directory; asking the next node"
                         .formatted(socket))
                 .writesGolden("converged.txt");

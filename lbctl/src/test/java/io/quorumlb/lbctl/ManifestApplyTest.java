@@ -50,20 +50,20 @@ class ManifestApplyTest {
         }
         assertTrue(examples.size() >= 6, examples::toString);
         // First each one alone, then all together: no example may undo another.
-        examples.forEach(file -> cluster.run("apply --dry-run -f " + file).endsWith(ExitCode.YES));
-        examples.forEach(file -> cluster.run("apply -f " + file).endsWith(ExitCode.YES));
-        examples.forEach(file -> cluster.run("diff -f " + file).endsWith(ExitCode.YES));
+        examples.forEach(file -> cluster.run("apply --dry-run -f " + file).endsWith(ExitCode.SUCCESS));
+        examples.forEach(file -> cluster.run("apply -f " + file).endsWith(ExitCode.SUCCESS));
+        examples.forEach(file -> cluster.run("diff -f " + file).endsWith(ExitCode.SUCCESS));
     }
 
     @Test
     void manifestGetsTheDefaultsOfTheCommandLine() throws IOException {
-        cluster.run("pool create plain").endsWith(ExitCode.YES);
-        cluster.run("pool create health --path /health").endsWith(ExitCode.YES);
-        cluster.run("pool create quick --monitor tcp --interval 200ms").endsWith(ExitCode.YES);
-        cluster.run("pool create small --slots 256 --algorithm 1").endsWith(ExitCode.YES);
-        cluster.run("listener create plain 10.97.0.1:80 --pool plain").endsWith(ExitCode.YES);
+        cluster.run("pool create plain").endsWith(ExitCode.SUCCESS);
+        cluster.run("pool create health --path /health").endsWith(ExitCode.SUCCESS);
+        cluster.run("pool create quick --monitor tcp --interval 200ms").endsWith(ExitCode.SUCCESS);
+        cluster.run("pool create small --slots 256 --algorithm 1").endsWith(ExitCode.SUCCESS);
+        cluster.run("listener create plain 10.97.0.1:80 --pool plain").endsWith(ExitCode.SUCCESS);
 
-        Ran diff = cluster.run("diff -f " + manifest("""
+        CommandResult diff = cluster.run("diff -f " + manifest("""
                 pools:
                 - name: plain
                 - {name: health, monitor: {type: http, path: /health}}
@@ -73,7 +73,7 @@ class ManifestApplyTest {
                 - {name: plain, vip: 10.97.0.1, port: 80, pool: plain}
                 """));
 
-        assertTrue(diff.endsWith(ExitCode.YES).out().startsWith("nothing to change"), diff::toString);
+        assertTrue(diff.endsWith(ExitCode.SUCCESS).out().startsWith("nothing to change"), diff::toString);
     }
 
     @Test
@@ -97,7 +97,8 @@ class ManifestApplyTest {
                 - {name: l, vip: 10.97.0.2, port: 70000, pool: broken}
                 """);
 
-        Ran ran = cluster.run("apply -f " + file).endsWith(ExitCode.NO).writes("");
+        CommandResult ran =
+                cluster.run("apply -f " + file).endsWith(ExitCode.FAILURE).writes("");
 
         List<String> lines = Pattern.compile("site\\.yaml:(\\d+): ")
                 .matcher(ran.err())
@@ -112,18 +113,19 @@ class ManifestApplyTest {
 
     @Test
     void staleExportIsRejectedWithAStepThatWorks() throws IOException {
-        cluster.run("pool create exported --label part=stale").endsWith(ExitCode.YES);
+        cluster.run("pool create exported --label part=stale").endsWith(ExitCode.SUCCESS);
         Path file = manifest(cluster.run("export -l part=stale").out().replace("rise: 2", "rise: 4"));
-        cluster.run("pool create later").endsWith(ExitCode.YES);
+        cluster.run("pool create later").endsWith(ExitCode.SUCCESS);
 
-        Ran ran = cluster.run("apply -f " + file).endsWith(ExitCode.NO).says("export again");
+        CommandResult ran =
+                cluster.run("apply -f " + file).endsWith(ExitCode.FAILURE).says("export again");
 
         assertFalse(ran.err().contains("try again"), ran::toString);
         Matcher option = Pattern.compile("--expected-revision \\d+").matcher(ran.err());
         assertTrue(option.find(), ran::toString);
         String apply = "apply -f %s %s".formatted(file, option.group());
         assertEquals(
-                "", cluster.run(apply + " --dry-run").endsWith(ExitCode.YES).err());
-        cluster.run(apply).endsWith(ExitCode.YES);
+                "", cluster.run(apply + " --dry-run").endsWith(ExitCode.SUCCESS).err());
+        cluster.run(apply).endsWith(ExitCode.SUCCESS);
     }
 }

@@ -11,8 +11,8 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import io.quorumlb.lbctl.file.SiteReader;
-import io.quorumlb.lbctl.file.SiteSchema;
+import io.quorumlb.lbctl.file.ManifestReader;
+import io.quorumlb.lbctl.file.ManifestSchema;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.proto.v1.Site;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Command-line spellings, anchors and error reporting in manifests. */
 class ManifestSpellingsTest {
     private static final Schema SCHEMA = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
-            .getSchema(SiteSchema.write(), InputFormat.JSON);
+            .getSchema(ManifestSchema.write(), InputFormat.JSON);
 
     private static Site json(String text) throws InvalidProtocolBufferException {
         Site.Builder site = Site.newBuilder();
@@ -33,7 +33,7 @@ class ManifestSpellingsTest {
     }
 
     private static List<String> errors(String text) {
-        return assertThrows(CommandFailure.class, () -> SiteReader.read("f", text))
+        return assertThrows(CommandFailure.class, () -> ManifestReader.read("f", text))
                 .lines();
     }
 
@@ -63,7 +63,7 @@ class ManifestSpellingsTest {
             throws InvalidProtocolBufferException {
         String manifest = "%s: [{%s}]".formatted(list, fields);
 
-        assertEquals(json("{%s: [{%s}]}".formatted(list, meaning)), SiteReader.read("f", manifest));
+        assertEquals(json("{%s: [{%s}]}".formatted(list, meaning)), ManifestReader.read("f", manifest));
         assertEquals(List.of(), SCHEMA.validate(manifest, InputFormat.YAML));
     }
 
@@ -100,7 +100,7 @@ class ManifestSpellingsTest {
 
     @Test
     void explicitKeysOverrideMergedOnesAndEarlierMergesOverrideLaterOnes() throws InvalidProtocolBufferException {
-        Site site = SiteReader.read("f", """
+        Site site = ManifestReader.read("f", """
                 x-slow: &slow {interval: 5s, rise: 1}
                 x-base: &base {<<: *slow, rise: 3, fall: 4}
                 x-team: &team {team: a, tier: web}
@@ -143,7 +143,7 @@ class ManifestSpellingsTest {
     void manyAliasesOfASmallTemplateAreAccepted() {
         String manifest = "x-web: &web {pool: web, segment: p2}\nmembers:\n" + "- {<<: *web, name: a}\n".repeat(2_000);
 
-        assertEquals(2_000, SiteReader.read("f", manifest).getMembersCount());
+        assertEquals(2_000, ManifestReader.read("f", manifest).getMembersCount());
     }
 
     @Test
@@ -193,7 +193,7 @@ class ManifestSpellingsTest {
                         "pools[a.b].monitor.interval_millis", 2,
                         "pools[a.b].monitor.rise", 5,
                         "members[a.b/c].address", 8),
-                SiteReader.locate(
+                ManifestReader.locate(
                         manifest,
                         List.of(
                                 "pools[a.b].monitor.interval_millis",

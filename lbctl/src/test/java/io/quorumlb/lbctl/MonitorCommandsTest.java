@@ -71,7 +71,9 @@ class MonitorCommandsTest {
     @Test
     void theListFollowsItsPages() {
         node.answers("ListHealthMonitors", page("t1", "a", HTTP)).answers("ListHealthMonitors", page("", "b", UDP));
-        Ran.at(node, "monitor list -o wide -l site=a").endsWith(ExitCode.YES).writes("""
+        CommandResult.at(node, "monitor list -o wide -l site=a")
+                .endsWith(ExitCode.SUCCESS)
+                .writes("""
                 POOL  TYPE  ASKS                   INTERVAL  TIMEOUT   FAST  RISE  FALL  LABELS  REVISION  ID
                 a     http  /health                      1s    500ms  200ms     2     3  -              9   3
                 b     udp   "ping" expects "pong"        1s    500ms  200ms     2     3  -              9   3
@@ -86,7 +88,7 @@ class MonitorCommandsTest {
     @Test
     void oneIsShownWithAllItsFields() {
         node.answers("ListHealthMonitors", page("", "web", UDP));
-        Ran ran = Ran.at(node, "monitor show web").endsWith(ExitCode.YES);
+        CommandResult ran = CommandResult.at(node, "monitor show web").endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().contains("monitor.expect                hex 706f6e67\n"), ran.out());
         assertEquals(ListHealthMonitorsRequest.newBuilder().setName("web").build(), node.onlyRequest());
     }
@@ -94,7 +96,7 @@ class MonitorCommandsTest {
     @Test
     void thePoolThatDoesNotExistIsSaid() {
         node.fails("ListHealthMonitors", Status.NOT_FOUND.withDescription("pool 'wbe' does not exist"));
-        Ran.at(node, "monitor show wbe").endsWith(ExitCode.NO).says("pool 'wbe' does not exist");
+        CommandResult.at(node, "monitor show wbe").endsWith(ExitCode.FAILURE).says("pool 'wbe' does not exist");
     }
 
     static Stream<Arguments> changes() {
@@ -148,8 +150,8 @@ class MonitorCommandsTest {
         node.answers(
                 "SetHealthMonitor",
                 SetHealthMonitorResponse.newBuilder().setRevision(18).build());
-        Ran.at(node, "monitor set web " + options)
-                .endsWith(ExitCode.YES)
+        CommandResult.at(node, "monitor set web " + options)
+                .endsWith(ExitCode.SUCCESS)
                 .says("'lbctl undo 18' takes it back")
                 .writes("monitor of pool web set, revision 18\n");
         assertEquals(
@@ -165,11 +167,11 @@ class MonitorCommandsTest {
     void aKeyIsNotSentInPlaceOfAnAuthority(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("ca.key");
         Files.writeString(file, "-----BEGIN EC PRIVATE KEY-----");
-        Ran.at(node, "monitor set web --probe-ca " + file)
+        CommandResult.at(node, "monitor set web --probe-ca " + file)
                 .endsWith(ExitCode.USAGE)
                 .says("it holds a private key");
         Files.writeString(file, "web.example.com");
-        Ran.at(node, "monitor set web --probe-ca " + file)
+        CommandResult.at(node, "monitor set web --probe-ca " + file)
                 .endsWith(ExitCode.USAGE)
                 .says("it holds no certificate");
         assertEquals(List.of(), node.requests());
@@ -179,7 +181,9 @@ class MonitorCommandsTest {
     void whatEachKindAsksIsListed() {
         node.answers("ListHealthMonitors", page("t1", "a", HTTPS + " expect_status: '200' expect_body: 'ok'"))
                 .answers("ListHealthMonitors", page("", "b", GRPC + " service: 'a.B'"));
-        String out = Ran.at(node, "monitor list").endsWith(ExitCode.YES).out();
+        String out = CommandResult.at(node, "monitor list")
+                .endsWith(ExitCode.SUCCESS)
+                .out();
         assertTrue(
                 out.contains("/health expects 200 expects \"ok\" certificate of a known authority for a.example"), out);
         assertTrue(out.contains("service a.B certificate of its authority for a.example"), out);
@@ -191,8 +195,8 @@ class MonitorCommandsTest {
         node.answers(
                 "SetHealthMonitor",
                 SetHealthMonitorResponse.newBuilder().setRevision(17).build());
-        Ran.at(node, "monitor set web --monitor http --rise 2")
-                .endsWith(ExitCode.YES)
+        CommandResult.at(node, "monitor set web --monitor http --rise 2")
+                .endsWith(ExitCode.SUCCESS)
                 .writes("nothing to change, revision 17\n");
     }
 
@@ -202,8 +206,8 @@ class MonitorCommandsTest {
                 .fails(
                         "SetHealthMonitor",
                         Status.ABORTED.withDescription("pools[web] was last changed by revision 10"));
-        Ran.at(node, "monitor set web --rise 4")
-                .endsWith(ExitCode.NO)
+        CommandResult.at(node, "monitor set web --rise 4")
+                .endsWith(ExitCode.FAILURE)
                 .says("pools[web] was last changed by revision 10")
                 .writes("");
     }

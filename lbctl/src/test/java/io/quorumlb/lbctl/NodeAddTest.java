@@ -44,7 +44,7 @@ class NodeAddTest {
     @Test
     void aNodeThatHasNotJoinedYetGetsAnotherToken() throws Exception {
         Path ca = directory.resolve("ca");
-        Ran.line("ca init --ca " + ca).endsWith(ExitCode.YES);
+        CommandResult.line("ca init --ca " + ca).endsWith(ExitCode.SUCCESS);
         var before = ListNodesResponse.newBuilder().addNodes(N1).build();
         var awaited = before.toBuilder()
                 .addNodes(ClusterNode.newBuilder().setId("n4").setAddress("192.0.2.14"))
@@ -63,10 +63,10 @@ class NodeAddTest {
                                 .setPort(8443)
                                 .build());
         String line = "node add N4 --address 192.0.2.14 --ca " + ca;
-        Ran first = Ran.at(node, line).endsWith(ExitCode.YES);
+        CommandResult first = CommandResult.at(node, line).endsWith(ExitCode.SUCCESS);
         assertTrue(first.out().startsWith("n4 belongs to the cluster; it votes once"), first::toString);
         String firstKey = offered(first).getKey();
-        Ran second = Ran.at(node, line).endsWith(ExitCode.YES);
+        CommandResult second = CommandResult.at(node, line).endsWith(ExitCode.SUCCESS);
         assertEquals("n4 belongs to the cluster already and has not joined yet: it still can\n", second.out());
 
         JoinOffer offered = offered(second);
@@ -76,11 +76,12 @@ class NodeAddTest {
         assertEquals(firstKey, offered.getKey(), "the host may have used either token");
         assertEquals(firstKey, Files.readString(ca.resolve("n4/node.key")));
         assertEquals(offered.getCertificate(), Files.readString(ca.resolve("n4/node.crt")));
-        Ran.line("ca renew %s --ca %s".formatted(ca.resolve("n4/node.crt"), ca)).endsWith(ExitCode.YES);
+        CommandResult.line("ca renew %s --ca %s".formatted(ca.resolve("n4/node.crt"), ca))
+                .endsWith(ExitCode.SUCCESS);
 
         node.answers("ReplaceNode", ReplaceNodeResponse.getDefaultInstance());
-        Ran replaced =
-                Ran.at(node, "node replace n4 --address 192.0.2.24 --ca " + ca).endsWith(ExitCode.YES);
+        CommandResult replaced = CommandResult.at(node, "node replace n4 --address 192.0.2.24 --ca " + ca)
+                .endsWith(ExitCode.SUCCESS);
         assertEquals(offered(replaced).getKey(), Files.readString(ca.resolve("n4@192.0.2.24/node.key")));
         assertEquals(firstKey, Files.readString(ca.resolve("n4/node.key")));
         assertEquals(
@@ -91,7 +92,7 @@ class NodeAddTest {
     }
 
     /** Opens what was offered last with the token that was said. */
-    private JoinOffer offered(Ran ran) throws Exception {
+    private JoinOffer offered(CommandResult ran) throws Exception {
         Matcher said = INVITATION.matcher(ran.err());
         assertTrue(said.find(), ran::toString);
         var token = new JoinToken(said.group(1));
@@ -102,6 +103,6 @@ class NodeAddTest {
                 .orElseThrow();
         assertEquals(token.name(), last.getName());
         assertEquals("n4", last.getNode());
-        return JoinOffer.parseFrom(token.unlock(last.getLocked().toByteArray()));
+        return JoinOffer.parseFrom(token.decrypt(last.getLocked().toByteArray()));
     }
 }

@@ -35,8 +35,8 @@ class NodeMaintenanceTest {
         }
     }
 
-    private Ran run(String line) {
-        return Ran.at(node, line);
+    private CommandResult run(String line) {
+        return CommandResult.at(node, line);
     }
 
     @ParameterizedTest
@@ -46,7 +46,7 @@ class NodeMaintenanceTest {
                 IN + "announced: true leader: 'n2' packets: 7 packets_age_millis: 9000",
                 GIVEN_AWAY + "packets: 7 packets_age_millis: 9000",
                 GIVEN_AWAY + "packets: 7");
-        Ran ran = run("node maintenance " + words + " --reason disk").endsWith(ExitCode.YES);
+        CommandResult ran = run("node maintenance " + words + " --reason disk").endsWith(ExitCode.SUCCESS);
         assertEquals("""
             n2 can be restarted; it stays out of traffic until 'lbctl node maintenance off n2'
             """, ran.out());
@@ -68,7 +68,7 @@ class NodeMaintenanceTest {
     @Test
     void whatIsNotGivenAwayInTimeIsSaid() throws TextFormat.ParseException {
         progress(IN + "announced: true leader: 'n2' packets: 7");
-        Ran ran = run("node maintenance on n2 --timeout 600ms").endsWith(ExitCode.NO);
+        CommandResult ran = run("node maintenance on n2 --timeout 600ms").endsWith(ExitCode.FAILURE);
         assertEquals("""
             do not restart n2 yet: its routes are still announced; it still leads. It stays in maintenance: wait on with the same command
             """, ran.out());
@@ -77,7 +77,7 @@ class NodeMaintenanceTest {
     @Test
     void whoseCountersAreNotHeardIsNotCalledBusy() throws TextFormat.ParseException {
         progress(GIVEN_AWAY);
-        Ran ran = run("node maintenance on n2 --timeout 3s").endsWith(ExitCode.NO);
+        CommandResult ran = run("node maintenance on n2 --timeout 3s").endsWith(ExitCode.FAILURE);
         assertEquals("""
             do not restart n2 yet: n1 does not hear from it whether packets still come: ask another node, with --endpoints. It stays in maintenance: wait on with the same command
             """, ran.out());
@@ -91,7 +91,7 @@ class NodeMaintenanceTest {
                 back + "unproven: 'pool web: INSTALLING'",
                 back + "serving: true announced: true " + home.formatted("n1"),
                 back + "serving: true announced: true " + home.formatted("n2"));
-        Ran ran = run("node maintenance off N2").endsWith(ExitCode.YES);
+        CommandResult ran = run("node maintenance off N2").endsWith(ExitCode.SUCCESS);
         assertEquals("n2 carries traffic again\n", ran.out());
         assertEquals("""
             lbctl: not ready: pool web: INSTALLING
@@ -105,7 +105,7 @@ class NodeMaintenanceTest {
     @Test
     void whoDoesNotWaitIsToldHowToSeeTheRest() throws TextFormat.ParseException {
         progress();
-        Ran ran = run("node maintenance on n2 --no-wait").endsWith(ExitCode.YES);
+        CommandResult ran = run("node maintenance on n2 --no-wait").endsWith(ExitCode.SUCCESS);
         assertEquals("n2 leaves traffic; 'lbctl node maintenance on n2' tells when it can be restarted\n", ran.out());
     }
 
@@ -114,7 +114,9 @@ class NodeMaintenanceTest {
         node.fails(
                 "SetNodeMaintenance",
                 Status.FAILED_PRECONDITION.withDescription("without n2 only n1 would be left; --force"));
-        var _ = run("node maintenance on n2").endsWith(ExitCode.NO).says("without n2 only n1 would be left; --force");
+        var _ = run("node maintenance on n2")
+                .endsWith(ExitCode.FAILURE)
+                .says("without n2 only n1 would be left; --force");
     }
 
     @ParameterizedTest

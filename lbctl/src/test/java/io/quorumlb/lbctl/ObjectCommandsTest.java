@@ -8,8 +8,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
-import io.quorumlb.lbctl.file.SiteReader;
-import io.quorumlb.lbctl.file.SiteWriter;
+import io.quorumlb.lbctl.file.ManifestReader;
+import io.quorumlb.lbctl.file.ManifestWriter;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.segment.SegmentCreate;
@@ -71,7 +71,8 @@ class ObjectCommandsTest {
         node.answers("ListPools", pools("t1", "a", "b"))
                 .answers("ListPools", pools("t2", "c"))
                 .answers("ListPools", pools("", "d"));
-        Ran ran = Ran.at(node, "-o json pool list -l site=a,!old").endsWith(ExitCode.YES);
+        CommandResult ran =
+                CommandResult.at(node, "-o json pool list -l site=a,!old").endsWith(ExitCode.SUCCESS);
         var all = ListPoolsResponse.newBuilder();
         JsonFormat.parser().merge(ran.out(), all);
         assertEquals(
@@ -91,15 +92,15 @@ class ObjectCommandsTest {
     @Test
     void aListThatDoesNotEndIsGivenUp() {
         node.answers("ListPools", pools("t1", "a"));
-        Ran.at(node, "pool list").endsWith(ExitCode.UNKNOWN).says("does not end");
+        CommandResult.at(node, "pool list").endsWith(ExitCode.UNKNOWN).says("does not end");
     }
 
     @Test
     void wideTablesHaveLabelsRevisionAndId() {
         node.answers("ListLoadBalancers", ObjectSamples.loadBalancers());
-        Ran.at(node, "lb list -o wide").endsWith(ExitCode.YES).writesGolden("lbs-wide.txt");
+        CommandResult.at(node, "lb list -o wide").endsWith(ExitCode.SUCCESS).writesGolden("lbs-wide.txt");
         node.answers("ListMembers", ObjectSamples.members());
-        String wide = Ran.at(node, "member list -o wide").out();
+        String wide = CommandResult.at(node, "member list -o wide").out();
         assertTrue(wide.lines().findFirst().orElseThrow().endsWith("LABELS  REVISION  ID"), wide);
     }
 
@@ -108,32 +109,32 @@ class ObjectCommandsTest {
         node.answers(
                 "ListLoadBalancers",
                 ObjectSamples.loadBalancers().toBuilder().removeLoadBalancers(1).build());
-        Ran.at(node, "lb show shop").endsWith(ExitCode.YES).writesGolden("lb.txt");
+        CommandResult.at(node, "lb show shop").endsWith(ExitCode.SUCCESS).writesGolden("lb.txt");
         node.answers(
                 "ListPools",
                 ObjectSamples.pools().toBuilder()
                         .clearPools()
                         .addPools(ObjectSamples.pools().getPools(0))
                         .build());
-        Ran.at(node, "pool show web").endsWith(ExitCode.YES).writesGolden("pool.txt");
+        CommandResult.at(node, "pool show web").endsWith(ExitCode.SUCCESS).writesGolden("pool.txt");
         node.answers(
                 "ListMembers",
                 ObjectSamples.members().toBuilder().removeMembers(1).build());
-        Ran.at(node, "member show web/be1").endsWith(ExitCode.YES).writesGolden("member.txt");
+        CommandResult.at(node, "member show web/be1").endsWith(ExitCode.SUCCESS).writesGolden("member.txt");
         assertEquals(
                 ListMembersRequest.newBuilder().setPool("web").setName("be1").build(),
                 node.requests().getLast());
         node.answers("ListSegments", ObjectSamples.segments());
-        assertTrue(Ran.at(node, "segment show p2").out().contains("gateways[0].node"));
+        assertTrue(CommandResult.at(node, "segment show p2").out().contains("gateways[0].node"));
         node.answers("ListListeners", ObjectSamples.listeners());
-        assertTrue(Ran.at(node, "listener show www").out().contains("fallback_pool"));
+        assertTrue(CommandResult.at(node, "listener show www").out().contains("fallback_pool"));
     }
 
     @Test
     void whatDoesNotExistIsSaid() {
         node.fails("ListPools", Status.NOT_FOUND.withDescription("pool 'wbe' does not exist"));
-        Ran.at(node, "pool show wbe")
-                .endsWith(ExitCode.NO)
+        CommandResult.at(node, "pool show wbe")
+                .endsWith(ExitCode.FAILURE)
                 .says("pool 'wbe' does not exist; list what there is and check the name")
                 .writes("");
     }
@@ -234,8 +235,8 @@ class ObjectCommandsTest {
                                 .addSegments(Segment.newBuilder()
                                         .setName("p2")
                                         .setPrefix("10.20.0.0/24")
-                                        .addGateways(SegmentCreate.gateway("n1=10.20.0.251"))
-                                        .addGateways(SegmentCreate.gateway("n2=10.20.0.252")))
+                                        .addGateways(SegmentCreate.parseGateway("n1=10.20.0.251"))
+                                        .addGateways(SegmentCreate.parseGateway("n2=10.20.0.252")))
                                 .build(),
                         """
                         site { segments { name: "p2" prefix: "10.20.0.0/24" gateways { node: "n1" address: "10.20.0.250" }
@@ -266,7 +267,9 @@ class ObjectCommandsTest {
     @MethodSource("sets")
     void setAsksForTheObjectAsItShouldBe(String line, String list, Message present, Message asked) {
         node.answers(list, present).answers("Apply", DONE);
-        Ran.at(node, line).endsWith(ExitCode.YES).writes("set pool web: min_eligible 1 -> 2\n1 change, revision 18\n");
+        CommandResult.at(node, line)
+                .endsWith(ExitCode.SUCCESS)
+                .writes("set pool web: min_eligible 1 -> 2\n1 change, revision 18\n");
         assertEquals(2, node.requests().size());
         assertEquals(asked, node.requests().getLast());
     }
@@ -278,14 +281,14 @@ class ObjectCommandsTest {
                 - name: web
                   labels: {site: a, "1": '2', empty: }
                 """;
-        var site = SiteReader.read("f", text);
+        var site = ManifestReader.read("f", text);
         assertEquals(
                 Map.of("site", "a", "1", "2", "empty", ""), site.getPools(0).getLabelsMap());
-        assertEquals(site, SiteReader.read("written", SiteWriter.write(site)));
+        assertEquals(site, ManifestReader.read("written", ManifestWriter.write(site)));
         for (String bad : List.of("[a]", "a", "{a: {b: c}}", "{a: [b]}", "{a: b, a: c}", "{[a]: b}")) {
             var failure = assertThrows(
-                    CommandFailure.class, () -> SiteReader.read("f", "pools: [{labels: %s}]".formatted(bad)));
-            assertTrue(failure.sentence().startsWith("f:1: pools[0].labels"), failure.sentence());
+                    CommandFailure.class, () -> ManifestReader.read("f", "pools: [{labels: %s}]".formatted(bad)));
+            assertTrue(failure.message().startsWith("f:1: pools[0].labels"), failure.message());
         }
     }
 }

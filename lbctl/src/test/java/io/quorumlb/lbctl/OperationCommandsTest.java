@@ -227,44 +227,50 @@ class OperationCommandsTest {
 
     static Stream<Arguments> reads() {
         return Stream.of(
-                Arguments.of("member explain web/be1", "ExplainMember", heldDown(), ExitCode.NO, "explained.txt"),
+                Arguments.of("member explain web/be1", "ExplainMember", heldDown(), ExitCode.FAILURE, "explained.txt"),
                 Arguments.of(
-                        "member explain web/be1", "ExplainMember", serving(), ExitCode.YES, "explained-serving.txt"),
-                Arguments.of("member list", "ListMembers", timedMembers(), ExitCode.YES, "timed-members.txt"),
-                Arguments.of("cluster status", "GetClusterStatus", timedStatus(), ExitCode.YES, "timed-status.txt"),
+                        "member explain web/be1",
+                        "ExplainMember",
+                        serving(),
+                        ExitCode.SUCCESS,
+                        "explained-serving.txt"),
+                Arguments.of("member list", "ListMembers", timedMembers(), ExitCode.SUCCESS, "timed-members.txt"),
+                Arguments.of("cluster status", "GetClusterStatus", timedStatus(), ExitCode.SUCCESS, "timed-status.txt"),
                 Arguments.of(
                         "-o wide cluster status",
                         "GetClusterStatus",
                         halfUpgraded(),
-                        ExitCode.YES,
+                        ExitCode.SUCCESS,
                         "half-upgraded.txt"),
-                Arguments.of("pool diff web 5", "DiffGenerations", diff(), ExitCode.NO, "diff.txt"),
-                Arguments.of("pool history web", "ListGenerations", history(), ExitCode.YES, "history.txt"),
-                Arguments.of("pool rollback web 5 --dry-run", "RollbackPool", planned(), ExitCode.YES, "rollback.txt"),
-                Arguments.of("history", "ListRevisions", revisions(), ExitCode.YES, "revisions.txt"),
-                Arguments.of("history 57", "ListRevisions", revision(), ExitCode.YES, "revision.txt"),
-                Arguments.of("undo", "ListRevisions", revisions(), ExitCode.YES, "undo-latest.txt"),
-                Arguments.of("undo 57 --dry-run", "Undo", undone(""), ExitCode.YES, "undo-planned.txt"),
-                Arguments.of("undo 57 --dry-run", "Undo", undone(OBSTACLE), ExitCode.NO, "undo-refused.txt"),
-                Arguments.of("undo 57", "Undo", undone(""), ExitCode.YES, "undone.txt"),
-                Arguments.of("diff --revision 56", "DiffRevisions", differing(), ExitCode.NO, "diff-revisions.txt"),
-                Arguments.of("cluster nodes", "GetClusterStatus", Samples.troubled(), ExitCode.NO, "nodes.txt"),
-                Arguments.of("cluster nodes n2", "GetNodeStatus", node(1), ExitCode.YES, "node.txt"),
-                Arguments.of("cluster nodes n4", "GetNodeStatus", node(3), ExitCode.NO, "node-never.txt"));
+                Arguments.of("pool diff web 5", "DiffGenerations", diff(), ExitCode.FAILURE, "diff.txt"),
+                Arguments.of("pool history web", "ListGenerations", history(), ExitCode.SUCCESS, "history.txt"),
+                Arguments.of(
+                        "pool rollback web 5 --dry-run", "RollbackPool", planned(), ExitCode.SUCCESS, "rollback.txt"),
+                Arguments.of("history", "ListRevisions", revisions(), ExitCode.SUCCESS, "revisions.txt"),
+                Arguments.of("history 57", "ListRevisions", revision(), ExitCode.SUCCESS, "revision.txt"),
+                Arguments.of("undo", "ListRevisions", revisions(), ExitCode.SUCCESS, "undo-latest.txt"),
+                Arguments.of("undo 57 --dry-run", "Undo", undone(""), ExitCode.SUCCESS, "undo-planned.txt"),
+                Arguments.of("undo 57 --dry-run", "Undo", undone(OBSTACLE), ExitCode.FAILURE, "undo-refused.txt"),
+                Arguments.of("undo 57", "Undo", undone(""), ExitCode.SUCCESS, "undone.txt"),
+                Arguments.of(
+                        "diff --revision 56", "DiffRevisions", differing(), ExitCode.FAILURE, "diff-revisions.txt"),
+                Arguments.of("cluster nodes", "GetClusterStatus", Samples.troubled(), ExitCode.FAILURE, "nodes.txt"),
+                Arguments.of("cluster nodes n2", "GetNodeStatus", node(1), ExitCode.SUCCESS, "node.txt"),
+                Arguments.of("cluster nodes n4", "GetNodeStatus", node(3), ExitCode.FAILURE, "node-never.txt"));
     }
 
     @ParameterizedTest(name = "{0}: {4}")
     @MethodSource("reads")
     void peopleReadIt(String line, String method, Message response, ExitCode code, String golden) {
         node.answers(method, response);
-        Ran ran = Ran.at(node, line).endsWith(code).writesGolden(golden);
+        CommandResult ran = CommandResult.at(node, line).endsWith(code).writesGolden(golden);
         assertEquals("", ran.err());
     }
 
     @Test
     void theMemberGoesIntoTheRequest() {
         node.answers("ExplainMember", serving());
-        Ran.at(node, "-o json member explain web/be1").endsWith(ExitCode.YES);
+        CommandResult.at(node, "-o json member explain web/be1").endsWith(ExitCode.SUCCESS);
         assertEquals(
                 ExplainMemberRequest.newBuilder()
                         .setPool("web")
@@ -276,14 +282,14 @@ class OperationCommandsTest {
     @Test
     void theNodeGoesIntoTheRequest() {
         node.answers("GetNodeStatus", node(0));
-        Ran.at(node, "-o yaml cluster nodes n1").endsWith(ExitCode.YES);
+        CommandResult.at(node, "-o yaml cluster nodes n1").endsWith(ExitCode.SUCCESS);
         assertEquals(GetNodeStatusRequest.newBuilder().setNode("n1").build(), node.onlyRequest());
     }
 
     @Test
     void theLeaderIsNamedIfThereIsOne() {
         node.answers("GetClusterStatus", Samples.converged());
-        Ran ran = Ran.at(node, "cluster leader").endsWith(ExitCode.YES);
+        CommandResult ran = CommandResult.at(node, "cluster leader").endsWith(ExitCode.SUCCESS);
         assertEquals(
                 "n1 leads in term %d\n"
                         .formatted(Samples.converged().getNodes(0).getReport().getTerm()),
@@ -291,7 +297,7 @@ class OperationCommandsTest {
         var headless = Samples.converged().toBuilder();
         headless.getNodesBuilder(0).setReachable(false);
         try (var other = new FakeNode().answers("GetClusterStatus", headless.build())) {
-            Ran.at(other, "cluster leader").endsWith(ExitCode.UNKNOWN).writes("no leader is known to n1\n");
+            CommandResult.at(other, "cluster leader").endsWith(ExitCode.UNKNOWN).writes("no leader is known to n1\n");
         }
     }
 
@@ -345,7 +351,7 @@ class OperationCommandsTest {
     @MethodSource("writes")
     void aWriteSaysWhatItDid(String line, String method, Message request, Message response, String out) {
         node.answers(method, response);
-        Ran.at(node, line).endsWith(ExitCode.YES).writes(out);
+        CommandResult.at(node, line).endsWith(ExitCode.SUCCESS).writes(out);
         assertEquals(request, node.onlyRequest());
     }
 
@@ -353,8 +359,8 @@ class OperationCommandsTest {
     void aReasonMayBeginWithAnAtSign(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("ops"), "what a file says");
         node.answers("HoldMember", HoldMemberResponse.getDefaultInstance());
-        Ran.at(node, "member hold web/be1 --down --for 10m --wait committed --reason @" + file)
-                .endsWith(ExitCode.YES);
+        CommandResult.at(node, "member hold web/be1 --down --for 10m --wait committed --reason @" + file)
+                .endsWith(ExitCode.SUCCESS);
         assertEquals("@" + file, ((HoldMemberRequest) node.onlyRequest()).getReason());
     }
 
@@ -375,6 +381,6 @@ class OperationCommandsTest {
                 "member drain web/be1 --deadline 10m --then explode| --then: 'explode' is none of [delete]",
             })
     void wrongLinesAreUsageErrors(String line, String part) {
-        Ran.line(line).endsWith(ExitCode.USAGE).says(part).writes("");
+        CommandResult.line(line).endsWith(ExitCode.USAGE).says(part).writes("");
     }
 }

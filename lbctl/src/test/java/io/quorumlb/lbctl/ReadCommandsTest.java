@@ -43,33 +43,46 @@ class ReadCommandsTest {
 
     static Stream<Arguments> tables() {
         return Stream.of(
-                Arguments.of("status", "ListServices", ServiceSamples.well(), ExitCode.YES, "services.txt"),
-                Arguments.of("status", "ListServices", ServiceSamples.troubled(), ExitCode.NO, "services-troubled.txt"),
-                Arguments.of("cluster status", "GetClusterStatus", Samples.converged(), ExitCode.YES, "converged.txt"),
+                Arguments.of("status", "ListServices", ServiceSamples.well(), ExitCode.SUCCESS, "services.txt"),
+                Arguments.of(
+                        "status", "ListServices", ServiceSamples.troubled(), ExitCode.FAILURE, "services-troubled.txt"),
+                Arguments.of(
+                        "cluster status", "GetClusterStatus", Samples.converged(), ExitCode.SUCCESS, "converged.txt"),
                 Arguments.of(
                         "cluster status", "GetClusterStatus", Samples.troubled(), ExitCode.UNKNOWN, "troubled.txt"),
-                Arguments.of("pool list", "ListPools", ObjectSamples.pools(), ExitCode.YES, "pools.txt"),
-                Arguments.of("pool slots web", "GetPoolSlots", Samples.slots(), ExitCode.YES, "slots.txt"),
-                Arguments.of("pool slots odd", "GetPoolSlots", Samples.oddSlots(), ExitCode.YES, "odd-slots.txt"),
-                Arguments.of("member list", "ListMembers", ObjectSamples.members(), ExitCode.YES, "members.txt"),
+                Arguments.of("pool list", "ListPools", ObjectSamples.pools(), ExitCode.SUCCESS, "pools.txt"),
+                Arguments.of("pool slots web", "GetPoolSlots", Samples.slots(), ExitCode.SUCCESS, "slots.txt"),
+                Arguments.of("pool slots odd", "GetPoolSlots", Samples.oddSlots(), ExitCode.SUCCESS, "odd-slots.txt"),
+                Arguments.of("member list", "ListMembers", ObjectSamples.members(), ExitCode.SUCCESS, "members.txt"),
                 Arguments.of(
-                        "monitor list", "ListHealthMonitors", ObjectSamples.monitors(), ExitCode.YES, "monitors.txt"),
-                Arguments.of("segment list", "ListSegments", ObjectSamples.segments(), ExitCode.YES, "segments.txt"),
-                Arguments.of("lb list", "ListLoadBalancers", ObjectSamples.loadBalancers(), ExitCode.YES, "lbs.txt"),
+                        "monitor list",
+                        "ListHealthMonitors",
+                        ObjectSamples.monitors(),
+                        ExitCode.SUCCESS,
+                        "monitors.txt"),
                 Arguments.of(
-                        "neigh list", "ListNeighbours", ObjectSamples.neighbours(), ExitCode.YES, "neighbours.txt"),
+                        "segment list", "ListSegments", ObjectSamples.segments(), ExitCode.SUCCESS, "segments.txt"),
                 Arguments.of(
-                        "listener list", "ListListeners", ObjectSamples.listeners(), ExitCode.YES, "listeners.txt"),
+                        "lb list", "ListLoadBalancers", ObjectSamples.loadBalancers(), ExitCode.SUCCESS, "lbs.txt"),
                 Arguments.of(
-                        "listener stats", "GetCounters", TrafficSamples.counters(), ExitCode.NO, "listener-stats.txt"),
-                Arguments.of("member stats", "GetCounters", TrafficSamples.counters(), ExitCode.NO, "member-stats.txt"),
-                Arguments.of("node drops", "GetCounters", TrafficSamples.counters(), ExitCode.NO, "drops.txt"),
-                Arguments.of("audit", "ListAuditRecords", AuditSamples.records(), ExitCode.NO, "audit.txt"),
-                Arguments.of(TRACE, "TracePacket", TrafficSamples.traced(), ExitCode.YES, "traced.txt"),
-                Arguments.of(TRACE, "TracePacket", TrafficSamples.disagreeing(), ExitCode.NO, "disagreeing.txt"),
+                        "neigh list", "ListNeighbours", ObjectSamples.neighbours(), ExitCode.SUCCESS, "neighbours.txt"),
+                Arguments.of(
+                        "listener list", "ListListeners", ObjectSamples.listeners(), ExitCode.SUCCESS, "listeners.txt"),
+                Arguments.of(
+                        "listener stats",
+                        "GetCounters",
+                        TrafficSamples.counters(),
+                        ExitCode.FAILURE,
+                        "listener-stats.txt"),
+                Arguments.of(
+                        "member stats", "GetCounters", TrafficSamples.counters(), ExitCode.FAILURE, "member-stats.txt"),
+                Arguments.of("node drops", "GetCounters", TrafficSamples.counters(), ExitCode.FAILURE, "drops.txt"),
+                Arguments.of("audit", "ListAuditRecords", AuditSamples.records(), ExitCode.FAILURE, "audit.txt"),
+                Arguments.of(TRACE, "TracePacket", TrafficSamples.traced(), ExitCode.SUCCESS, "traced.txt"),
+                Arguments.of(TRACE, "TracePacket", TrafficSamples.disagreeing(), ExitCode.FAILURE, "disagreeing.txt"),
                 Arguments.of(TRACE, "TracePacket", TrafficSamples.halfTraced(), ExitCode.UNKNOWN, "half-traced.txt"),
-                Arguments.of("doctor", "Diagnose", DoctorSamples.ill(), ExitCode.NO, "ill.txt"),
-                Arguments.of("doctor", "Diagnose", DoctorSamples.healthy(), ExitCode.YES, "healthy.txt"),
+                Arguments.of("doctor", "Diagnose", DoctorSamples.ill(), ExitCode.FAILURE, "ill.txt"),
+                Arguments.of("doctor", "Diagnose", DoctorSamples.healthy(), ExitCode.SUCCESS, "healthy.txt"),
                 Arguments.of(
                         "doctor", "Diagnose", DoctorSamples.halfExamined(), ExitCode.UNKNOWN, "half-examined.txt"));
     }
@@ -86,12 +99,14 @@ class ReadCommandsTest {
                 .setMembers(0, members.getMembers(0).toBuilder().setTimers(timers))
                 .build();
         try (var node = new FakeNode().answers("ListMembers", forged)) {
-            String out = Ran.at(node, "member list").endsWith(ExitCode.YES).out();
+            String out = CommandResult.at(node, "member list")
+                    .endsWith(ExitCode.SUCCESS)
+                    .out();
             assertTrue(out.contains(": x\\nweb  be9 up\\u001b[2K\\u202e\n"), out);
         }
         var refused = Status.INVALID_ARGUMENT.withDescription("pool 'a\u001b[2Kb' does not exist");
         try (var node = new FakeNode().fails("ListMembers", refused)) {
-            Ran.at(node, "member list").endsWith(ExitCode.NO).says("pool 'a\\u001b[2Kb' does not exist");
+            CommandResult.at(node, "member list").endsWith(ExitCode.FAILURE).says("pool 'a\\u001b[2Kb' does not exist");
         }
     }
 
@@ -99,7 +114,7 @@ class ReadCommandsTest {
     @MethodSource("tables")
     void peopleSeeATable(String line, String method, Message response, ExitCode code, String golden) {
         node.answers(method, response);
-        Ran ran = Ran.at(node, line).endsWith(code).writesGolden(golden);
+        CommandResult ran = CommandResult.at(node, line).endsWith(code).writesGolden(golden);
         assertEquals("", ran.err());
     }
 
@@ -108,7 +123,7 @@ class ReadCommandsTest {
     void programsSeeTheProto3JsonOfTheResponse(
             String line, String method, Message response, ExitCode code, String ignoredGolden) throws Exception {
         node.answers(method, response);
-        Ran ran = Ran.at(node, "-o json " + line).endsWith(code);
+        CommandResult ran = CommandResult.at(node, "-o json " + line).endsWith(code);
         assertEquals(
                 JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(response) + System.lineSeparator(),
                 ran.out());
@@ -123,7 +138,7 @@ class ReadCommandsTest {
     void yamlIsTheSameTreeAsJson(String line, String method, Message response, ExitCode code, String ignoredGolden)
             throws Exception {
         node.answers(method, response);
-        String yaml = Ran.at(node, "-o yaml " + line).endsWith(code).out();
+        String yaml = CommandResult.at(node, "-o yaml " + line).endsWith(code).out();
         String json = JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(response);
         assertEquals(
                 new Load(LoadSettings.builder().build()).loadFromString(json),
@@ -136,19 +151,19 @@ class ReadCommandsTest {
         var status = Samples.converged().toBuilder().setConverged(false);
         status.getNodesBuilder(2).setReachable(false);
         node.answers("GetClusterStatus", status.build());
-        Ran.at(node, "cluster status").endsWith(ExitCode.NO);
+        CommandResult.at(node, "cluster status").endsWith(ExitCode.FAILURE);
     }
 
     @Test
     void statusIsUnknownWithoutAMajority() {
         node.answers("GetClusterStatus", Samples.minority());
-        Ran.at(node, "cluster status").endsWith(ExitCode.UNKNOWN);
+        CommandResult.at(node, "cluster status").endsWith(ExitCode.UNKNOWN);
     }
 
     @Test
     void statusOfNoNodesIsUnknown() {
         node.answers("GetClusterStatus", GetClusterStatusResponse.getDefaultInstance());
-        Ran.at(node, "cluster status").endsWith(ExitCode.UNKNOWN);
+        CommandResult.at(node, "cluster status").endsWith(ExitCode.UNKNOWN);
     }
 
     @ParameterizedTest
@@ -162,7 +177,7 @@ class ReadCommandsTest {
     void thePacketGoesIntoTheRequest(
             String packet, int protocol, String source, int sourcePort, String destination, int destinationPort) {
         node.answers("TracePacket", TrafficSamples.traced());
-        Ran.at(node, "trace " + packet).endsWith(ExitCode.YES);
+        CommandResult.at(node, "trace " + packet).endsWith(ExitCode.SUCCESS);
         assertEquals(
                 TracePacketRequest.newBuilder()
                         .setPacket(TracedPacket.newBuilder()
@@ -178,13 +193,13 @@ class ReadCommandsTest {
     @Test
     void namesGoIntoTheRequests() {
         node.answers("ListMembers", ObjectSamples.members()).answers("GetPoolSlots", Samples.slots());
-        Ran.at(node, "member list --pool web").endsWith(ExitCode.YES);
+        CommandResult.at(node, "member list --pool web").endsWith(ExitCode.SUCCESS);
         assertEquals(ListMembersRequest.newBuilder().setPool("web").build(), node.onlyRequest());
-        Ran.at(node, "member list web").endsWith(ExitCode.YES);
+        CommandResult.at(node, "member list web").endsWith(ExitCode.SUCCESS);
         assertEquals(
                 ListMembersRequest.newBuilder().setPool("web").build(),
                 node.requests().getLast());
-        Ran.at(node, "pool slots web").endsWith(ExitCode.YES);
+        CommandResult.at(node, "pool slots web").endsWith(ExitCode.SUCCESS);
         assertEquals(
                 GetPoolSlotsRequest.newBuilder().setPool("web").build(),
                 node.requests().getLast());
@@ -195,7 +210,7 @@ class ReadCommandsTest {
         var slots = Samples.slots().toBuilder();
         slots.setOwners(17, slots.getOwners(17) % 4 + 1);
         node.answers("GetPoolSlots", slots.build());
-        Ran ran = Ran.at(node, "pool slots web").endsWith(ExitCode.NO);
+        CommandResult ran = CommandResult.at(node, "pool slots web").endsWith(ExitCode.FAILURE);
         assertTrue(ran.out().contains("(recomputed here: DIFFERENT)"), ran.out());
     }
 
@@ -203,15 +218,15 @@ class ReadCommandsTest {
     void poolWithoutAGenerationSaysSo() {
         node.answers(
                 "GetPoolSlots", GetPoolSlotsResponse.newBuilder().setPoolId(1).build());
-        Ran.at(node, "pool slots web").endsWith(ExitCode.YES).writes("pool web has no generation yet\n");
+        CommandResult.at(node, "pool slots web").endsWith(ExitCode.SUCCESS).writes("pool web has no generation yet\n");
     }
 
     @Test
     void colourOnlyChangesEscapeSequences() {
         node.answers("GetClusterStatus", Samples.troubled()).answers("GetPoolSlots", Samples.slots());
         for (String line : new String[] {"cluster status", "pool slots web"}) {
-            String plain = Ran.at(node, line).out();
-            String coloured = Ran.with(
+            String plain = CommandResult.at(node, line).out();
+            String coloured = CommandResult.with(
                             Map.of(GlobalOptions.ENDPOINTS_VARIABLE, node.endpoint()), Console.Colour.ON, line)
                     .out();
             assertFalse(plain.contains("\u001b"));

@@ -55,7 +55,7 @@ class ReleasedCommandsTest {
 
     private static SortedSet<String> now() {
         SortedSet<String> lines = new TreeSet<>();
-        add(Lbctl.whole(), "lbctl", lines);
+        add(Lbctl.fullCommandLine(), "lbctl", lines);
         Arrays.stream(ExitCode.values()).forEach(code -> lines.add("exit status " + code.status()));
         return lines;
     }

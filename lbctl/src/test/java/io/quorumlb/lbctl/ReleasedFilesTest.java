@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.util.JsonFormat;
 import io.quorumlb.lbctl.context.ConnectionSettings;
-import io.quorumlb.lbctl.context.ContextText;
+import io.quorumlb.lbctl.context.ContextCodec;
 import io.quorumlb.lbctl.context.Contexts;
-import io.quorumlb.lbctl.file.SiteReader;
+import io.quorumlb.lbctl.file.ManifestReader;
 import io.quorumlb.proto.v1.Site;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,8 +36,8 @@ class ReleasedFilesTest {
         String json = Files.readString(Path.of(yaml.toString().replace(".yaml", ".json")));
         Site.Builder meant = Site.newBuilder();
         JsonFormat.parser().merge(json, meant);
-        assertEquals(meant.build(), SiteReader.read("yaml", Files.readString(yaml)));
-        assertEquals(meant.build(), SiteReader.read("json", json));
+        assertEquals(meant.build(), ManifestReader.read("yaml", Files.readString(yaml)));
+        assertEquals(meant.build(), ManifestReader.read("json", json));
     }
 
     @Test
@@ -58,7 +58,7 @@ class ReleasedFilesTest {
                                         "tls-ca", "/etc/lbctl/site ca.crt",
                                         "tls-cert", "/etc/lbctl/admin.crt",
                                         "tls-key", "/etc/lbctl/admin.key"))))),
-                ContextText.parse(Files.readString(FORMAT_1.resolve("contexts.yaml"))));
+                ContextCodec.parse(Files.readString(FORMAT_1.resolve("contexts.yaml"))));
         assertEquals(
                 Map.of(
                         "node",
@@ -67,7 +67,7 @@ class ReleasedFilesTest {
                                 "tls-ca", "/etc/quorumlb/access/ca.crt",
                                 "tls-cert", "/etc/quorumlb/access/admin.crt",
                                 "tls-key", "/etc/quorumlb/access/admin.key"))),
-                ContextText.parse(Files.readString(FORMAT_1.resolve("contexts-of-node.yaml")))
+                ContextCodec.parse(Files.readString(FORMAT_1.resolve("contexts-of-node.yaml")))
                         .byName());
     }
 
@@ -83,7 +83,7 @@ class ReleasedFilesTest {
                                 "tls-ca", "/etc/quorumlb/access/ca.crt",
                                 "tls-cert", "/etc/quorumlb/access/admin.crt",
                                 "tls-key", "/etc/quorumlb/access/admin.key"))),
-                ContextText.parse(Files.readString(file)).byName());
+                ContextCodec.parse(Files.readString(file)).byName());
     }
 
     private static ConnectionSettings settings(Map<String, String> values) {

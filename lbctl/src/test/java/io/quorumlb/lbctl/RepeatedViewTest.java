@@ -25,8 +25,8 @@ class RepeatedViewTest {
         node.close();
     }
 
-    private Ran onTerminal(String line) {
-        return Ran.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, node.endpoint()), Console.Colour.ON, line);
+    private CommandResult onTerminal(String line) {
+        return CommandResult.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, node.endpoint()), Console.Colour.ON, line);
     }
 
     @Test
@@ -34,8 +34,8 @@ class RepeatedViewTest {
         node.answers("ListPools", ObjectSamples.pools())
                 .answers("ListPools", ObjectSamples.pools())
                 .fails("ListPools", REFUSED);
-        Ran ran = onTerminal("pool list --watch --every 1ms")
-                .endsWith(ExitCode.NO)
+        CommandResult ran = onTerminal("pool list --watch --every 1ms")
+                .endsWith(ExitCode.FAILURE)
                 .says("there is nothing");
         List<String> screens = List.of(ran.out().split("\u001b\\[H", -1));
         assertEquals(3, screens.size(), ran::out);
@@ -50,15 +50,15 @@ class RepeatedViewTest {
         node.answers("ListPools", ObjectSamples.pools())
                 .fails("ListPools", Status.UNAVAILABLE.withDescription("no leader"))
                 .fails("ListPools", REFUSED);
-        Ran ran = onTerminal("pool list --watch --every 1ms")
-                .endsWith(ExitCode.NO)
+        CommandResult ran = onTerminal("pool list --watch --every 1ms")
+                .endsWith(ExitCode.FAILURE)
                 .says("no leader");
         assertEquals(2, ran.out().split("\u001b\\[H", -1).length, ran::out);
     }
 
     @Test
     void outputThatIsNoTerminalIsRefused() {
-        Ran.at(node, "pool list --watch")
+        CommandResult.at(node, "pool list --watch")
                 .endsWith(ExitCode.USAGE)
                 .says("the output is none")
                 .writes("");

@@ -24,13 +24,14 @@ class ReplacedHostTest {
 
     private static Optional<String> objection(X509Certificate certificate, String address, Enrollment enrollment) {
         var node = new ClusterNode(N3, IpAddress.parse(address), VotingRole.VOTER, "", enrollment);
-        return ReplacedHosts.objection(certificate, N3, Map.of(N3, node));
+        return ReplacedHosts.rejectionReason(certificate, N3, Map.of(N3, node));
     }
 
     @Test
     void theOldHostsCertificateIsRejectedOnceTheNodeHasMoved(@TempDir Path ca) {
-        Ran.line("ca init --ca " + ca).endsWith(ExitCode.YES);
-        Ran.line("ca issue n3 --for node --address 192.0.2.13 --ca " + ca).endsWith(ExitCode.YES);
+        CommandResult.line("ca init --ca " + ca).endsWith(ExitCode.SUCCESS);
+        CommandResult.line("ca issue n3 --for node --address 192.0.2.13 --ca " + ca)
+                .endsWith(ExitCode.SUCCESS);
         X509Certificate old =
                 PemFile.certificates(new InputFile("FILE", ca + "/n3/node.crt")).getFirst();
 

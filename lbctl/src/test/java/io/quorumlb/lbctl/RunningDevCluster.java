@@ -53,19 +53,19 @@ final class RunningDevCluster {
     }
 
     /** Runs a command with a timeout that suffices on an overloaded host. */
-    Ran run(String line) {
+    CommandResult run(String line) {
         return runWithDefaultTimeout(line + " --timeout 120s");
     }
 
     /** Runs a command exactly as given. */
-    Ran runWithDefaultTimeout(String line) {
-        return Ran.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, endpoint), Console.Colour.OFF, line);
+    CommandResult runWithDefaultTimeout(String line) {
+        return CommandResult.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, endpoint), Console.Colour.OFF, line);
     }
 
     /** Repeats a command until its result meets the condition, and returns that result. */
-    Ran runUntil(String line, Predicate<Ran> condition) {
+    CommandResult runUntil(String line, Predicate<CommandResult> condition) {
         long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-        Ran ran = run(line);
+        CommandResult ran = run(line);
         while (!condition.test(ran)) {
             assertTrue(System.nanoTime() < deadline, ran::toString);
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());

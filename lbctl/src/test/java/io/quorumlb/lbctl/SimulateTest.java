@@ -29,19 +29,24 @@ class SimulateTest {
     private static MaglevSimulation json(String line) throws InvalidProtocolBufferException {
         var simulation = MaglevSimulation.newBuilder();
         JsonFormat.parser()
-                .merge(Ran.line(line + " -o json").endsWith(ExitCode.YES).out(), simulation);
+                .merge(
+                        CommandResult.line(line + " -o json")
+                                .endsWith(ExitCode.SUCCESS)
+                                .out(),
+                        simulation);
         return simulation.build();
     }
 
     @Test
     void fourMembersUnderBothVersions() {
-        Ran.line(FOUR).endsWith(ExitCode.YES).writesGolden("simulated.txt");
+        CommandResult.line(FOUR).endsWith(ExitCode.SUCCESS).writesGolden("simulated.txt");
     }
 
     @Test
     void weightsMembersThatAreOutAndAnotherPicture() {
-        Ran.line("maglev simulate 10.20.0.2:8080=3 [2001:DB8::1]:80=10/4 10.20.0.4:8080=5/0 --slots 256 --picture 1")
-                .endsWith(ExitCode.YES)
+        CommandResult.line(
+                        "maglev simulate 10.20.0.2:8080=3 [2001:DB8::1]:80=10/4 10.20.0.4:8080=5/0 --slots 256 --picture 1")
+                .endsWith(ExitCode.SUCCESS)
                 .writesGolden("simulated-weights.txt");
     }
 
@@ -86,12 +91,15 @@ class SimulateTest {
                 json("maglev simulate 10.20.0.2:8080 10.30.0.2:8080 10.20.0.3:8080"),
                 json("maglev simulate --file " + file));
         Files.writeString(file, "10.20.0.2:8080 1 1 1\n");
-        Ran.line("maglev simulate --file " + file).endsWith(ExitCode.USAGE).says("members:1: 4 words");
+        CommandResult.line("maglev simulate --file " + file)
+                .endsWith(ExitCode.USAGE)
+                .says("members:1: 4 words");
     }
 
     @Test
     void aPoolThatNoVersionTakesIsSaidAndNotTrue() {
-        Ran ran = Ran.line("maglev simulate --members 300 --slots 256").endsWith(ExitCode.NO);
+        CommandResult ran =
+                CommandResult.line("maglev simulate --members 300 --slots 256").endsWith(ExitCode.FAILURE);
         assertTrue(ran.out().contains("version 1 would be refused: quotas"), ran.out());
         assertTrue(ran.out().contains("version 2 would be refused: member 198.18.0.100:80"), ran.out());
         assertTrue(ran.out().contains("at least 512 slots would do"), ran.out());
@@ -99,7 +107,8 @@ class SimulateTest {
 
     @Test
     void thePictureIsColouredOnATerminal() {
-        Ran ran = Ran.with(Map.of(), Console.Colour.ON, FOUR).endsWith(ExitCode.YES);
+        CommandResult ran =
+                CommandResult.with(Map.of(), Console.Colour.ON, FOUR).endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().contains("\u001b[30;48;5;"), ran.out());
     }
 
@@ -122,6 +131,9 @@ class SimulateTest {
                 "maglev simulate --file /none/such | --file /none/such: there is no such file, and no folder /none",
             })
     void wrongLinesAreUsageErrors(String line, String part) {
-        Ran.line(line.strip()).endsWith(ExitCode.USAGE).says(part.strip()).writes("");
+        CommandResult.line(line.strip())
+                .endsWith(ExitCode.USAGE)
+                .says(part.strip())
+                .writes("");
     }
 }

@@ -9,8 +9,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.quorumlb.lbctl.file.SiteReader;
-import io.quorumlb.lbctl.file.SiteWriter;
+import io.quorumlb.lbctl.file.ManifestReader;
+import io.quorumlb.lbctl.file.ManifestWriter;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Member;
@@ -53,7 +53,7 @@ class SiteReaderTest {
 
     @Test
     void readsFieldsByBothOfTheirNames() {
-        Site site = SiteReader.read("site.yaml", SITE);
+        Site site = ManifestReader.read("site.yaml", SITE);
         assertEquals("10.20.0.251", site.getSegments(0).getGateways(0).getAddress());
         var pool = site.getPools(0);
         assertEquals(2, pool.getMinEligible());
@@ -66,12 +66,12 @@ class SiteReaderTest {
 
     @Test
     void severalDocumentsAreTakenTogether() {
-        Site site = SiteReader.read("f", "members: [{name: a}]\n---\nmembers: [{name: b}]\npools: []\n---\n");
+        Site site = ManifestReader.read("f", "members: [{name: a}]\n---\nmembers: [{name: b}]\npools: []\n---\n");
         assertEquals(
                 List.of("a", "b"),
                 site.getMembersList().stream().map(Member::getName).toList());
-        assertEquals(Site.getDefaultInstance(), SiteReader.read("f", ""));
-        assertEquals(Site.getDefaultInstance(), SiteReader.read("f", "pools: null\nmembers: ~\n"));
+        assertEquals(Site.getDefaultInstance(), ManifestReader.read("f", ""));
+        assertEquals(Site.getDefaultInstance(), ManifestReader.read("f", "pools: null\nmembers: ~\n"));
     }
 
     @ParameterizedTest
@@ -111,24 +111,24 @@ class SiteReaderTest {
                 "{[1]: 2}| f:1: the name of a field expected",
             })
     void whatIsWrongIsNamedWithItsLine(String text, String sentence) {
-        var failure = assertThrows(CommandFailure.class, () -> SiteReader.read("f", text.replace('~', '\n')));
+        var failure = assertThrows(CommandFailure.class, () -> ManifestReader.read("f", text.replace('~', '\n')));
         assertEquals(ExitCode.USAGE, failure.code());
-        assertTrue(failure.sentence().startsWith(sentence), failure.sentence());
+        assertTrue(failure.message().startsWith(sentence), failure.message());
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"pools: [", "a: b: c", "\tpools: []", "pools: 'x", "%YAML 3.0\n---\n", "\u0000", "pools: []\n}"})
     void whatIsNoYamlIsRefusedWithALine(String text) {
-        var failure = assertThrows(CommandFailure.class, () -> SiteReader.read("f", text));
-        assertTrue(failure.sentence().matches("(?s)f:[0-9]+: .+"), failure.sentence());
+        var failure = assertThrows(CommandFailure.class, () -> ManifestReader.read("f", text));
+        assertTrue(failure.message().matches("(?s)f:[0-9]+: .+"), failure.message());
     }
 
     @Test
     void neitherDepthNorAliasesExhaustAnything() {
         for (String text : List.of(
                 "[".repeat(100_000), "pools: " + "[".repeat(100_000), "{a: ".repeat(50_000), "pools: &a [*a, *a]")) {
-            assertThrows(CommandFailure.class, () -> SiteReader.read("f", text));
+            assertThrows(CommandFailure.class, () -> ManifestReader.read("f", text));
         }
     }
 
@@ -142,11 +142,11 @@ class SiteReaderTest {
     void whatIsWrittenIsReadBack(long seed) throws InvalidProtocolBufferException {
         // Through bytes, so that a key is in a map once.
         Site site = Site.parseFrom(random(Site.newBuilder(), new Random(seed)).toByteArray());
-        assertEquals(site, SiteReader.read("f", SiteWriter.write(site)), () -> SiteWriter.write(site));
-        assertEquals(site, SiteReader.read("f", JsonFormat.printer().print(site)));
+        assertEquals(site, ManifestReader.read("f", ManifestWriter.write(site)), () -> ManifestWriter.write(site));
+        assertEquals(site, ManifestReader.read("f", JsonFormat.printer().print(site)));
         assertEquals(
                 site,
-                SiteReader.read(
+                ManifestReader.read(
                         "f",
                         JsonFormat.printer()
                                 .preservingProtoFieldNames()
@@ -217,7 +217,7 @@ class SiteReaderTest {
     @MethodSource("seeds")
     void bentTextsAreReadOrRefused(long seed) {
         Random random = new Random(seed);
-        String real = SiteWriter.write(random(Site.newBuilder(), new Random(seed))) + SITE;
+        String real = ManifestWriter.write(random(Site.newBuilder(), new Random(seed))) + SITE;
         for (int i = 0; i < 200; i++) {
             StringBuilder bent = new StringBuilder(real);
             for (int changes = random.nextInt(1, 6); changes > 0; changes--) {
@@ -229,9 +229,9 @@ class SiteReaderTest {
                 }
             }
             try {
-                SiteReader.read("f", bent.toString());
+                ManifestReader.read("f", bent.toString());
             } catch (CommandFailure e) {
-                assertTrue(e.lines().getFirst().matches("(?s)f:[0-9]+: .+"), e.sentence());
+                assertTrue(e.lines().getFirst().matches("(?s)f:[0-9]+: .+"), e.message());
             }
         }
     }

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import io.quorumlb.lbctl.file.SiteReader;
-import io.quorumlb.lbctl.file.SiteSchema;
-import io.quorumlb.lbctl.file.SiteWriter;
+import io.quorumlb.lbctl.file.ManifestReader;
+import io.quorumlb.lbctl.file.ManifestSchema;
+import io.quorumlb.lbctl.file.ManifestWriter;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Site;
@@ -33,7 +33,7 @@ class SiteSchemaTest {
 
     private final com.networknt.schema.Schema schema = SchemaRegistry.withDefaultDialect(
                     SpecificationVersion.DRAFT_2020_12)
-            .getSchema(SiteSchema.write(), InputFormat.JSON);
+            .getSchema(ManifestSchema.write(), InputFormat.JSON);
 
     private static List<Path> examples() throws IOException {
         try (Stream<Path> files = Files.list(DOCS.resolve("examples"))) {
@@ -45,9 +45,9 @@ class SiteSchemaTest {
     @Test
     void theShippedFileIsWhatIsWritten() throws IOException {
         Path target = Path.of("target", "site.schema.json");
-        Files.writeString(target, SiteSchema.write());
-        assertEquals(Files.readString(DOCS.resolve("site.schema.json")), SiteSchema.write());
-        Ran.line("schema").endsWith(ExitCode.YES).writes(SiteSchema.write());
+        Files.writeString(target, ManifestSchema.write());
+        assertEquals(Files.readString(DOCS.resolve("site.schema.json")), ManifestSchema.write());
+        CommandResult.line("schema").endsWith(ExitCode.SUCCESS).writes(ManifestSchema.write());
     }
 
     @ParameterizedTest
@@ -64,9 +64,9 @@ class SiteSchemaTest {
                                         .build())
                                 .dumpToString(resolved),
                         InputFormat.YAML));
-        Site site = SiteReader.read(example.toString(), text);
-        assertEquals(site, SiteReader.read("written", SiteWriter.write(site)));
-        assertEquals(List.of(), schema.validate(SiteWriter.write(site), InputFormat.YAML));
+        Site site = ManifestReader.read(example.toString(), text);
+        assertEquals(site, ManifestReader.read("written", ManifestWriter.write(site)));
+        assertEquals(List.of(), schema.validate(ManifestWriter.write(site), InputFormat.YAML));
     }
 
     @ParameterizedTest
@@ -83,6 +83,6 @@ class SiteSchemaTest {
             })
     void whatTheReaderRefusesIsNotValid(String text) {
         assertFalse(schema.validate(text, InputFormat.YAML).isEmpty());
-        assertThrows(CommandFailure.class, () -> SiteReader.read("f", text));
+        assertThrows(CommandFailure.class, () -> ManifestReader.read("f", text));
     }
 }

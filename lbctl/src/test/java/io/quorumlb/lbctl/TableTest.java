@@ -3,8 +3,8 @@ package io.quorumlb.lbctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.quorumlb.lbctl.output.Age;
 import io.quorumlb.lbctl.output.Cell;
+import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.Palette;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.pool.SlotBalance;
@@ -38,13 +38,13 @@ class TableTest {
 
     @Test
     void agesAreShort() {
-        assertEquals("0.0s", Age.ofMillis(0));
-        assertEquals("0.3s", Age.ofMillis(312));
-        assertEquals("99.9s", Age.ofMillis(99_900));
-        assertEquals("1m40s", Age.ofMillis(100_000));
-        assertEquals("1h02m", Age.of(Duration.ofMinutes(62)));
-        assertEquals("500ms", Age.exact(500));
-        assertEquals("60s", Age.exact(60_000));
+        assertEquals("0.0s", DurationText.ofMillis(0));
+        assertEquals("0.3s", DurationText.ofMillis(312));
+        assertEquals("99.9s", DurationText.ofMillis(99_900));
+        assertEquals("1m40s", DurationText.ofMillis(100_000));
+        assertEquals("1h02m", DurationText.of(Duration.ofMinutes(62)));
+        assertEquals("500ms", DurationText.exact(500));
+        assertEquals("60s", DurationText.exact(60_000));
     }
 
     @Test

@@ -61,9 +61,9 @@ class TlsTest {
         node.close();
     }
 
-    private Ran run(String line) {
+    private CommandResult run(String line) {
         SortedMap<String, String> environment = new TreeMap<>(Map.of("HOME", home.toString()));
-        Ran ran = Ran.with(environment, Console.Colour.OFF, line);
+        CommandResult ran = CommandResult.with(environment, Console.Colour.OFF, line);
         assertFalse((ran.out() + ran.err()).contains(TOKEN), ran::toString);
         return ran;
     }
@@ -78,8 +78,8 @@ class TlsTest {
 
     @Test
     void aNodeIsAskedOverTls() {
-        run("pool list" + endpoint() + ca()).endsWith(ExitCode.YES);
-        run("pool list --endpoints " + node.endpoint() + ca()).endsWith(ExitCode.YES);
+        run("pool list" + endpoint() + ca()).endsWith(ExitCode.SUCCESS);
+        run("pool list --endpoints " + node.endpoint() + ca()).endsWith(ExitCode.SUCCESS);
         assertEquals(List.of(), node.callers());
     }
 
@@ -87,7 +87,7 @@ class TlsTest {
     void aCertificateSaysWhoAsks() {
         run("pool list" + endpoint() + ca() + " --tls-cert " + files.crt("client") + " --tls-key "
                         + files.key("client"))
-                .endsWith(ExitCode.YES);
+                .endsWith(ExitCode.SUCCESS);
         assertEquals(List.of("CN=anna,OU=quorumlb-admin"), node.callers());
     }
 
@@ -96,7 +96,7 @@ class TlsTest {
         var others = new TlsFiles(Files.createDirectory(home.resolve("others")), "CN=another-ca");
         run("pool list" + endpoint() + ca() + " --tls-cert " + others.crt("client") + " --tls-key "
                         + others.key("client"))
-                .endsWith(ExitCode.YES);
+                .endsWith(ExitCode.SUCCESS);
         assertEquals(List.of(), node.callers());
     }
 
@@ -107,7 +107,7 @@ class TlsTest {
                 "ListSegments", Status.UNAUTHENTICATED.withDescription("the call came without a client certificate"));
         run("segment list" + endpoint() + ca() + " --tls-cert " + others.crt("client") + " --tls-key "
                         + others.key("client"))
-                .endsWith(ExitCode.NO)
+                .endsWith(ExitCode.FAILURE)
                 .says("the certificate was not shown: it is signed by CN=another-ca, the node takes those of CN=ca;"
                         + " if another certificate stands between them, add it to the file");
     }
@@ -115,7 +115,7 @@ class TlsTest {
     @Test
     void aTokenSaysWhoAsks() {
         run("pool list" + endpoint() + ca() + " --token-file " + home.resolve("token"))
-                .endsWith(ExitCode.YES);
+                .endsWith(ExitCode.SUCCESS);
         assertEquals(List.of("Bearer " + TOKEN), node.callers());
     }
 
@@ -146,7 +146,7 @@ class TlsTest {
                 .endsWith(ExitCode.UNKNOWN)
                 .says("shows a certificate of another name: see --tls-server-name");
         run("pool list" + endpoint() + ca() + " --tls-server-name n1.example.org")
-                .endsWith(ExitCode.YES);
+                .endsWith(ExitCode.SUCCESS);
         assertEquals(1, node.requests().size());
     }
 
@@ -189,20 +189,21 @@ class TlsTest {
     @Test
     void aContextKeepsTheWay() throws IOException {
         run("config set-context site" + endpoint() + ca() + " --token-file " + home.resolve("token"))
-                .endsWith(ExitCode.YES)
+                .endsWith(ExitCode.SUCCESS)
                 .says("context site set in " + home.resolve(".config/lbctl/config.yaml"));
-        run("config set-context other --endpoints 127.0.0.1:1").endsWith(ExitCode.YES);
-        run("pool list").endsWith(ExitCode.YES);
+        run("config set-context other --endpoints 127.0.0.1:1").endsWith(ExitCode.SUCCESS);
+        run("pool list").endsWith(ExitCode.SUCCESS);
         run("pool list --context other").endsWith(ExitCode.UNKNOWN).says("127.0.0.1:1 connection refused");
-        run("config use-context other").endsWith(ExitCode.YES);
+        run("config use-context other").endsWith(ExitCode.SUCCESS);
         run("pool list").endsWith(ExitCode.UNKNOWN);
-        run("pool list --context site").endsWith(ExitCode.YES);
-        String listed = run("config list").endsWith(ExitCode.YES).out();
+        run("pool list --context site").endsWith(ExitCode.SUCCESS);
+        String listed = run("config list").endsWith(ExitCode.SUCCESS).out();
         assertTrue(listed.contains("*        other"), listed);
-        String shown =
-                run("config show --context site -o json").endsWith(ExitCode.YES).out();
+        String shown = run("config show --context site -o json")
+                .endsWith(ExitCode.SUCCESS)
+                .out();
         assertTrue(shown.contains("\"endpoints\": \"https://" + node.endpoint() + "\""), shown);
-        run("config delete-context other").endsWith(ExitCode.YES);
+        run("config delete-context other").endsWith(ExitCode.SUCCESS);
         run("config show").endsWith(ExitCode.USAGE).says("there is no current context");
         Path file = home.resolve(".config/lbctl/config.yaml");
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
@@ -213,8 +214,8 @@ class TlsTest {
 
     @Test
     void aContextFindsItsFilesFromAnyFolder() {
-        run("config set-context site --token-file target/../token").endsWith(ExitCode.YES);
-        String shown = run("config show -o json").endsWith(ExitCode.YES).out();
+        run("config set-context site --token-file target/../token").endsWith(ExitCode.SUCCESS);
+        String shown = run("config show -o json").endsWith(ExitCode.SUCCESS).out();
         assertTrue(shown.contains(Path.of("token").toAbsolutePath().toString()), shown);
     }
 

@@ -96,7 +96,8 @@ class UsageTest {
                 "trace tcp 10.40.0.9:1 [fd00:99::10]:80| 10.40.0.9 and fd00:99::10 must be of one version of IP",
             })
     void wrongLinesAreUsageErrorsAndAskNobody(String line, String part) {
-        Ran ran = Ran.line(line).endsWith(ExitCode.USAGE).says(part).writes("");
+        CommandResult ran =
+                CommandResult.line(line).endsWith(ExitCode.USAGE).says(part).writes("");
         assertTrue(ran.err().lines().allMatch(said -> said.startsWith("lbctl: ")), ran.err());
     }
 
@@ -109,13 +110,13 @@ class UsageTest {
         "member help drain, lbctl member drain ["
     })
     void helpIsAWordToo(String line, String usage) {
-        Ran ran = Ran.line(line).endsWith(ExitCode.YES);
+        CommandResult ran = CommandResult.line(line).endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().startsWith("Usage: " + usage), ran.out());
     }
 
     @Test
     void wrongVariableIsNamed() {
-        Ran.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, "n1;n2"), Console.Colour.OFF, "cluster status")
+        CommandResult.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, "n1;n2"), Console.Colour.OFF, "cluster status")
                 .endsWith(ExitCode.USAGE)
                 .says("LBCTL_ENDPOINTS: 'n1;n2' is not HOST:PORT");
     }
@@ -123,26 +124,30 @@ class UsageTest {
     @ParameterizedTest
     @ValueSource(strings = {"--help", "member --help", "member drain --help", "pool create -h"})
     void helpIsDataAndTrue(String line) {
-        Ran ran = Ran.line(line).endsWith(ExitCode.YES);
+        CommandResult ran = CommandResult.line(line).endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().startsWith("Usage: lbctl"), ran.out());
         assertEquals("", ran.err());
     }
 
     @Test
     void versionIsTold() {
-        assertTrue(Ran.line("--version").endsWith(ExitCode.YES).out().startsWith("lbctl "));
+        assertTrue(
+                CommandResult.line("--version").endsWith(ExitCode.SUCCESS).out().startsWith("lbctl "));
     }
 
     @Test
     void globalOptionsStandBeforeOrAfterTheVerb() {
         try (var node = new FakeNode().answers("ListPools", ObjectSamples.pools())) {
             String options = " --endpoints " + node.endpoint() + " --timeout 3s -o json ";
-            String before =
-                    Ran.line(options + "pool list").endsWith(ExitCode.YES).out();
-            String between =
-                    Ran.line("pool" + options + "list").endsWith(ExitCode.YES).out();
-            String after =
-                    Ran.line("pool list" + options).endsWith(ExitCode.YES).out();
+            String before = CommandResult.line(options + "pool list")
+                    .endsWith(ExitCode.SUCCESS)
+                    .out();
+            String between = CommandResult.line("pool" + options + "list")
+                    .endsWith(ExitCode.SUCCESS)
+                    .out();
+            String after = CommandResult.line("pool list" + options)
+                    .endsWith(ExitCode.SUCCESS)
+                    .out();
             assertTrue(before.startsWith("{"), before);
             assertEquals(before, between);
             assertEquals(before, after);
@@ -152,11 +157,11 @@ class UsageTest {
     @Test
     void optionWinsOverTheVariable() {
         try (var node = new FakeNode().answers("ListPools", ObjectSamples.pools())) {
-            Ran.with(
+            CommandResult.with(
                             Map.of(GlobalOptions.ENDPOINTS_VARIABLE, "127.0.0.1:1"),
                             Console.Colour.OFF,
                             "pool list --endpoints " + node.endpoint())
-                    .endsWith(ExitCode.YES);
+                    .endsWith(ExitCode.SUCCESS);
         }
     }
 }

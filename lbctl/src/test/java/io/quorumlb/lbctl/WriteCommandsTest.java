@@ -273,7 +273,7 @@ class WriteCommandsTest {
                 "pool create p --monitor udp --payload a --payload-hex 61 | --payload beside --payload-hex"
             })
     void whatCannotBeReadIsNotSent(String line, String words) {
-        Ran.at(node, line).endsWith(ExitCode.USAGE).says(words).writes("");
+        CommandResult.at(node, line).endsWith(ExitCode.USAGE).says(words).writes("");
         assertEquals(0, node.requests().size());
     }
 
@@ -307,7 +307,8 @@ class WriteCommandsTest {
     void sendsOneRequestAndSaysWhatWasWritten(
             String line, String method, Message request, Message response, String done) {
         node.answers(method, response);
-        Ran ran = Ran.at(node, line).endsWith(ExitCode.YES).writes(done + "\n");
+        CommandResult ran =
+                CommandResult.at(node, line).endsWith(ExitCode.SUCCESS).writes(done + "\n");
         assertEquals(request, node.onlyRequest());
         // Whose health counts is said once, where somebody may take it for that of the port.
         String advice = line.contains("--member-port") ? "--follow web --port 5353'\n" : "";
@@ -319,8 +320,8 @@ class WriteCommandsTest {
     void programsSeeTheResponse(String line, String method, Message ignoredRequest, Message response, String ignored)
             throws Exception {
         node.answers(method, response);
-        Ran.at(node, line + " -o json")
-                .endsWith(ExitCode.YES)
+        CommandResult.at(node, line + " -o json")
+                .endsWith(ExitCode.SUCCESS)
                 .writes(JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(response)
                         + System.lineSeparator());
     }
@@ -342,7 +343,7 @@ class WriteCommandsTest {
         node.fails(
                 "SetMemberWeight",
                 code.toStatus().withDescription("weight 200 is outside 0..100\n\tat io.quorumlb.Somewhere"));
-        Ran ran = Ran.at(node, "member weight web/be1 200")
+        CommandResult ran = CommandResult.at(node, "member weight web/be1 200")
                 .endsWith(exit)
                 .says(part)
                 .writes("");

@@ -19,8 +19,9 @@ class WriteFeedbackTest {
                 .addWarnings("www was serving")
                 .build();
         try (var node = new FakeNode().answers("DeleteListener", response)) {
-            String err =
-                    Ran.at(node, "listener delete www").endsWith(ExitCode.YES).err();
+            String err = CommandResult.at(node, "listener delete www")
+                    .endsWith(ExitCode.SUCCESS)
+                    .err();
             assertTrue(err.contains("warning: www was serving"), err);
         }
     }
@@ -42,7 +43,8 @@ class WriteFeedbackTest {
                 .answers(
                         "ListAuditRecords",
                         ListAuditRecordsResponse.newBuilder().addRecords(record).build())) {
-            String out = Ran.at(node, "audit").endsWith(ExitCode.YES).out();
+            String out =
+                    CommandResult.at(node, "audit").endsWith(ExitCode.SUCCESS).out();
             assertTrue(out.contains("node n3: maintenance off -> on"), out);
             assertFalse(out.contains("235"), out);
         }

@@ -45,15 +45,15 @@ public record Balance(
 
     /** Measures a table. */
     public static Balance of(SlotTable table) {
-        List<TableMember> taking = table.definition().members().stream()
+        List<TableMember> active = table.definition().members().stream()
                 .filter(member -> member.effectiveWeight() > 0)
                 .toList();
-        if (taking.isEmpty()) {
+        if (active.isEmpty()) {
             return new Balance(Collections.emptyList(), 0, 0, 0, 0, 0, 0);
         }
         SortedMap<Integer, Integer> slots = table.slotsByMember();
-        double weights = taking.stream().mapToLong(TableMember::effectiveWeight).sum();
-        List<Share> shares = taking.stream()
+        double weights = active.stream().mapToLong(TableMember::effectiveWeight).sum();
+        List<Share> shares = active.stream()
                 .map(member -> new Share(
                         member,
                         slots.getOrDefault(member.id(), 0),

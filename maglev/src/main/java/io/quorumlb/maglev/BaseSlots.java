@@ -21,21 +21,21 @@ final class BaseSlots {
      *
      * @param owners rank of the owner of each slot in the base
      * @param counts slots of each rank in the base
-     * @param wanted the selected members, by rank
+     * @param selected the selected members, by rank
      */
-    void collect(int[] owners, int[] counts, boolean[] wanted) {
+    void collect(int[] owners, int[] counts, boolean[] selected) {
         size = 0;
         for (int i = 0; i < counts.length; i++) {
             starts[i] = size;
-            steps[i] = wanted[i] ? 1 : 0;
-            size += wanted[i] ? counts[i] : 0;
+            steps[i] = selected[i] ? 1 : 0;
+            size += selected[i] ? counts[i] : 0;
         }
         if (slots.length <= size) {
             slots = new char[size + 1];
             ascending = new char[size + 1];
         }
         for (int i = 0; i < counts.length; i++) {
-            ends[i] = wanted[i] ? starts[i] : size;
+            ends[i] = selected[i] ? starts[i] : size;
         }
         // Branch-free, because the branch would be unpredictable: other members' slots are written past the end.
         int all = 0;

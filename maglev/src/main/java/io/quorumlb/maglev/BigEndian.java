@@ -17,20 +17,20 @@ final class BigEndian {
         this.bytes = new byte[Math.max(Long.BYTES, expected)];
     }
 
-    private void room(int more) {
+    private void ensureCapacity(int more) {
         if (bytes.length - size < more) {
             bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, size + more));
         }
     }
 
     BigEndian u8(int value) {
-        room(Byte.BYTES);
+        ensureCapacity(Byte.BYTES);
         bytes[size++] = (byte) value;
         return this;
     }
 
     BigEndian u16(int value) {
-        room(Short.BYTES);
+        ensureCapacity(Short.BYTES);
         bytes[size++] = (byte) (value >>> 8);
         bytes[size++] = (byte) value;
         return this;
@@ -42,7 +42,7 @@ final class BigEndian {
 
     BigEndian ascii(String text) {
         byte[] ascii = text.getBytes(StandardCharsets.US_ASCII);
-        room(ascii.length);
+        ensureCapacity(ascii.length);
         System.arraycopy(ascii, 0, bytes, size, ascii.length);
         size += ascii.length;
         return this;

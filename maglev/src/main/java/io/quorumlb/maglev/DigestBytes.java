@@ -11,7 +11,7 @@ final class DigestBytes {
     private static final int UNOWNED_INDEX = 0xffff;
     private static final int MEMBER_BYTES = 32;
     /** Sorts after every IPv4 key and before every IPv6 key; no key starts with it. */
-    private static final String STRANGER_MARK = "?";
+    private static final String UNKNOWN_ID_PREFIX = "?";
 
     private DigestBytes() {}
 
@@ -34,7 +34,7 @@ final class DigestBytes {
         OwnerIndex index = new OwnerIndex(definition.members().size());
         int[] numbers = new int[owners.length];
         for (int slot = 0; slot < owners.length; slot++) {
-            numbers[slot] = owners[slot] == SlotTable.NOBODY ? -1 : index.number(owners[slot]);
+            numbers[slot] = owners[slot] == SlotTable.NO_OWNER ? -1 : index.number(owners[slot]);
         }
         SortedMap<String, Integer> idByKey = owningIds(definition, index);
         BigEndian bytes = new BigEndian(MEMBER_BYTES * (idByKey.size() + 1) + owners.length * Short.BYTES)
@@ -69,7 +69,7 @@ final class DigestBytes {
         for (int number = 0; number < known.length; number++) {
             if (!known[number]) {
                 int id = index.id(number);
-                idByKey.put(STRANGER_MARK + Integer.toUnsignedString(id), id);
+                idByKey.put(UNKNOWN_ID_PREFIX + Integer.toUnsignedString(id), id);
             }
         }
         return idByKey;

@@ -66,12 +66,12 @@ final class HashedKeys {
 
     private HashedKeys hashed(PoolDefinition definition, List<TableMember> members, boolean usable) {
         int perKey = wordsPerKey(definition.version());
-        MemberKey[] wanted = new MemberKey[members.size()];
-        int[] found = new int[wanted.length * perKey];
+        MemberKey[] newKeys = new MemberKey[members.size()];
+        int[] found = new int[newKeys.length * perKey];
         int at = 0;
-        for (int i = 0; i < wanted.length; i++) {
+        for (int i = 0; i < newKeys.length; i++) {
             MemberKey key = members.get(i).key();
-            wanted[i] = key;
+            newKeys[i] = key;
             while (usable && at < keys.length && keys[at].compareTo(key) < 0) {
                 at++;
             }
@@ -81,7 +81,7 @@ final class HashedKeys {
                 hash(definition.version(), definition.poolId(), key, found, i * perKey);
             }
         }
-        return new HashedKeys(definition.version(), definition.poolId(), wanted, found);
+        return new HashedKeys(definition.version(), definition.poolId(), newKeys, found);
     }
 
     private static void hash(HashAlgoVersion version, int poolId, MemberKey key, int[] words, int at) {

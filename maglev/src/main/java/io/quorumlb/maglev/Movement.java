@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param usual the typical collateral for such a change in tables of this size
  * @param transfers moved slots, ordered by old and then new owner
  */
-public record Movement(int moved, int collateral, UsualBand usual, List<Transfer> transfers) {
+public record Movement(int moved, int collateral, CollateralRange usual, List<Transfer> transfers) {
     /** Copies the list. */
     public Movement {
         transfers = List.copyOf(transfers);
@@ -24,13 +24,13 @@ public record Movement(int moved, int collateral, UsualBand usual, List<Transfer
     /**
      * Slots that move from one member to another.
      *
-     * @param from ID of the old owner, or {@link SlotTable#NOBODY}
-     * @param to ID of the new owner, or {@link SlotTable#NOBODY}
+     * @param from ID of the old owner, or {@link SlotTable#NO_OWNER}
+     * @param to ID of the new owner, or {@link SlotTable#NO_OWNER}
      * @param slots number of slots, at least 1
-     * @param asked true if a weight change required the move: the old owner's effective weight fell or the new owner's
+     * @param required true if a weight change required the move: the old owner's effective weight fell or the new owner's
      *     rose, or the slot was or becomes unowned
      */
-    public record Transfer(int from, int to, int slots, boolean asked) {}
+    public record Transfer(int from, int to, int slots, boolean required) {}
 
     /**
      * The effect of a change on one member.
@@ -60,9 +60,10 @@ public record Movement(int moved, int collateral, UsualBand usual, List<Transfer
         int collateral = 0;
         for (Transfer transfer : transfers) {
             moved += transfer.slots();
-            collateral += transfer.asked() ? 0 : transfer.slots();
+            collateral += transfer.required() ? 0 : transfer.slots();
         }
-        return new Movement(moved, collateral, UsualBand.between(before.definition(), after.definition()), transfers);
+        return new Movement(
+                moved, collateral, CollateralRange.between(before.definition(), after.definition()), transfers);
     }
 
     private static SortedMap<Integer, Integer> effectiveWeights(SlotTable table) {
@@ -86,11 +87,11 @@ public record Movement(int moved, int collateral, UsualBand usual, List<Transfer
         counts.forEach((pair, slots) -> {
             int from = (int) (pair >> Integer.SIZE);
             int to = pair.intValue();
-            boolean given = from == SlotTable.NOBODY
+            boolean oldOwnerShrank = from == SlotTable.NO_OWNER
                     || weightsAfter.getOrDefault(from, 0) < weightsBefore.getOrDefault(from, 0);
-            boolean wanted =
-                    to == SlotTable.NOBODY || weightsAfter.getOrDefault(to, 0) > weightsBefore.getOrDefault(to, 0);
-            transfers.add(new Transfer(from, to, slots, given || wanted));
+            boolean newOwnerGrew =
+                    to == SlotTable.NO_OWNER || weightsAfter.getOrDefault(to, 0) > weightsBefore.getOrDefault(to, 0);
+            transfers.add(new Transfer(from, to, slots, oldOwnerShrank || newOwnerGrew));
         });
         return Collections.unmodifiableList(transfers);
     }
@@ -99,16 +100,16 @@ public record Movement(int moved, int collateral, UsualBand usual, List<Transfer
     public Share of(int memberId) {
         int gained = 0;
         int lost = 0;
-        int needless = 0;
+        int collateral = 0;
         for (Transfer transfer : transfers) {
             if (transfer.to() == memberId) {
                 gained += transfer.slots();
             }
             if (transfer.from() == memberId) {
                 lost += transfer.slots();
-                needless += transfer.asked() ? 0 : transfer.slots();
+                collateral += transfer.required() ? 0 : transfer.slots();
             }
         }
-        return new Share(gained, lost, needless);
+        return new Share(gained, lost, collateral);
     }
 }

@@ -8,14 +8,14 @@ final class OwnerIndex {
     private static final int SIZE_MIN = 16;
 
     private int[] ids;
-    private int[] places;
+    private int[] buckets;
     private int size;
 
     /** Creates an index sized for this many IDs; it grows as needed. */
     OwnerIndex(int expected) {
-        int room = Integer.highestOneBit(Math.max(SIZE_MIN, expected)) * 2;
-        this.ids = new int[room];
-        this.places = new int[2 * room];
+        int capacity = Integer.highestOneBit(Math.max(SIZE_MIN, expected)) * 2;
+        this.ids = new int[capacity];
+        this.buckets = new int[2 * capacity];
     }
 
     /** Returns the number of IDs. */
@@ -30,36 +30,36 @@ final class OwnerIndex {
 
     /** Returns the number of an ID, -1 if it has none. */
     int find(int id) {
-        return places[place(id)] - 1;
+        return buckets[bucketOf(id)] - 1;
     }
 
     /** Returns the number of an ID, assigning the next one if necessary. */
     int number(int id) {
-        int place = place(id);
-        if (places[place] == 0) {
+        int bucket = bucketOf(id);
+        if (buckets[bucket] == 0) {
             if (size == ids.length) {
                 grow();
-                place = place(id);
+                bucket = bucketOf(id);
             }
             ids[size] = id;
-            places[place] = ++size;
+            buckets[bucket] = ++size;
         }
-        return places[place] - 1;
+        return buckets[bucket] - 1;
     }
 
-    private int place(int id) {
-        int place = (id * SPREAD) >>> Integer.numberOfLeadingZeros(places.length - 1);
-        while (places[place] != 0 && ids[places[place] - 1] != id) {
-            place = (place + 1) & (places.length - 1);
+    private int bucketOf(int id) {
+        int bucket = (id * SPREAD) >>> Integer.numberOfLeadingZeros(buckets.length - 1);
+        while (buckets[bucket] != 0 && ids[buckets[bucket] - 1] != id) {
+            bucket = (bucket + 1) & (buckets.length - 1);
         }
-        return place;
+        return bucket;
     }
 
     private void grow() {
         ids = Arrays.copyOf(ids, 2 * ids.length);
-        places = new int[2 * ids.length];
+        buckets = new int[2 * ids.length];
         for (int number = 0; number < size; number++) {
-            places[place(ids[number])] = number + 1;
+            buckets[bucketOf(ids[number])] = number + 1;
         }
     }
 }

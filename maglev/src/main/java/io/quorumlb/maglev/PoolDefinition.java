@@ -22,15 +22,15 @@ public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, Lis
     /**
      * Checks the ranges and sorts the members.
      *
-     * @throws TableRefusedException naming the argument, its value and the limit
+     * @throws InvalidTableException naming the argument, its value and the limit
      */
     public PoolDefinition {
         SlotTable.requireSlots(slots);
         if (poolId < 1 || poolId > SlotTable.POOL_ID_MAX) {
-            throw new TableRefusal.PoolIdOutOfRange(poolId).exception();
+            throw new TableError.PoolIdOutOfRange(poolId).exception();
         }
         if (members.size() > SlotTable.SLOTS_MAX) {
-            throw new TableRefusal.TooManyMembers(members.size()).exception();
+            throw new TableError.TooManyMembers(members.size()).exception();
         }
         members = sorted(members);
         requireDistinctIds(members);
@@ -46,7 +46,7 @@ public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, Lis
         Arrays.sort(ranked, BY_KEY);
         for (int i = 1; i < ranked.length; i++) {
             if (ranked[i].key().equals(ranked[i - 1].key())) {
-                throw new TableRefusal.DuplicateKey(ranked[i].key()).exception();
+                throw new TableError.DuplicateKey(ranked[i].key()).exception();
             }
         }
         return List.of(ranked);
@@ -60,7 +60,7 @@ public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, Lis
         Arrays.sort(ids);
         for (int i = 1; i < ids.length; i++) {
             if (ids[i] == ids[i - 1]) {
-                throw new TableRefusal.DuplicateId(ids[i]).exception();
+                throw new TableError.DuplicateId(ids[i]).exception();
             }
         }
     }
@@ -71,15 +71,15 @@ public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, Lis
      * <p>Call this before writing a definition. A table can still be built from a rejected definition, because a
      * committed definition must never fail to build.
      */
-    public Optional<TableRefusal> refusal() {
+    public Optional<TableError> validate() {
         return switch (version) {
-            case V1 -> crowded();
-            case V2 -> starved();
+            case V1 -> checkQuotasFit();
+            case V2 -> checkMinimumShare();
         };
     }
 
     /** Version 1 gives every effective member a slot, which is specified only while the quotas fit the table. */
-    private Optional<TableRefusal> crowded() {
+    private Optional<TableError> checkQuotasFit() {
         long weights = members.stream().mapToLong(TableMember::effectiveWeight).sum();
         long quotas = quotas(slots, weights);
         if (quotas <= slots) {
@@ -88,7 +88,7 @@ public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, Lis
         return members.stream()
                 .filter(member -> member.effectiveWeight() > 0)
                 .min(Comparator.comparingInt(TableMember::effectiveWeight))
-                .map(member -> new TableRefusal.QuotasOverSlots(
+                .map(member -> new TableError.QuotasOverSlots(
                         member.key(),
                         member.effectiveWeight(),
                         quotas,
@@ -104,13 +104,13 @@ public record PoolDefinition(HashAlgoVersion version, int poolId, int slots, Lis
     }
 
     /** Version 2 has no minimum quota, so each configured weight must be worth at least one slot. */
-    private Optional<TableRefusal> starved() {
+    private Optional<TableError> checkMinimumShare() {
         long weights = members.stream().mapToLong(TableMember::weight).sum();
         return members.stream()
                 .filter(member -> member.weight() > 0)
                 .min(Comparator.comparingInt(TableMember::weight))
                 .filter(lightest -> (long) slots * lightest.weight() < weights)
-                .map(lightest -> new TableRefusal.ShareUnderOneSlot(
+                .map(lightest -> new TableError.ShareUnderOneSlot(
                         lightest.key(),
                         lightest.weight(),
                         weights,

@@ -30,19 +30,19 @@ final class Quotas {
         for (int weight : weights) {
             sum += weight;
         }
-        long wholes = 0;
-        long most = 0;
+        long quotientSum = 0;
+        long maxQuotient = 0;
         for (int i = 0; i < n; i++) {
-            long whole = Math.max(0, whole(held[i], weights[i], slots, sum));
-            wholes += whole;
-            most = Math.max(most, whole);
+            long whole = Math.max(0, quotient(held[i], weights[i], slots, sum));
+            quotientSum += whole;
+            maxQuotient = Math.max(maxQuotient, whole);
         }
-        long level = wholes <= turns ? 0 : level(held, weights, slots, sum, turns, most);
+        long level = quotientSum <= turns ? 0 : level(held, weights, slots, sum, turns, maxQuotient);
         int left = turns;
         long[] order = new long[n];
         int candidates = 0;
         for (int i = 0; i < n; i++) {
-            long whole = whole(held[i], weights[i], slots, sum);
+            long whole = quotient(held[i], weights[i], slots, sum);
             if (whole >= level) {
                 long rest = deficit(held[i], weights[i], slots, sum) - whole * sum;
                 held[i] += (int) (whole - level);
@@ -63,7 +63,7 @@ final class Quotas {
     }
 
     /** Returns deficit / sum, or -1 if the deficit is negative or the weight is 0. */
-    private static long whole(int held, int weight, int slots, long sum) {
+    private static long quotient(int held, int weight, int slots, long sum) {
         long deficit = deficit(held, weight, slots, sum);
         if (weight == 0 || deficit < 0) {
             return -1;
@@ -72,16 +72,16 @@ final class Quotas {
     }
 
     /** Returns the lowest level such that the whole multiples above it do not exceed the turns. */
-    private static long level(int[] held, int[] weights, int slots, long sum, int turns, long most) {
+    private static long level(int[] held, int[] weights, int slots, long sum, int turns, long maxQuotient) {
         long low = 0;
-        long high = most;
+        long high = maxQuotient;
         while (low < high) {
             long middle = (low + high) / 2;
-            long wholes = 0;
+            long quotientSum = 0;
             for (int i = 0; i < held.length; i++) {
-                wholes += Math.max(0, whole(held[i], weights[i], slots, sum) - middle);
+                quotientSum += Math.max(0, quotient(held[i], weights[i], slots, sum) - middle);
             }
-            if (wholes <= turns) {
+            if (quotientSum <= turns) {
                 high = middle;
             } else {
                 low = middle + 1;

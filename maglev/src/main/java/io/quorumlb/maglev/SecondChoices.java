@@ -15,7 +15,7 @@ final class SecondChoices {
     private static final int WEIGHT_BITS = 10;
     private static final long TIE_MASK = (1L << TIE_BITS) - 1;
     /** Below this many assignments, batching does not pay off. */
-    private static final int IN_STEP_MIN = 12;
+    private static final int BATCH_MIN = 12;
 
     private final int slots;
     private int[] weights = new int[0];
@@ -27,8 +27,8 @@ final class SecondChoices {
     private final long[] order;
     private int candidates;
     private final int[] wholes;
-    private final int[] severals;
-    private int severalsSize;
+    private final int[] multiTurnRanks;
+    private int multiTurnCount;
     private long wholesSum;
 
     private final int[] turnsOf;
@@ -46,7 +46,7 @@ final class SecondChoices {
         this.slots = slots;
         this.order = new long[members];
         this.wholes = new int[members];
-        this.severals = new int[members];
+        this.multiTurnRanks = new int[members];
         this.turnsOf = new int[members];
         this.takers = new int[members];
         this.needs = new int[members];
@@ -75,7 +75,7 @@ final class SecondChoices {
      * @param list buffer for the base slots of one member
      * @param owners receives the complement of each slot's second choice
      */
-    void deal(boolean[] out, BaseSlots own, SlotDeal dealer, int[] list, int[] owners) {
+    void assign(boolean[] out, BaseSlots own, SlotAssigner assigner, int[] list, int[] owners) {
         int[] ranks = new int[out.length];
         int count = 0;
         for (int rank = 0; rank < out.length; rank++) {
@@ -85,14 +85,14 @@ final class SecondChoices {
         }
         sortByBase(ranks, count);
         int from = 0;
-        while (from < count && (count - from < IN_STEP_MIN || base[ranks[from]] > SecondDeals.SLOTS_MAX)) {
+        while (from < count && (count - from < BATCH_MIN || base[ranks[from]] > SecondChoiceBatch.SLOTS_MAX)) {
             int takersFound = find(ranks[from]);
             own.copy(ranks[from], list);
-            dealer.dealList(list, base[ranks[from]], takers, needs, takersFound, owners, -1);
+            assigner.assignList(list, base[ranks[from]], takers, needs, takersFound, owners, -1);
             from++;
         }
-        for (; from < count; from += SecondDeals.BLOCK) {
-            inStep(ranks, from, Math.min(count, from + SecondDeals.BLOCK), own, dealer, list, owners);
+        for (; from < count; from += SecondChoiceBatch.BLOCK) {
+            assignBatch(ranks, from, Math.min(count, from + SecondChoiceBatch.BLOCK), own, assigner, list, owners);
         }
     }
 
@@ -110,24 +110,25 @@ final class SecondChoices {
         }
     }
 
-    private void inStep(int[] ranks, int from, int to, BaseSlots own, SlotDeal dealer, int[] list, int[] owners) {
-        int deals = to - from;
-        int[] counts = new int[deals];
-        SecondDeals inStep = dealer.secondDeals();
-        inStep.room(deals, base[ranks[from]]);
-        for (int deal = 0; deal < deals; deal++) {
-            int rank = ranks[from + deal];
-            counts[deal] = base[rank];
+    private void assignBatch(
+            int[] ranks, int from, int to, BaseSlots own, SlotAssigner assigner, int[] list, int[] owners) {
+        int lanes = to - from;
+        int[] counts = new int[lanes];
+        SecondChoiceBatch batch = assigner.secondChoiceBatch();
+        batch.ensureCapacity(lanes, base[ranks[from]]);
+        for (int lane = 0; lane < lanes; lane++) {
+            int rank = ranks[from + lane];
+            counts[lane] = base[rank];
             own.copy(rank, list);
-            for (int i = 0; i < counts[deal]; i++) {
-                inStep.slot(deal, i, deals, list[i]);
+            for (int i = 0; i < counts[lane]; i++) {
+                batch.setSlot(lane, i, lanes, list[i]);
             }
-            dealer.turns(takers, needs, find(rank), counts[deal], list);
-            for (int turn = 0; turn < counts[deal]; turn++) {
-                inStep.taker(deal, turn, deals, list[turn]);
+            assigner.turns(takers, needs, find(rank), counts[lane], list);
+            for (int turn = 0; turn < counts[lane]; turn++) {
+                batch.setTaker(lane, turn, lanes, list[turn]);
             }
         }
-        inStep.run(deals, counts, owners);
+        batch.run(lanes, counts, owners);
     }
 
     /** Computes how many of the member's slots each other member takes, and returns the number of takers. */
@@ -154,7 +155,7 @@ final class SecondChoices {
         weight = weightOut;
         sum = allWeights - weightOut;
         candidates = 0;
-        severalsSize = 0;
+        multiTurnCount = 0;
         wholesSum = 0;
         for (int i = 0; i < weights.length; i++) {
             long deficit = (long) slots * weights[i] - base[i] * sum;
@@ -164,7 +165,7 @@ final class SecondChoices {
                 if (deficit >= sum) {
                     wholes[i] = (int) (deficit / sum);
                     rest = deficit % sum;
-                    severals[severalsSize++] = i;
+                    multiTurnRanks[multiTurnCount++] = i;
                     wholesSum += wholes[i];
                 }
                 order[candidates++] = ((sum - 1 - rest) << TIE_BITS) | i;
@@ -175,14 +176,14 @@ final class SecondChoices {
 
     /** The greatest deficits win. Ties go cyclically by rank, starting after the member that is out. */
     private void bySorted(int out, int turns) {
-        for (int i = 0; i < severalsSize; i++) {
-            give(severals[i], severals[i] == out ? 0 : wholes[severals[i]]);
+        for (int i = 0; i < multiTurnCount; i++) {
+            give(multiTurnRanks[i], multiTurnRanks[i] == out ? 0 : wholes[multiTurnRanks[i]]);
         }
         int left = turns;
         int from = 0;
         while (left > 0) {
             int to = endOfTie(from);
-            int start = behind(from, to, out);
+            int start = firstAfter(from, to, out);
             for (int i = 0; i < to - from && left > 0; i++) {
                 int at = start + i < to ? start + i : start + i - (to - from);
                 int rank = (int) (order[at] & TIE_MASK);
@@ -210,7 +211,7 @@ final class SecondChoices {
         return end < 0 ? -1 - end : end;
     }
 
-    private int behind(int from, int to, int out) {
+    private int firstAfter(int from, int to, int out) {
         long tie = order[from] & ~TIE_MASK;
         int at = Arrays.binarySearch(order, from, to, tie | (out + 1L));
         return at < 0 ? -1 - at : at;

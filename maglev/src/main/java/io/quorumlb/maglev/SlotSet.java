@@ -7,7 +7,7 @@ import java.util.Arrays;
  * complete. That only pays off if they rarely share a memory word, as bits would.
  */
 final class SlotSet {
-    private static final int BLOCK = WalksTogether.BLOCK;
+    private static final int BLOCK = VectorScanner.BLOCK;
     private static final int SLOT_MASK = 0xffff;
 
     private final byte[] members;
@@ -26,8 +26,8 @@ final class SlotSet {
     }
 
     /** Tests four packed 16-bit slots below M and returns one membership bit for each. */
-    int four(long slots) {
-        return four(members, slots);
+    int containsFour(long slots) {
+        return containsFour(members, slots);
     }
 
     /** Removes one of four packed slots and returns it. */
@@ -57,25 +57,25 @@ final class SlotSet {
         byte[] in = members;
         for (int turn = from; turn < to; turn++) {
             int at = window[turn] % BLOCK;
-            long four = ahead[at];
-            int found = four(in, four);
+            long packed = ahead[at];
+            int found = containsFour(in, packed);
             while (found == 0) {
                 at += BLOCK;
                 if (at >= limit) {
                     return turn;
                 }
-                four = ahead[at];
-                found = four(in, four);
+                packed = ahead[at];
+                found = containsFour(in, packed);
             }
             int steps = Integer.numberOfTrailingZeros(found);
-            int slot = (int) (four >>> (steps << 4)) & SLOT_MASK;
+            int slot = (int) (packed >>> (steps << 4)) & SLOT_MASK;
             in[slot & (in.length - 1)] = 0;
-            taken[turn % BLOCK] = slot | ((at / BLOCK * Walks.AT_ONCE + steps) << 16);
+            taken[turn % BLOCK] = slot | ((at / BLOCK * Permutations.GROUP_SIZE + steps) << 16);
         }
         return to;
     }
 
-    private static int four(byte[] in, long slots) {
+    private static int containsFour(byte[] in, long slots) {
         // The masks change nothing, but let the JIT compiler drop the bounds checks.
         return in[(int) slots & (in.length - 1)]
                 | (in[(int) (slots >>> 16) & (in.length - 1)] << 1)

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /** A Maglev lookup table: the owning member of each of M slots. Immutable; a lookup is an array read. */
 public final class SlotTable {
     /** The owner value of an unowned slot. */
-    public static final int NOBODY = 0;
+    public static final int NO_OWNER = 0;
 
     /** Smallest number of slots. */
     public static final int SLOTS_MIN = 256;
@@ -54,11 +54,11 @@ public final class SlotTable {
     /**
      * Checks that M is a power of two in 256..65536.
      *
-     * @throws TableRefusedException if it is not
+     * @throws InvalidTableException if it is not
      */
     public static void requireSlots(int slots) {
         if (!allowsSlots(slots)) {
-            throw new TableRefusal.SlotsNotAllowed(slots).exception();
+            throw new TableError.SlotsNotAllowed(slots).exception();
         }
     }
 
@@ -77,7 +77,7 @@ public final class SlotTable {
         return owners.length;
     }
 
-    /** Returns the member id that owns the slot, or {@link #NOBODY}. */
+    /** Returns the member id that owns the slot, or {@link #NO_OWNER}. */
     public int owner(int slot) {
         return owners[slot];
     }
@@ -106,7 +106,7 @@ public final class SlotTable {
 
     /** Returns true if no slot has an owner: nothing is forwarded. */
     public boolean isEmpty() {
-        return Arrays.stream(owners).allMatch(owner -> owner == NOBODY);
+        return Arrays.stream(owners).allMatch(owner -> owner == NO_OWNER);
     }
 
     /** Returns the number of slots per member id, unowned slots left out. */
@@ -114,7 +114,7 @@ public final class SlotTable {
         OwnerIndex index = new OwnerIndex(definition.members().size());
         int[] counts = new int[owners.length];
         for (int owner : owners) {
-            if (owner != NOBODY) {
+            if (owner != NO_OWNER) {
                 counts[index.number(owner)]++;
             }
         }

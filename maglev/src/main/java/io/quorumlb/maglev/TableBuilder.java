@@ -9,7 +9,7 @@ import java.util.Optional;
  */
 public final class TableBuilder {
     private HashedKeys keys = HashedKeys.none();
-    private Optional<SlotDeal> dealer = Optional.empty();
+    private Optional<SlotAssigner> assigner = Optional.empty();
 
     /** Creates a builder with empty caches. */
     public TableBuilder() {
@@ -21,7 +21,7 @@ public final class TableBuilder {
         HashedKeys hashed = keys.of(definition, definition.members());
         if (hashed != keys) {
             keys = hashed;
-            dealer = Optional.empty();
+            assigner = Optional.empty();
         }
         return new SlotTable(
                 definition,
@@ -40,12 +40,12 @@ public final class TableBuilder {
         List<TableMember> configured =
                 members.stream().filter(member -> member.weight() > 0).toList();
         if (configured.size() < members.size()) {
-            var walks = new Walks(definition.slots(), keys.of(definition, configured));
-            return new Version2(configured, new SlotDeal(walks)).build();
+            var permutations = new Permutations(definition.slots(), keys.of(definition, configured));
+            return new Version2(configured, new SlotAssigner(permutations)).build();
         }
-        SlotDeal kept = dealer.filter(last -> last.slots() == definition.slots())
-                .orElseGet(() -> new SlotDeal(new Walks(definition.slots(), keys)));
-        dealer = Optional.of(kept);
+        SlotAssigner kept = assigner.filter(last -> last.slots() == definition.slots())
+                .orElseGet(() -> new SlotAssigner(new Permutations(definition.slots(), keys)));
+        assigner = Optional.of(kept);
         return new Version2(members, kept).build();
     }
 }

@@ -19,17 +19,17 @@ public record TableMember(int id, MemberKey key, int weight, int effectiveWeight
     /**
      * Checks the ranges.
      *
-     * @throws TableRefusedException naming member, value and limit
+     * @throws InvalidTableException naming member, value and limit
      */
     public TableMember {
         if (id < 1 || id > ID_MAX) {
-            throw new TableRefusal.MemberIdOutOfRange(key, id).exception();
+            throw new TableError.MemberIdOutOfRange(key, id).exception();
         }
         if (weight < 0 || weight > WEIGHT_MAX) {
-            throw new TableRefusal.WeightOutOfRange(key, weight).exception();
+            throw new TableError.WeightOutOfRange(key, weight).exception();
         }
         if (effectiveWeight < 0 || effectiveWeight > weight) {
-            throw new TableRefusal.EffectiveOutOfRange(key, effectiveWeight, weight).exception();
+            throw new TableError.EffectiveOutOfRange(key, effectiveWeight, weight).exception();
         }
     }
 
@@ -39,7 +39,7 @@ public record TableMember(int id, MemberKey key, int weight, int effectiveWeight
     }
 
     /** Returns this member with another effective weight. */
-    public TableMember withEffective(int weightNow) {
-        return new TableMember(id, key, weight, weightNow);
+    public TableMember withEffective(int newEffectiveWeight) {
+        return new TableMember(id, key, weight, newEffectiveWeight);
     }
 }

@@ -11,7 +11,7 @@ final class TurnOrder {
     /** Approximate number of turns in a window. */
     private static final int WINDOW = 1024;
     /** Checking every taker at every time step is fastest while it costs at most this many checks per turn. */
-    private static final int LOOKS_PER_TURN = 4;
+    private static final int CHECKS_PER_TURN = 4;
 
     private final char[] window;
     private final int[] clock;
@@ -48,7 +48,7 @@ final class TurnOrder {
             last = Math.max(last, needs[i]);
         }
         time = 0;
-        dense = (long) count * last <= (long) LOOKS_PER_TURN * turns;
+        dense = (long) count * last <= (long) CHECKS_PER_TURN * turns;
         Arrays.fill(clock, 0, count, 0);
         if (!dense) {
             for (int i = 0; i < count; i++) {

@@ -66,7 +66,7 @@ final class Version1 {
                 if (quotas[i] == 0) {
                     continue;
                 }
-                while (owners[position[i]] != SlotTable.NOBODY) {
+                while (owners[position[i]] != SlotTable.NO_OWNER) {
                     position[i] = (position[i] + skip[i]) & mask;
                 }
                 owners[position[i]] = ids[i];

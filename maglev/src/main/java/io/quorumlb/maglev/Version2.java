@@ -14,20 +14,20 @@ final class Version2 {
     private final int[] weights;
     private final int[] effective;
     private final long effectiveSum;
-    private final SlotDeal dealer;
+    private final SlotAssigner assigner;
     private final int[] owners;
 
     /**
      * Prepares to build a table.
      *
      * @param members the members with a configured weight, by key
-     * @param dealer the assigner for these members
+     * @param assigner the assigner for these members
      */
-    Version2(List<TableMember> members, SlotDeal dealer) {
+    Version2(List<TableMember> members, SlotAssigner assigner) {
         int n = members.size();
-        this.slots = dealer.slots();
+        this.slots = assigner.slots();
         this.members = members;
-        this.dealer = dealer;
+        this.assigner = assigner;
         this.weights = new int[n];
         this.effective = new int[n];
         for (int i = 0; i < n; i++) {
@@ -42,9 +42,9 @@ final class Version2 {
     int[] build() {
         int[] base = new int[weights.length];
         Quotas.fill(base, weights, slots, 0, slots);
-        SlotSet free = dealer.emptySet();
+        SlotSet free = assigner.emptySet();
         free.addAll();
-        deal(free, slots, new int[base.length], base);
+        assign(free, slots, new int[base.length], base);
         if (!Arrays.equals(weights, effective)) {
             release(base, free);
         }
@@ -64,11 +64,11 @@ final class Version2 {
         int free = acceptSecondChoices(own, held, released);
         int[] needs = held.clone();
         Quotas.fill(needs, effective, free, 0, slots);
-        deal(released, free, held, needs);
+        assign(released, free, held, needs);
     }
 
     /** Assigns the slots of a set until each member holds its target count. */
-    private void deal(SlotSet set, int count, int[] held, int[] needs) {
+    private void assign(SlotSet set, int count, int[] held, int[] needs) {
         int[] takers = new int[needs.length];
         int[] turns = new int[needs.length];
         int size = 0;
@@ -77,7 +77,7 @@ final class Version2 {
             turns[size] = needs[i] - held[i];
             size += turns[size] > 0 ? 1 : 0;
         }
-        dealer.deal(set, count, takers, turns, size, owners, 0);
+        assigner.assign(set, count, takers, turns, size, owners, 0);
     }
 
     /** Marks each released slot by storing the complement of its second choice as the owner. */
@@ -89,10 +89,10 @@ final class Version2 {
             out[i] = held[i] < base[i];
             most = out[i] ? Math.max(most, base[i]) : most;
         }
-        BaseSlots own = dealer.baseSlots();
+        BaseSlots own = assigner.baseSlots();
         own.collect(owners, base, out);
         int[] list = new int[most];
-        dealer.secondChoices().start(weights, base).deal(out, own, dealer, list, owners);
+        assigner.secondChoices().start(weights, base).assign(out, own, assigner, list, owners);
         for (int i = 0; i < out.length; i++) {
             if (out[i] && held[i] > 0) {
                 own.copy(i, list);
@@ -109,10 +109,10 @@ final class Version2 {
 
     /** Sorts a member's slots by its permutation and lets it keep the first ones. */
     private void keepFirst(int member, int[] list, int count, int kept) {
-        Walks walks = dealer.walks();
+        Permutations permutations = assigner.permutations();
         for (int i = 0; i < count; i++) {
             // The position goes into the high bits, adjusted for signed comparison.
-            list[i] = ((walks.position(member, list[i]) << 16) | list[i]) ^ Integer.MIN_VALUE;
+            list[i] = ((permutations.position(member, list[i]) << 16) | list[i]) ^ Integer.MIN_VALUE;
         }
         Arrays.sort(list, 0, count);
         for (int i = 0; i < count; i++) {

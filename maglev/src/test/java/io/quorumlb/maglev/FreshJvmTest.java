@@ -52,7 +52,7 @@ class FreshJvmTest {
         Random random = new Random(DRAWS);
         for (int i = 0; i < DRAWS; i++) {
             HashAlgoVersion version = i % 2 == 0 ? HashAlgoVersion.V1 : HashAlgoVersion.V2;
-            PoolDefinition definition = Draws.definition(random, version, 256 << (i % 5), 100);
+            PoolDefinition definition = RandomDefinitions.definition(random, version, 256 << (i % 5), 100);
             lines.append(SlotTable.build(definition).digest().hex())
                     .append(' ')
                     .append(definition.digest().hex())

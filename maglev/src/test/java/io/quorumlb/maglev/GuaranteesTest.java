@@ -39,7 +39,7 @@ class GuaranteesTest {
 
     /** Members that are all worth a slot. */
     private static List<TableMember> members(Random random) {
-        return Draws.members(random, 1 + random.nextInt(40)).stream()
+        return RandomDefinitions.members(random, 1 + random.nextInt(40)).stream()
                 .map(member -> TableMember.full(member.id(), member.key(), Math.max(1, member.weight())))
                 .toList();
     }
@@ -48,7 +48,7 @@ class GuaranteesTest {
     @MethodSource("seeds")
     void orderOfTheMembersDoesNotMatter(long seed) {
         Random random = new Random(seed);
-        List<TableMember> members = new ArrayList<>(Draws.disturbed(random, members(random)));
+        List<TableMember> members = new ArrayList<>(RandomDefinitions.disturbed(random, members(random)));
         SlotTable table = build(members);
         for (int i = 0; i < 20; i++) {
             Collections.shuffle(members, random);
@@ -67,7 +67,7 @@ class GuaranteesTest {
             members = switch (random.nextInt(5)) {
                 case 0 -> members(random);
                 case 1 -> members.subList(random.nextInt(members.size()), members.size());
-                default -> Draws.disturbed(random, members);
+                default -> RandomDefinitions.disturbed(random, members);
             };
             slots = random.nextInt(4) == 0 ? SlotTable.SLOTS_MIN << random.nextInt(8) : slots;
             PoolDefinition definition = PoolDefinition.of(
@@ -86,7 +86,7 @@ class GuaranteesTest {
         Random random = new Random(count);
         TableBuilder builder = new TableBuilder();
         for (int build = 0; build < 6; build++) {
-            List<TableMember> members = Draws.disturbed(random, Draws.members(random, count));
+            List<TableMember> members = RandomDefinitions.disturbed(random, RandomDefinitions.members(random, count));
             PoolDefinition definition = PoolDefinition.of(HashAlgoVersion.V2, 7, 16_384 << (build % 3), members);
             SlotTable table = builder.build(definition);
             assertEquals(SlotTable.build(definition), table);
@@ -99,7 +99,7 @@ class GuaranteesTest {
     @MethodSource("seeds")
     void ownersTakeTrafficAndNobodyHasMoreThanOneSlotTooMany(long seed) {
         Random random = new Random(seed);
-        List<TableMember> members = Draws.disturbed(random, members(random));
+        List<TableMember> members = RandomDefinitions.disturbed(random, members(random));
         SlotTable table = build(members);
         SortedMap<Integer, TableMember> byId = new TreeMap<>();
         members.forEach(member -> byId.put(member.id(), member));
@@ -132,7 +132,7 @@ class GuaranteesTest {
         List<TableMember> members = members(new Random(seed));
         SlotTable all = build(members);
         for (int i = 0; i < members.size(); i++) {
-            SlotTable without = build(Draws.with(members, i, 0));
+            SlotTable without = build(RandomDefinitions.with(members, i, 0));
             assertEquals(0, Movement.between(all, without).collateral());
             assertEquals(0, Movement.between(without, all).collateral());
             assertUntouched(all, without, members.get(i).id());
@@ -158,7 +158,7 @@ class GuaranteesTest {
         int weight = members.get(ramping).weight();
         int before = 0;
         for (int step = 0; step <= 10; step++) {
-            SlotTable table = build(Draws.with(members, ramping, weight * step / 10));
+            SlotTable table = build(RandomDefinitions.with(members, ramping, weight * step / 10));
             assertUntouched(all, table, members.get(ramping).id());
             int slots = table.slotsByMember().getOrDefault(members.get(ramping).id(), 0);
             assertTrue(slots >= before, "a step up gives slots");
@@ -175,7 +175,7 @@ class GuaranteesTest {
         List<TableMember> members = members(random);
         SlotTable base = build(members);
         for (int change = 0; change < 10; change++) {
-            List<TableMember> disturbed = Draws.disturbed(random, members);
+            List<TableMember> disturbed = RandomDefinitions.disturbed(random, members);
             SlotTable table = build(disturbed);
             SortedMap<Integer, TableMember> byId = new TreeMap<>();
             disturbed.forEach(member -> byId.put(member.id(), member));
@@ -208,13 +208,13 @@ class GuaranteesTest {
     @ParameterizedTest
     @CsvSource({"256, 256", "512, 256", "1024, 1000", "4096, 4096", "65536, 10000"})
     void membersAtTheLimit(int slots, int count) {
-        List<TableMember> members = Draws.members(new Random(count), count).stream()
+        List<TableMember> members = RandomDefinitions.members(new Random(count), count).stream()
                 .map(member -> TableMember.full(member.id(), member.key(), 1))
                 .toList();
         SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, 1, slots, members));
         assertEquals(count, table.slotsByMember().size());
-        SlotTable without =
-                SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, 1, slots, Draws.with(members, count / 2, 0)));
+        SlotTable without = SlotTable.build(
+                PoolDefinition.of(HashAlgoVersion.V2, 1, slots, RandomDefinitions.with(members, count / 2, 0)));
         assertEquals(0, Movement.between(table, without).collateral());
         List<TableMember> half = IntStream.range(0, count)
                 .mapToObj(i -> members.get(i).withEffective(i % 2))
@@ -243,10 +243,11 @@ class GuaranteesTest {
     private static int poolsWithCollateral(Function<List<TableMember>, SlotTable> recipe) {
         int pools = 0;
         for (long seed = 0; seed < 60; seed++) {
-            List<TableMember> members = Draws.members(new Random(seed), 10).stream()
+            List<TableMember> members = RandomDefinitions.members(new Random(seed), 10).stream()
                     .map(member -> TableMember.full(member.id(), member.key(), 1))
                     .toList();
-            Movement movement = Movement.between(recipe.apply(members), recipe.apply(Draws.with(members, 3, 0)));
+            Movement movement =
+                    Movement.between(recipe.apply(members), recipe.apply(RandomDefinitions.with(members, 3, 0)));
             pools += movement.collateral() > 0 ? 1 : 0;
         }
         return pools;

@@ -52,7 +52,7 @@ class MovementTest {
         assertEquals(1024, Movement.between(some, none).moved());
         assertEquals(0, Movement.between(some, none).collateral());
         assertEquals(0, Movement.between(some, some).moved());
-        assertEquals(new UsualBand(0, 0), Movement.between(some, some).usual());
+        assertEquals(new CollateralRange(0, 0), Movement.between(some, some).usual());
     }
 
     @Test
@@ -113,17 +113,17 @@ class MovementTest {
         int inside = 0;
         int changes = 200;
         for (int i = 0; i < changes; i++) {
-            List<TableMember> members = Draws.members(random, taking + out).stream()
+            List<TableMember> members = RandomDefinitions.members(random, taking + out).stream()
                     .map(member -> TableMember.full(member.id(), member.key(), 1))
                     .toList();
             for (int j = 0; j < out; j++) {
-                members = Draws.with(members, taking + j, 0);
+                members = RandomDefinitions.with(members, taking + j, 0);
             }
             SlotTable before = SlotTable.build(PoolDefinition.of(version, 1 + i, slots, members));
-            SlotTable after = SlotTable.build(
-                    PoolDefinition.of(version, 1 + i, slots, Draws.with(members, random.nextInt(taking), 0)));
+            SlotTable after = SlotTable.build(PoolDefinition.of(
+                    version, 1 + i, slots, RandomDefinitions.with(members, random.nextInt(taking), 0)));
             Movement movement = Movement.between(before, after);
-            UsualBand band = movement.usual();
+            CollateralRange band = movement.usual();
             inside += movement.collateral() >= band.low() && movement.collateral() <= band.high() ? 1 : 0;
         }
         int found = inside;

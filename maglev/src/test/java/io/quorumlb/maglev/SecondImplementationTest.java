@@ -32,21 +32,21 @@ class SecondImplementationTest {
         Random random = new Random(SEED);
         List<PoolDefinition> definitions = new ArrayList<>();
         for (int i = 0; i < 10 * hundredths; i++) {
-            definitions.add(Draws.definition(random, HashAlgoVersion.V1, 256 << random.nextInt(3), 40));
+            definitions.add(RandomDefinitions.definition(random, HashAlgoVersion.V1, 256 << random.nextInt(3), 40));
         }
         for (int i = 0; i < 18 * hundredths; i++) {
-            definitions.add(Draws.definition(random, HashAlgoVersion.V2, 256, 12));
+            definitions.add(RandomDefinitions.definition(random, HashAlgoVersion.V2, 256, 12));
         }
         for (int i = 0; i < 3 * hundredths / 2; i++) {
-            definitions.add(Draws.definition(random, HashAlgoVersion.V2, 256, 64));
-            definitions.add(Draws.definition(random, HashAlgoVersion.V2, 512, 24));
-            definitions.add(Draws.definition(random, HashAlgoVersion.V2, 1024, 12));
+            definitions.add(RandomDefinitions.definition(random, HashAlgoVersion.V2, 256, 64));
+            definitions.add(RandomDefinitions.definition(random, HashAlgoVersion.V2, 512, 24));
+            definitions.add(RandomDefinitions.definition(random, HashAlgoVersion.V2, 1024, 12));
         }
         // The other program takes seconds for each of the large ones.
         int slotsMax = hundredths == ALL ? SlotTable.SLOTS_MAX : 8_192;
         for (int slots = 2048; slots <= slotsMax; slots *= 2) {
-            definitions.add(Draws.definition(random, HashAlgoVersion.V1, slots, 100));
-            definitions.add(Draws.definition(random, HashAlgoVersion.V2, slots, 6));
+            definitions.add(RandomDefinitions.definition(random, HashAlgoVersion.V1, slots, 100));
+            definitions.add(RandomDefinitions.definition(random, HashAlgoVersion.V2, slots, 6));
         }
         // Enough members and slots that walks are computed together.
         definitions.add(crowd(random, 16_384, 70));
@@ -58,7 +58,7 @@ class SecondImplementationTest {
     }
 
     private static PoolDefinition crowd(Random random, int slots, int count) {
-        List<TableMember> members = Draws.members(random, count).stream()
+        List<TableMember> members = RandomDefinitions.members(random, count).stream()
                 .map(member -> new TableMember(
                         member.id(),
                         member.key(),
@@ -98,7 +98,7 @@ class SecondImplementationTest {
         assumeTrue(required || pythonIsThere(), "python3 is not installed");
         Path input = directory.resolve("definitions");
         Path output = directory.resolve("tables");
-        Files.write(input, definitions.stream().map(Draws::line).toList(), StandardCharsets.US_ASCII);
+        Files.write(input, definitions.stream().map(RandomDefinitions::line).toList(), StandardCharsets.US_ASCII);
         Process python = new ProcessBuilder("python3", PROGRAM.toString())
                 .redirectInput(input.toFile())
                 .redirectOutput(output.toFile())
@@ -114,7 +114,7 @@ class SecondImplementationTest {
         assertEquals(definitions.size(), theirs.size());
         for (int i = 0; i < theirs.size(); i++) {
             PoolDefinition definition = definitions.get(i);
-            assertEquals(theirs.get(i), line(definition), () -> Draws.line(definition));
+            assertEquals(theirs.get(i), line(definition), () -> RandomDefinitions.line(definition));
         }
     }
 

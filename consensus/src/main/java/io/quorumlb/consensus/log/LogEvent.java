@@ -16,7 +16,7 @@ public sealed interface LogEvent {
     record LeadershipChanged(Leadership leadership) implements LogEvent {}
 
     /** The disk became slow or recovered. The Raft log stays open. */
-    record DiskPaced(DiskPace pace) implements LogEvent {}
+    record DiskLatencyChanged(DiskLatency latency) implements LogEvent {}
 
     /**
      * The Raft log closed permanently, for example because its disk is full. The node must be restarted.

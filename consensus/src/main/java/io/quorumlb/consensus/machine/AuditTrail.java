@@ -36,7 +36,7 @@ public record AuditTrail(List<WriteRecord> records) {
         return at < 0 || at >= records.size() ? Optional.empty() : Optional.of(records.get((int) at));
     }
 
-    AuditTrail with(long millis, Authorship author, RequestId request, long revision) {
+    AuditTrail with(long millis, AuditInfo author, RequestId request, long revision) {
         long sequence = last() + 1;
         List<WriteRecord> next =
                 new ArrayList<>(records.subList(Math.max(0, records.size() + 1 - COUNT_MAX), records.size()));

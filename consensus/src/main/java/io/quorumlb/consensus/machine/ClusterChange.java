@@ -25,10 +25,10 @@ public sealed interface ClusterChange {
     }
 
     /** A segment was created, changed or deleted. */
-    record OfSegment(Kind kind, Segment segment) implements ClusterChange {}
+    record SegmentChanged(Kind kind, Segment segment) implements ClusterChange {}
 
     /** A pool was created, changed or deleted. */
-    record OfPool(Kind kind, Pool pool) implements ClusterChange {}
+    record PoolChanged(Kind kind, Pool pool) implements ClusterChange {}
 
     /**
      * A member was created, changed or deleted. A member that retires is reported as deleted.
@@ -36,24 +36,24 @@ public sealed interface ClusterChange {
      * @param pool the name of the member's pool
      * @param segment the name of the member's segment
      */
-    record OfMember(Kind kind, Member member, String pool, String segment) implements ClusterChange {}
+    record MemberChanged(Kind kind, Member member, String pool, String segment) implements ClusterChange {}
 
     /**
      * A listener was created, changed or deleted.
      *
      * @param pool the name of the listener's pool
      */
-    record OfListener(Kind kind, Listener listener, String pool) implements ClusterChange {}
+    record ListenerChanged(Kind kind, Listener listener, String pool) implements ClusterChange {}
 
     /** A load balancer was created, changed or deleted. */
-    record OfLoadBalancer(Kind kind, LoadBalancer loadBalancer) implements ClusterChange {}
+    record LoadBalancerChanged(Kind kind, LoadBalancer loadBalancer) implements ClusterChange {}
 
     /**
      * A pool has a new generation.
      *
      * @param pool the pool name
      */
-    record OfGeneration(PoolGeneration generation, String pool) implements ClusterChange {}
+    record GenerationChanged(PoolGeneration generation, String pool) implements ClusterChange {}
 
     /**
      * A pool became empty or recovered.
@@ -61,7 +61,7 @@ public sealed interface ClusterChange {
      * @param pool the pool name
      * @param empty true if it became empty
      */
-    record OfEmptiness(String pool, boolean empty) implements ClusterChange {}
+    record EmptinessChanged(String pool, boolean empty) implements ClusterChange {}
 
     /**
      * A node left or re-entered service.
@@ -69,26 +69,26 @@ public sealed interface ClusterChange {
      * @param service the new service state
      * @param reason a readable reason for being out of service; empty if the node is in service
      */
-    record OfService(NodeId node, Service service, String reason) implements ClusterChange {}
+    record ServiceChanged(NodeId node, Service service, String reason) implements ClusterChange {}
 
     /** A node was added, changed or removed. */
-    record OfNode(Kind kind, ClusterNode node) implements ClusterChange {}
+    record NodeChanged(Kind kind, ClusterNode node) implements ClusterChange {}
 
     /**
      * An operator started or ended a node's maintenance, or changed its reason.
      *
      * @param maintenance the current maintenance; empty if it ended
      */
-    record OfMaintenance(NodeId node, Optional<Maintenance> maintenance) implements ClusterChange {}
+    record MaintenanceChanged(NodeId node, Optional<Maintenance> maintenance) implements ClusterChange {}
 
     /** A gateway has a new owner. */
-    record OfGateway(GatewayId gateway, NodeId owner) implements ClusterChange {}
+    record GatewayChanged(GatewayId gateway, NodeId owner) implements ClusterChange {}
 
     /** The hash function that maps TCP connections to slots changed. */
-    record OfSlotFunction(SlotFunction function) implements ClusterChange {}
+    record SlotFunctionChanged(SlotFunction function) implements ClusterChange {}
 
     /** The cluster's feature level was raised. */
-    record OfFeatureLevel(int level) implements ClusterChange {}
+    record FeatureLevelChanged(int level) implements ClusterChange {}
 
     /**
      * A member's timers changed.
@@ -97,5 +97,5 @@ public sealed interface ClusterChange {
      * @param member the member name
      * @param timers the new timers
      */
-    record OfTimers(String pool, String member, MemberTimers timers) implements ClusterChange {}
+    record TimersChanged(String pool, String member, MemberTimers timers) implements ClusterChange {}
 }

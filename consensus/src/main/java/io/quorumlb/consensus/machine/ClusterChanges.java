@@ -48,10 +48,10 @@ public final class ClusterChanges {
         found.maintenance();
         found.gateways();
         if (before.slotFunction() != after.slotFunction()) {
-            found.changes.add(new ClusterChange.OfSlotFunction(after.slotFunction()));
+            found.changes.add(new ClusterChange.SlotFunctionChanged(after.slotFunction()));
         }
         if (before.featureLevel() != after.featureLevel()) {
-            found.changes.add(new ClusterChange.OfFeatureLevel(after.featureLevel()));
+            found.changes.add(new ClusterChange.FeatureLevelChanged(after.featureLevel()));
         }
         found.timers();
         return Collections.unmodifiableList(found.changes);
@@ -61,22 +61,22 @@ public final class ClusterChanges {
         Model old = before.model();
         Model now = after.model();
         var listeners = differing(old.listeners(), now.listeners());
-        var owners = differing(old.loadBalancers(), now.loadBalancers());
+        var loadBalancers = differing(old.loadBalancers(), now.loadBalancers());
         var members = differing(old.members(), now.members()).stream()
-                .map(ClusterChanges::present)
+                .map(ClusterChanges::withoutRetired)
                 .toList();
         var pools = differing(old.pools(), now.pools());
         var segments = differing(old.segments(), now.segments());
         deleted(listeners, (kind, listener) -> of(kind, listener, old));
-        deleted(owners, ClusterChange.OfLoadBalancer::new);
+        deleted(loadBalancers, ClusterChange.LoadBalancerChanged::new);
         deleted(members, (kind, member) -> of(kind, member, old));
-        deleted(pools, ClusterChange.OfPool::new);
-        deleted(segments, ClusterChange.OfSegment::new);
-        made(segments, ClusterChange.OfSegment::new);
-        made(pools, ClusterChange.OfPool::new);
-        made(members, (kind, member) -> of(kind, member, now));
-        made(owners, ClusterChange.OfLoadBalancer::new);
-        made(listeners, (kind, listener) -> of(kind, listener, now));
+        deleted(pools, ClusterChange.PoolChanged::new);
+        deleted(segments, ClusterChange.SegmentChanged::new);
+        upserted(segments, ClusterChange.SegmentChanged::new);
+        upserted(pools, ClusterChange.PoolChanged::new);
+        upserted(members, (kind, member) -> of(kind, member, now));
+        upserted(loadBalancers, ClusterChange.LoadBalancerChanged::new);
+        upserted(listeners, (kind, listener) -> of(kind, listener, now));
     }
 
     /** The old and new versions of a changed object. */
@@ -89,7 +89,7 @@ public final class ClusterChanges {
     }
 
     /** Treats a retired member as absent. */
-    private static Difference<Member> present(Difference<Member> difference) {
+    private static Difference<Member> withoutRetired(Difference<Member> difference) {
         return new Difference<>(
                 difference.old().filter(member -> !member.retired()),
                 difference.now().filter(member -> !member.retired()));
@@ -102,7 +102,7 @@ public final class ClusterChanges {
                 .forEach(object -> changes.add(change.apply(Kind.DELETED, object)));
     }
 
-    private <T> void made(List<Difference<T>> differences, BiFunction<Kind, T, ClusterChange> change) {
+    private <T> void upserted(List<Difference<T>> differences, BiFunction<Kind, T, ClusterChange> change) {
         differences.forEach(difference -> difference
                 .now()
                 .ifPresent(object ->
@@ -110,7 +110,7 @@ public final class ClusterChanges {
     }
 
     private static ClusterChange of(Kind kind, Member member, Model model) {
-        return new ClusterChange.OfMember(
+        return new ClusterChange.MemberChanged(
                 kind,
                 member,
                 pool(model, member.poolId()),
@@ -118,7 +118,7 @@ public final class ClusterChanges {
     }
 
     private static ClusterChange of(Kind kind, Listener listener, Model model) {
-        return new ClusterChange.OfListener(kind, listener, pool(model, listener.poolId()));
+        return new ClusterChange.ListenerChanged(kind, listener, pool(model, listener.poolId()));
     }
 
     private static String pool(Model model, int id) {
@@ -130,7 +130,7 @@ public final class ClusterChanges {
             long known = before.generationNumber(pool);
             for (PoolGeneration generation : after.history().getOrDefault(pool, List.of())) {
                 if (generation.number() > known) {
-                    changes.add(new ClusterChange.OfGeneration(generation, pool(after.model(), pool)));
+                    changes.add(new ClusterChange.GenerationChanged(generation, pool(after.model(), pool)));
                 }
             }
         }
@@ -140,10 +140,10 @@ public final class ClusterChanges {
         SortedSet<Integer> changed = after.emptySince().changedSince(before.emptySince());
         changed.stream()
                 .filter(pool -> after.empty(pool) && !before.empty(pool))
-                .forEach(pool -> changes.add(new ClusterChange.OfEmptiness(pool(after.model(), pool), true)));
+                .forEach(pool -> changes.add(new ClusterChange.EmptinessChanged(pool(after.model(), pool), true)));
         changed.stream()
                 .filter(pool -> !after.empty(pool) && after.model().pools().containsKey(pool))
-                .forEach(pool -> changes.add(new ClusterChange.OfEmptiness(pool(after.model(), pool), false)));
+                .forEach(pool -> changes.add(new ClusterChange.EmptinessChanged(pool(after.model(), pool), false)));
     }
 
     private void nodes() {
@@ -154,22 +154,22 @@ public final class ClusterChanges {
         }
         old.values().stream()
                 .filter(node -> !now.containsKey(node.id()))
-                .forEach(node -> changes.add(new ClusterChange.OfNode(Kind.DELETED, node)));
+                .forEach(node -> changes.add(new ClusterChange.NodeChanged(Kind.DELETED, node)));
         now.values().stream()
                 .filter(node -> !node.equals(old.get(node.id())))
                 .forEach(node -> changes.add(
-                        new ClusterChange.OfNode(old.containsKey(node.id()) ? Kind.CHANGED : Kind.CREATED, node)));
+                        new ClusterChange.NodeChanged(old.containsKey(node.id()) ? Kind.CHANGED : Kind.CREATED, node)));
     }
 
     private void service() {
         after.outOfService().forEach((node, reason) -> {
             if (before.inService(node)) {
-                changes.add(new ClusterChange.OfService(node, Service.OUT, reason));
+                changes.add(new ClusterChange.ServiceChanged(node, Service.OUT, reason));
             }
         });
         before.outOfService().keySet().stream()
                 .filter(after::inService)
-                .forEach(node -> changes.add(new ClusterChange.OfService(node, Service.IN, "")));
+                .forEach(node -> changes.add(new ClusterChange.ServiceChanged(node, Service.IN, "")));
     }
 
     private void maintenance() {
@@ -179,17 +179,17 @@ public final class ClusterChanges {
         nodes.addAll(now.keySet());
         nodes.stream()
                 .filter(node -> !Objects.equals(old.get(node), now.get(node)))
-                .forEach(
-                        node -> changes.add(new ClusterChange.OfMaintenance(node, Optional.ofNullable(now.get(node)))));
+                .forEach(node ->
+                        changes.add(new ClusterChange.MaintenanceChanged(node, Optional.ofNullable(now.get(node)))));
     }
 
     private void gateways() {
-        var away = new TreeSet<>(before.movedGateways().keySet());
-        away.addAll(after.movedGateways().keySet());
-        away.stream()
+        var failedOver = new TreeSet<>(before.movedGateways().keySet());
+        failedOver.addAll(after.movedGateways().keySet());
+        failedOver.stream()
                 .filter(gateway -> !after.addressesOf(gateway).isEmpty())
                 .filter(gateway -> !before.ownerOf(gateway).equals(after.ownerOf(gateway)))
-                .forEach(gateway -> changes.add(new ClusterChange.OfGateway(gateway, after.ownerOf(gateway))));
+                .forEach(gateway -> changes.add(new ClusterChange.GatewayChanged(gateway, after.ownerOf(gateway))));
     }
 
     private void timers() {
@@ -211,7 +211,7 @@ public final class ClusterChanges {
                     .map(was -> before.timers().of(before.model(), was))
                     .orElse(MemberTimers.NONE);
             if (!now.equals(old)) {
-                changes.add(new ClusterChange.OfTimers(pool(after.model(), member.poolId()), member.name(), now));
+                changes.add(new ClusterChange.TimersChanged(pool(after.model(), member.poolId()), member.name(), now));
             }
         }
     }

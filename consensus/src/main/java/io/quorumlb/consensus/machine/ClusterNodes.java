@@ -36,7 +36,7 @@ public record ClusterNodes(
     }
 
     /** Returns true if a node may receive traffic: it is in service and not in maintenance. */
-    public boolean carries(NodeId node) {
+    public boolean isForwarding(NodeId node) {
         return !outOfService.containsKey(node) && !maintenance.containsKey(node);
     }
 

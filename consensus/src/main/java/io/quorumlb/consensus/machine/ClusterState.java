@@ -54,7 +54,7 @@ public record ClusterState(
         SortedMap<GatewayId, NodeId> movedGateways,
         IdMap<Long> emptySince,
         SlotHashing hashing,
-        Requests requests,
+        RequestCache requests,
         Timers timers,
         int featureLevel,
         RevisionHistory revisions)
@@ -86,7 +86,7 @@ public record ClusterState(
                 new TreeMap<>(),
                 IdMap.empty(),
                 SlotHashing.INITIAL,
-                Requests.none(),
+                RequestCache.none(),
                 Timers.none(),
                 0,
                 RevisionHistory.none());
@@ -103,7 +103,7 @@ public record ClusterState(
         return generation(poolId).map(PoolGeneration::number).orElse(0L);
     }
 
-    ClusterState configured(Model next, LastIds ids) {
+    ClusterState withConfiguration(Model next, LastIds ids) {
         IdMap<List<PoolGeneration>> kept = history;
         for (int pool : next.pools().changedSince(model.pools())) {
             kept = next.pools().containsKey(pool) ? kept : kept.without(pool);
@@ -112,13 +112,13 @@ public record ClusterState(
                 .model(next.stamped(model, revision + 1))
                 .lastIds(ids)
                 .history(kept)
-                .movedGateways(Gateways.kept(movedGateways, next.segments()))
+                .movedGateways(GatewayAssignments.validMoves(movedGateways, next.segments()))
                 .timers(timers.after(model, next))
                 .build();
         return changed.withEmptySince(EmptyPools.of(this, changed));
     }
 
-    ClusterState committed(PoolGeneration generation) {
+    ClusterState withGeneration(PoolGeneration generation) {
         List<PoolGeneration> generations = new ArrayList<>(history.getOrDefault(generation.poolId(), List.of()));
         generations.add(generation);
         if (generations.size() > HISTORY_MAX) {
@@ -137,7 +137,7 @@ public record ClusterState(
     }
 
     /** Returns a copy with the given timers and the next revision. */
-    ClusterState timed(Timers other) {
+    ClusterState withTimersRevision(Timers other) {
         ClusterState next = with().revision(revision + 1).timers(other).build();
         return next.withEmptySince(EmptyPools.of(this, next));
     }
@@ -158,13 +158,13 @@ public record ClusterState(
     }
 
     /** Returns the health that an operator's hold forces on a member, if any. */
-    public Optional<Health> held(int memberId) {
+    public Optional<Health> heldHealth(int memberId) {
         return timers.of(memberId).hold().map(MemberTimers.Hold::health);
     }
 
     /** Returns true if a member receives traffic when healthy: it is enabled, has a weight and is not held down. */
-    public boolean wants(Member member) {
-        return member.wanted() && !held(member.id()).equals(Optional.of(Health.DOWN));
+    public boolean acceptsTraffic(Member member) {
+        return member.acceptsTraffic() && !heldHealth(member.id()).equals(Optional.of(Health.DOWN));
     }
 
     /**
@@ -217,7 +217,8 @@ public record ClusterState(
         SortedSet<GatewayId> all = new TreeSet<>();
         model.segments()
                 .values()
-                .forEach(segment -> segment.homes().forEach(home -> all.add(new GatewayId(segment.id(), home))));
+                .forEach(segment -> segment.preferredOwners()
+                        .forEach(preferredOwner -> all.add(new GatewayId(segment.id(), preferredOwner))));
         return all;
     }
 
@@ -237,9 +238,10 @@ public record ClusterState(
     /** Returns the gateway addresses that a node currently owns in a segment, including those it took over. */
     public SortedSet<IpAddress> gatewaysOf(Segment segment, NodeId owner) {
         SortedSet<IpAddress> addresses = new TreeSet<>();
-        segment.homes().stream()
-                .filter(home -> ownerOf(new GatewayId(segment.id(), home)).equals(owner))
-                .forEach(home -> addresses.addAll(segment.gateways(home)));
+        segment.preferredOwners().stream()
+                .filter(preferredOwner ->
+                        ownerOf(new GatewayId(segment.id(), preferredOwner)).equals(owner))
+                .forEach(preferredOwner -> addresses.addAll(segment.gateways(preferredOwner)));
         return addresses;
     }
 }

@@ -77,7 +77,7 @@ public sealed interface Command {
 
     /**
      * Requests another algorithm or slot count for a pool. A running pool keeps its table until a generation with basis
-     * {@link CommitGeneration.Footing#UPGRADE} replaces it. Requesting the current values cancels a pending upgrade.
+     * {@link CommitGeneration.Basis#UPGRADE} replaces it. Requesting the current values cancels a pending upgrade.
      *
      * @param slots the slot count M
      */
@@ -148,7 +148,7 @@ public sealed interface Command {
      * @param service the new state; empty to keep the current one
      * @param description the new description; empty to keep the current one
      */
-    record SetLoadBalancer(String name, Optional<LoadBalancer.Service> service, Optional<String> description)
+    record SetLoadBalancer(String name, Optional<LoadBalancer.State> service, Optional<String> description)
             implements Edit {}
 
     /** Removes a load balancer that has no listeners. */
@@ -180,9 +180,9 @@ public sealed interface Command {
      * Commits the initial membership, which from then on overrides the node configuration files. Rejected if a
      * membership is already committed.
      */
-    record FoundCluster(List<ClusterNode> nodes) implements Command {
+    record BootstrapCluster(List<ClusterNode> nodes) implements Command {
         /** Copies the list. */
-        public FoundCluster {
+        public BootstrapCluster {
             nodes = List.copyOf(nodes);
         }
     }
@@ -249,7 +249,7 @@ public sealed interface Command {
      * @param expected the digest of the resulting table
      * @param reason a readable explanation
      * @param cause the machine-readable cause
-     * @param footing the member set that the effective weights apply to
+     * @param basis the member set that the effective weights apply to
      * @param evidence the voters' observations of the members whose health changed, at most {@value Evidence#COUNT_MAX}
      * @param monitorTried true if the trial of the pool's monitor ends, which increments the revision
      * @param handoverFrom connections established up to this generation number stay on their members; 0 if connections
@@ -266,7 +266,7 @@ public sealed interface Command {
             Digest expected,
             String reason,
             GenerationCause cause,
-            Footing footing,
+            Basis basis,
             List<Evidence> evidence,
             boolean monitorTried,
             long handoverFrom,
@@ -274,7 +274,7 @@ public sealed interface Command {
             long atMillis)
             implements Command, CommandCommitGenerationBuilder.With {
         /** The member set that the table is built from. */
-        public enum Footing {
+        public enum Basis {
             /** The members as configured. */
             CONFIGURED,
             /** The members of the previous generation, because a guard holds back a configuration change. */
@@ -339,7 +339,7 @@ public sealed interface Command {
         }
 
         /** Returns a copy with the given proposal time. */
-        public Requested stamped(long millis) {
+        public Requested withStampMillis(long millis) {
             return new Requested(origin.withStampMillis(millis), command);
         }
     }
@@ -396,10 +396,10 @@ public sealed interface Command {
      *
      * @param millis milliseconds since 1970; an earlier time does not move the clock
      */
-    record PassTime(long millis) implements Command {
+    record AdvanceClock(long millis) implements Command {
         /** Returns a command with the later of the two times. */
-        public PassTime atLeast(long other) {
-            return new PassTime(Math.max(millis, other));
+        public AdvanceClock atLeast(long other) {
+            return new AdvanceClock(Math.max(millis, other));
         }
     }
 }

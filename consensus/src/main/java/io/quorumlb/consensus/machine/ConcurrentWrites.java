@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.machine.Command.CommitGeneration;
-import io.quorumlb.consensus.machine.Command.CommitGeneration.Footing;
+import io.quorumlb.consensus.machine.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -17,7 +17,7 @@ import java.util.TreeSet;
  *
  * <p>From feature level {@value #TOLERATED_SINCE} on, a generation is built from the revision that it was planned from,
  * as if it had been committed just before those writes; the next generation reflects them. It is rejected only if it
- * would undo one of the writes. A generation with basis {@link Footing#PREVIOUS} that only removes members undoes none,
+ * would undo one of the writes. A generation with basis {@link Basis#PREVIOUS} that only removes members undoes none,
  * so no write load can keep a dead member in the table.
  */
 public final class ConcurrentWrites {
@@ -54,14 +54,14 @@ public final class ConcurrentWrites {
         if (commit.revision() == state.revision()) {
             return Optional.empty();
         }
-        Pool then = planned.pools().get(pool.id());
-        if (then == null) {
+        Pool plannedPool = planned.pools().get(pool.id());
+        if (plannedPool == null) {
             return Optional.of("the pool was created");
         }
-        if (then.algorithm() != pool.algorithm() || then.slots() != pool.slots()) {
+        if (plannedPool.algorithm() != pool.algorithm() || plannedPool.slots() != pool.slots()) {
             return Optional.of("the pool's algorithm or slot count changed");
         }
-        if (commit.footing() == Footing.UPGRADE && !then.upgrade().equals(pool.upgrade())) {
+        if (commit.basis() == Basis.UPGRADE && !plannedPool.upgrade().equals(pool.upgrade())) {
             return Optional.of("the pool's upgrade changed");
         }
         SortedSet<Integer> serving = new TreeSet<>();
@@ -71,29 +71,30 @@ public final class ConcurrentWrites {
                 .forEach(member -> serving.add(member.id()));
         SortedSet<Integer> proposed = new TreeSet<>(commit.effectiveWeights().keySet());
         proposed.removeIf(member -> commit.effectiveWeights().getOrDefault(member, 0) <= 0);
-        boolean healthOnly = commit.footing() == Footing.PREVIOUS && !proposed.equals(serving);
-        if (!healthOnly && !then.override().equals(pool.override())) {
+        boolean healthOnly = commit.basis() == Basis.PREVIOUS && !proposed.equals(serving);
+        if (!healthOnly && !plannedPool.override().equals(pool.override())) {
             // The generation would consume an override that its plan did not see.
             return Optional.of("the pool's guards were overridden");
         }
         return proposed.stream()
                 .flatMap(id -> planned.members().find(id).stream())
-                .flatMap(member -> conflict(state, member, serving, commit.footing()).stream())
+                .flatMap(member -> conflict(state, member, serving, commit.basis()).stream())
                 .findFirst();
     }
 
     /** Checks one member that receives traffic in the proposed generation. */
     private static Optional<String> conflict(
-            ClusterState state, Member planned, SortedSet<Integer> serving, Footing footing) {
+            ClusterState state, Member planned, SortedSet<Integer> serving, Basis basis) {
         Optional<Member> current = state.model().members().find(planned.id()).filter(member -> !member.retired());
         boolean enters = !serving.contains(planned.id());
         if (current.isEmpty()) {
             // The deletion guard checked the current table, not one with other weights or members.
-            return enters || footing == Footing.CONFIGURED
+            return enters || basis == Basis.CONFIGURED
                     ? Optional.of("member '%s' was deleted".formatted(planned.name()))
                     : Optional.empty();
         }
-        boolean withdrawn = !state.wants(current.get()) || current.get().ceiling() == 0;
+        boolean withdrawn =
+                !state.acceptsTraffic(current.get()) || current.get().ceiling() == 0;
         return enters && withdrawn
                 ? Optional.of("member '%s' was taken out of traffic".formatted(planned.name()))
                 : Optional.empty();

@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.machine;
 
-import io.quorumlb.consensus.machine.Outcome.Refused;
+import io.quorumlb.consensus.machine.Outcome.Rejected;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -44,7 +44,7 @@ final class DeletionGuard {
      * @param before the state before the deletions
      * @param next the configuration after the deletions
      */
-    static Optional<Refused> refusal(ClusterState before, Model next, Pool pool) {
+    static Optional<Rejected> check(ClusterState before, Model next, Pool pool) {
         Optional<PoolGeneration> current = before.generation(pool.id());
         if (before.featureLevel() < SINCE
                 || current.isEmpty()
@@ -64,21 +64,21 @@ final class DeletionGuard {
         }
         int moved = moved(serving, present);
         return (long) moved * ALL > (long) pool.guards().movedMax() * serving.slots()
-                ? Optional.of(refusal(before.model(), pool, serving, leaving, moved))
+                ? Optional.of(check(before.model(), pool, serving, leaving, moved))
                 : Optional.empty();
     }
 
     /** Returns the first listener that would move from a pool with eligible members to one without. */
-    static Optional<Checks.Finding> firstDesertion(Draft draft, Model next) {
+    static Optional<ConfigValidator.ValidationError> checkListenerMoves(ConfigTransaction transaction, Model next) {
         SortedMap<Integer, Integer> eligible = new TreeMap<>();
-        IntUnaryOperator serving = pool -> eligible.computeIfAbsent(pool, _ -> serving(draft.before(), pool));
-        return draft.firstFinding(
-                draft.touched().listeners,
+        IntUnaryOperator serving = pool -> eligible.computeIfAbsent(pool, _ -> serving(transaction.before(), pool));
+        return transaction.firstError(
+                transaction.touched().listeners,
                 next.listeners(),
-                listener -> desertion(draft.before(), next, listener, serving));
+                listener -> checkListenerMove(transaction.before(), next, listener, serving));
     }
 
-    private static Optional<Refused> desertion(
+    private static Optional<Rejected> checkListenerMove(
             ClusterState before, Model next, Listener listener, IntUnaryOperator serving) {
         Listener present = before.model().listeners().get(listener.id());
         Pool pool = next.pools().get(listener.poolId());
@@ -91,7 +91,7 @@ final class DeletionGuard {
                 || pool.overridden(Guard.DISRUPTION, before.generationNumber(pool.id()))) {
             return Optional.empty();
         }
-        return Optional.of(Refusal.limit(
+        return Optional.of(Rejections.limit(
                 "listener.pool",
                 ("%s: pool '%s' has no eligible members, and the %d eligible members of the current pool would stop serving listener '%s':"
                                 + " wait until '%s' has eligible members, or run 'lbctl pool override %s --guard"
@@ -121,17 +121,17 @@ final class DeletionGuard {
                 .toList();
         PoolDefinition after = PoolDefinition.of(serving.algorithm(), serving.poolId(), serving.slots(), staying);
         return Movement.between(serving.build(), TableCache.of(after)).transfers().stream()
-                .filter(transfer -> transfer.from() != SlotTable.NOBODY)
+                .filter(transfer -> transfer.from() != SlotTable.NO_OWNER)
                 .mapToInt(Movement.Transfer::slots)
                 .sum();
     }
 
-    private static Refused refusal(
+    private static Rejected check(
             Model model, Pool pool, PoolGeneration serving, List<TableMember> leaving, int moved) {
         List<TableMember> left = serving.eligible().stream()
                 .filter(member -> !leaving.contains(member))
                 .toList();
-        return Refusal.limit(
+        return Rejections.limit(
                 "member.name",
                 ("%s: deleting %s would move %d of %d slots of pool '%s' (limit %d %%) and leave %s to receive"
                                 + " traffic: bring other members into service first, or run 'lbctl pool override %s --guard disruption'"

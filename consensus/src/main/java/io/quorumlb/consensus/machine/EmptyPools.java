@@ -66,15 +66,15 @@ final class EmptyPools {
         if (eligible == 0) {
             return OptionalLong.of(before.orElse(generation.number()));
         }
-        return before.isPresent() && eligible < enough(state, pool)
+        return before.isPresent() && eligible < requiredMembers(state, pool)
                 ? OptionalLong.of(before.get())
                 : OptionalLong.empty();
     }
 
     /** Caps the threshold at the number of members that can become eligible. */
-    private static long enough(ClusterState state, Pool pool) {
+    private static long requiredMembers(ClusterState state, Pool pool) {
         long enabled = state.model().membersOf(pool.id()).stream()
-                .filter(state::wants)
+                .filter(state::acceptsTraffic)
                 .filter(member -> member.ceiling() > 0)
                 .count();
         return Math.min(pool.minEligible(), enabled);

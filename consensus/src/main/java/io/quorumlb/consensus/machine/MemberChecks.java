@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.machine;
 
-import io.quorumlb.consensus.machine.Checks.Finding;
-import io.quorumlb.consensus.machine.Outcome.Refused;
+import io.quorumlb.consensus.machine.ConfigValidator.ValidationError;
+import io.quorumlb.consensus.machine.Outcome.Rejected;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
@@ -18,66 +18,67 @@ import java.util.TreeSet;
 /** Validates new and changed members against their segments and each other. */
 final class MemberChecks {
     private final Model next;
-    private final Draft.Touched touched;
+    private final ConfigTransaction.Touched touched;
 
-    private MemberChecks(Draft draft, Model next) {
+    private MemberChecks(ConfigTransaction transaction, Model next) {
         this.next = next;
-        this.touched = draft.touched();
+        this.touched = transaction.touched();
     }
 
-    static Optional<Finding> first(Draft draft, Model next) {
-        var checks = new MemberChecks(draft, next);
-        return checks.outside().or(checks::twin).or(checks::contradiction);
+    static Optional<ValidationError> validate(ConfigTransaction transaction, Model next) {
+        var checks = new MemberChecks(transaction, next);
+        return checks.checkInSegment().or(checks::checkDuplicates).or(checks::checkStaticMacs);
     }
 
-    private Optional<Finding> outside() {
-        for (Map.Entry<Integer, Subject> entry : touched.members.entrySet()) {
-            Optional<Refused> outside = next.members()
+    private Optional<ValidationError> checkInSegment() {
+        for (Map.Entry<Integer, ObjectRef> entry : touched.members.entrySet()) {
+            Optional<Rejected> outside = next.members()
                     .find(entry.getKey())
-                    .flatMap(member ->
-                            next.segments().find(member.segmentId()).flatMap(segment -> outside(member, segment)));
+                    .flatMap(member -> next.segments()
+                            .find(member.segmentId())
+                            .flatMap(segment -> checkInSegment(member, segment)));
             if (outside.isPresent()) {
-                return outside.map(refused -> new Finding(entry.getValue(), refused));
+                return outside.map(rejection -> new ValidationError(entry.getValue(), rejection));
             }
         }
         return Optional.empty();
     }
 
-    private static Optional<Refused> outside(Member member, Segment segment) {
+    private static Optional<Rejected> checkInSegment(Member member, Segment segment) {
         return segment.contains(member.key().address())
                 ? Optional.empty()
-                : Optional.of(Refusal.invalid(
+                : Optional.of(Rejections.invalid(
                         "member.address",
                         "address %s is outside segment '%s' (%s)"
                                 .formatted(member.key().address(), segment.name(), segment.prefixes())));
     }
 
-    private Optional<Finding> twin() {
-        SortedMap<MemberKey, Member> wanted = new TreeMap<>();
+    private Optional<ValidationError> checkDuplicates() {
+        SortedMap<MemberKey, Member> added = new TreeMap<>();
         for (int id : touched.members.keySet()) {
             Member member = next.members().get(id);
-            Member twin = member == null ? null : wanted.putIfAbsent(member.key(), member);
-            if (member != null && twin != null) {
-                return finding(touched.members, member, exists(twin));
+            Member duplicate = member == null ? null : added.putIfAbsent(member.key(), member);
+            if (member != null && duplicate != null) {
+                return toError(touched.members, member, exists(duplicate));
             }
         }
-        return wanted.isEmpty()
+        return added.isEmpty()
                 ? Optional.empty()
                 : next.members().values().stream()
                         .filter(other -> !other.retired())
-                        .flatMap(other -> Optional.ofNullable(wanted.get(other.key()))
+                        .flatMap(other -> Optional.ofNullable(added.get(other.key()))
                                 .filter(member -> member.id() != other.id())
-                                .flatMap(member -> finding(touched.members, member, exists(other)))
+                                .flatMap(member -> toError(touched.members, member, exists(other)))
                                 .stream())
                         .findFirst();
     }
 
-    private static Refused exists(Member twin) {
-        return Refusal.exists("member.address", "%s as member '%s'".formatted(twin.key(), twin.name()));
+    private static Rejected exists(Member duplicate) {
+        return Rejections.exists("member.address", "%s as member '%s'".formatted(duplicate.key(), duplicate.name()));
     }
 
     /** Members that share an IP address must have the same static MAC address. */
-    private Optional<Finding> contradiction() {
+    private Optional<ValidationError> checkStaticMacs() {
         SortedSet<IpAddress> addresses = new TreeSet<>();
         touched.macs
                 .keySet()
@@ -88,29 +89,29 @@ final class MemberChecks {
         if (addresses.isEmpty()) {
             return Optional.empty();
         }
-        SortedMap<IpAddress, Member> firsts = new TreeMap<>();
+        SortedMap<IpAddress, Member> firstByAddress = new TreeMap<>();
         for (Member member : next.members().values()) {
             if (!member.retired()
                     && member.staticMac().isPresent()
                     && addresses.contains(member.key().address())) {
-                Member other = firsts.putIfAbsent(member.key().address(), member);
+                Member other = firstByAddress.putIfAbsent(member.key().address(), member);
                 if (other != null && !other.staticMac().equals(member.staticMac())) {
                     return touched.macs.containsKey(member.id())
-                            ? finding(touched.macs, member, contradicts(member, other))
-                            : finding(touched.macs, other, contradicts(other, member));
+                            ? toError(touched.macs, member, macConflict(member, other))
+                            : toError(touched.macs, other, macConflict(other, member));
                 }
             }
         }
         return Optional.empty();
     }
 
-    private static Refused contradicts(Member wanted, Member other) {
-        return Refusal.invalid(
+    private static Rejected macConflict(Member member, Member other) {
+        return Rejections.invalid(
                 "member.static_mac",
                 "static MAC address %s of member '%s' conflicts with member '%s', which has the same address %s and MAC address %s"
                         .formatted(
-                                text(wanted),
-                                wanted.name(),
+                                text(member),
+                                member.name(),
                                 other.name(),
                                 other.key().address(),
                                 text(other)));
@@ -120,7 +121,8 @@ final class MemberChecks {
         return member.staticMac().map(MacAddress::toString).orElse("");
     }
 
-    private static Optional<Finding> finding(SortedMap<Integer, Subject> subjects, Member member, Refused refused) {
-        return Optional.ofNullable(subjects.get(member.id())).map(subject -> new Finding(subject, refused));
+    private static Optional<ValidationError> toError(
+            SortedMap<Integer, ObjectRef> subjects, Member member, Rejected rejection) {
+        return Optional.ofNullable(subjects.get(member.id())).map(subject -> new ValidationError(subject, rejection));
     }
 }

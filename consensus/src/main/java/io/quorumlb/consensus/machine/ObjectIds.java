@@ -16,7 +16,7 @@ import java.util.TreeSet;
  */
 public final class ObjectIds {
     /** The first feature level at which IDs are reused. */
-    private static final int AGAIN_SINCE = 1;
+    private static final int REUSE_SINCE = 1;
 
     private static final int MAX = 65_535;
     private static final int ALL = 100;
@@ -34,14 +34,14 @@ public final class ObjectIds {
     static OptionalInt next(ClusterState before, LastIds last, ObjectKind kind, IdMap<?> now) {
         int max = max(kind);
         int start = last(last, kind);
-        if (before.featureLevel() < AGAIN_SINCE) {
+        if (before.featureLevel() < REUSE_SINCE) {
             return start < max ? OptionalInt.of(start + 1) : OptionalInt.empty();
         }
-        IdMap<?> then = objects(before.model(), kind);
+        IdMap<?> previous = objects(before.model(), kind);
         int id = start;
         for (int tried = 0; tried < max; tried++) {
             id = id < max ? id + 1 : 1;
-            if (!now.containsKey(id) && !then.containsKey(id)) {
+            if (!now.containsKey(id) && !previous.containsKey(id)) {
                 return OptionalInt.of(id);
             }
         }
@@ -52,10 +52,10 @@ public final class ObjectIds {
      * Returns the kinds that have used 80 % of their IDs. That counts all IDs ever assigned, or only the live ones once
      * IDs are reused.
      */
-    public static SortedSet<ObjectKind> scarce(ClusterState state) {
+    public static SortedSet<ObjectKind> nearlyExhausted(ClusterState state) {
         SortedSet<ObjectKind> scarce = new TreeSet<>();
         for (ObjectKind kind : ObjectKind.values()) {
-            long used = state.featureLevel() < AGAIN_SINCE
+            long used = state.featureLevel() < REUSE_SINCE
                     ? last(state.lastIds(), kind)
                     : objects(state.model(), kind).size();
             if (used * ALL >= (long) max(kind) * SCARCE_PERCENT) {

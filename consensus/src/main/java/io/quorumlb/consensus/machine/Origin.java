@@ -23,7 +23,7 @@ public record Origin(
         long stampMillis,
         OptionalLong expectedRevision,
         OptionalLong expectedObjectRevision,
-        Optional<Authorship> author,
+        Optional<AuditInfo> author,
         Optional<StoredResponse> response)
         implements OriginBuilder.With {
     /** Creates an origin without a stored response. */
@@ -33,7 +33,7 @@ public record Origin(
             long stampMillis,
             OptionalLong expectedRevision,
             OptionalLong expectedObjectRevision,
-            Optional<Authorship> author) {
+            Optional<AuditInfo> author) {
         this(request, content, stampMillis, expectedRevision, expectedObjectRevision, author, Optional.empty());
     }
 

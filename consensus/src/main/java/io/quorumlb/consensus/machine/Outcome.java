@@ -18,7 +18,7 @@ public sealed interface Outcome {
      * @param field the path of the offending field, for example {@code member.address}
      * @param message a readable explanation with the value and the limit
      */
-    record Refused(Cause cause, String field, String message) implements Outcome {}
+    record Rejected(Cause cause, String field, String message) implements Outcome {}
 
     /** The kinds of rejection. */
     enum Cause {

@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.machine;
 
-import io.quorumlb.consensus.machine.Outcome.Refused;
+import io.quorumlb.consensus.machine.Outcome.Rejected;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Model;
 import java.util.Optional;
@@ -18,18 +18,18 @@ final class SizeLimits {
     private SizeLimits() {}
 
     /** Rejects too many listener-member pairs. Each pair needs a flow in both directions. */
-    static Optional<Refused> pairs(ClusterState before, Model next) {
+    static Optional<Rejected> checkPairs(ClusterState before, Model next) {
         return exceeded(before, next, SizeLimits::countPairs)
-                .map(count -> Refusal.limit(
+                .map(count -> Rejections.limit(
                         "listener.pool",
                         "listeners and the members of their pools would form %d pairs, at most %d fit into a switch: use port ranges, or fewer listeners per pool"
                                 .formatted(count, MAX)));
     }
 
     /** Rejects too many members in linked pools. */
-    static Optional<Refused> copies(ClusterState before, Model next) {
+    static Optional<Rejected> checkCopies(ClusterState before, Model next) {
         return exceeded(before, next, SizeLimits::countCopies)
-                .map(count -> Refusal.limit(
+                .map(count -> Rejections.limit(
                         "pool.follow",
                         "pools that follow another pool would have %d members together, at most %d are allowed: use fewer of these pools"
                                 .formatted(count, MAX)));
@@ -53,10 +53,11 @@ final class SizeLimits {
     private static long countCopies(Model model) {
         return model.pools().values().stream()
                 .mapToLong(pool -> {
-                    long followers = FollowedPool.followers(model, pool.name()).size();
-                    return followers == 0
+                    long linkedPools =
+                            FollowedPool.linkedPools(model, pool.name()).size();
+                    return linkedPools == 0
                             ? 0
-                            : followers * model.presentMembersOf(pool.id()).size();
+                            : linkedPools * model.presentMembersOf(pool.id()).size();
                 })
                 .sum();
     }

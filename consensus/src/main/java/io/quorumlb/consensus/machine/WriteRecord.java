@@ -11,4 +11,4 @@ import io.quorumlb.consensus.model.RequestId;
  * @param request the request ID
  * @param revision the configuration revision after the write
  */
-public record WriteRecord(long sequence, long millis, Authorship author, RequestId request, long revision) {}
+public record WriteRecord(long sequence, long millis, AuditInfo author, RequestId request, long revision) {}

@@ -18,10 +18,10 @@ enum Aspect {
     DEFINITION("definition"),
     LABELS("labels");
 
-    private final String word;
+    private final String displayName;
 
-    Aspect(String word) {
-        this.word = word;
+    Aspect(String displayName) {
+        this.displayName = displayName;
     }
 
     static Aspect of(Command.Edit edit) {
@@ -54,6 +54,6 @@ enum Aspect {
     /** Returns the name used in messages. */
     @Override
     public String toString() {
-        return word;
+        return displayName;
     }
 }

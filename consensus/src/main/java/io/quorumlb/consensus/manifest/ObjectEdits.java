@@ -39,9 +39,9 @@ final class ObjectEdits<T> {
         return this;
     }
 
-    private List<Command.Edit> reaching(T wanted) {
-        if (!reached.equals(wanted)) {
-            throw new IllegalStateException("no edit produces %s from %s".formatted(wanted, reached));
+    private List<Command.Edit> verifyReached(T desired) {
+        if (!reached.equals(desired)) {
+            throw new IllegalStateException("no edit produces %s from %s".formatted(desired, reached));
         }
         return List.copyOf(edits);
     }
@@ -49,7 +49,7 @@ final class ObjectEdits<T> {
     static List<Command.Edit> of(Segment before, Segment after) {
         String name = after.name();
         if (before.isRenumberedBy(after)) {
-            throw new FixedException(
+            throw new ImmutableFieldException(
                     "segments[%s].prefix".formatted(name),
                     "segments[%s]: the network cannot change from %s to %s: create another segment, move the members, then delete this one"
                             .formatted(name, before.prefixes(), after.prefixes()));
@@ -57,7 +57,7 @@ final class ObjectEdits<T> {
         return new ObjectEdits<>(before)
                 .edit(segment -> after.withMeta(segment.meta()), new Command.SetSegmentGateways(after))
                 .edit(segment -> segment.withMeta(after.meta()), labels(ObjectKind.SEGMENT, name, after.meta()))
-                .reaching(after);
+                .verifyReached(after);
     }
 
     static List<Command.Edit> of(Pool before, Pool after) {
@@ -73,34 +73,35 @@ final class ObjectEdits<T> {
                         new Command.SetMinEligible(name, after.minEligible()))
                 .edit(pool -> pool.withFollow(after.follow()), new Command.SetPoolFollow(name, after.follow()))
                 .edit(pool -> pool.withMeta(after.meta()), labels(ObjectKind.POOL, name, after.meta()))
-                .reaching(after);
+                .verifyReached(after);
     }
 
     static List<Command.Edit> of(CreateMember before, CreateMember after) {
-        String name = Site.name(after);
-        Member wanted = after.member();
-        if (!before.member().key().equals(wanted.key())) {
-            throw fixedMember(name, "address", before.member().key(), wanted.key());
+        String name = Manifest.name(after);
+        Member desired = after.member();
+        if (!before.member().key().equals(desired.key())) {
+            throw immutableMemberField(name, "address", before.member().key(), desired.key());
         }
         if (!before.segment().equals(after.segment())) {
-            throw fixedMember(name, "segment", before.segment(), after.segment());
+            throw immutableMemberField(name, "segment", before.segment(), after.segment());
         }
         return new ObjectEdits<>(before.member())
                 .edit(
-                        member -> member.withWeight(wanted.weight()),
-                        new Command.SetMemberWeight(after.pool(), wanted.name(), wanted.weight()))
+                        member -> member.withWeight(desired.weight()),
+                        new Command.SetMemberWeight(after.pool(), desired.name(), desired.weight()))
                 .edit(
-                        member -> member.withAdmin(wanted.admin()),
-                        new Command.SetMemberAdmin(after.pool(), wanted.name(), wanted.admin()))
+                        member -> member.withAdmin(desired.admin()),
+                        new Command.SetMemberAdmin(after.pool(), desired.name(), desired.admin()))
                 .edit(
-                        member -> member.withStaticMac(wanted.staticMac()),
-                        new Command.SetMemberMac(after.pool(), wanted.name(), wanted.staticMac()))
-                .edit(member -> member.withMeta(wanted.meta()), labels(ObjectKind.MEMBER, name, wanted.meta()))
-                .reaching(wanted);
+                        member -> member.withStaticMac(desired.staticMac()),
+                        new Command.SetMemberMac(after.pool(), desired.name(), desired.staticMac()))
+                .edit(member -> member.withMeta(desired.meta()), labels(ObjectKind.MEMBER, name, desired.meta()))
+                .verifyReached(desired);
     }
 
-    private static FixedException fixedMember(String name, String field, Object before, Object after) {
-        return new FixedException(
+    private static ImmutableFieldException immutableMemberField(
+            String name, String field, Object before, Object after) {
+        return new ImmutableFieldException(
                 "members[%s].%s".formatted(name, field),
                 "members[%s]: %s cannot change from %s to %s: create another member, then delete this one"
                         .formatted(name, field, before, after));
@@ -109,41 +110,45 @@ final class ObjectEdits<T> {
     static List<Command.Edit> of(LoadBalancer before, LoadBalancer after) {
         String name = after.name();
         if (!before.vips().equals(after.vips())) {
-            throw new FixedException(
+            throw new ImmutableFieldException(
                     "load_balancers[%s].vip".formatted(name),
                     "load_balancers[%s]: the VIPs cannot change from %s to %s: create another load balancer, move the listeners to it, then delete this one"
                             .formatted(name, before.addresses(), after.addresses()));
         }
         return new ObjectEdits<>(before)
                 .edit(
-                        owner -> owner.withService(after.service()).withDescription(after.description()),
-                        new Command.SetLoadBalancer(
-                                name, Optional.of(after.service()), Optional.of(after.description())))
-                .edit(owner -> owner.withMeta(after.meta()), labels(ObjectKind.LOAD_BALANCER, name, after.meta()))
-                .reaching(after);
+                        loadBalancer -> loadBalancer.withState(after.state()).withDescription(after.description()),
+                        new Command.SetLoadBalancer(name, Optional.of(after.state()), Optional.of(after.description())))
+                .edit(
+                        loadBalancer -> loadBalancer.withMeta(after.meta()),
+                        labels(ObjectKind.LOAD_BALANCER, name, after.meta()))
+                .verifyReached(after);
     }
 
     static List<Command.Edit> of(CreateListener before, CreateListener after) {
         Listener old = before.listener();
-        Listener wanted = after.listener();
-        String name = wanted.name();
+        Listener desired = after.listener();
+        String name = desired.name();
         var edits = new ObjectEdits<>(old);
-        boolean policyAlone = before.pool().equals(after.pool())
-                && old.withWhenEmpty(wanted.whenEmpty()).withMeta(wanted.meta()).equals(wanted);
-        if (policyAlone) {
+        boolean onlyPolicyChanged = before.pool().equals(after.pool())
+                && old.withWhenEmpty(desired.whenEmpty())
+                        .withMeta(desired.meta())
+                        .equals(desired);
+        if (onlyPolicyChanged) {
             edits.edit(
-                    listener -> listener.withWhenEmpty(wanted.whenEmpty()),
-                    new Command.SetWhenEmpty(name, wanted.whenEmpty()));
+                    listener -> listener.withWhenEmpty(desired.whenEmpty()),
+                    new Command.SetWhenEmpty(name, desired.whenEmpty()));
         } else {
-            edits.edits.add(new Command.SetListener(after.pool(), wanted));
-            edits.reached = wanted.withMeta(old.meta());
+            edits.edits.add(new Command.SetListener(after.pool(), desired));
+            edits.reached = desired.withMeta(old.meta());
         }
         return edits.edit(
-                        listener -> listener.withMeta(wanted.meta()), labels(ObjectKind.LISTENER, name, wanted.meta()))
-                .reaching(wanted);
+                        listener -> listener.withMeta(desired.meta()),
+                        labels(ObjectKind.LISTENER, name, desired.meta()))
+                .verifyReached(desired);
     }
 
-    private static Command.Edit labels(ObjectKind kind, String name, ObjectMeta wanted) {
-        return new Command.SetLabels(kind, name, wanted.labels());
+    private static Command.Edit labels(ObjectKind kind, String name, ObjectMeta desired) {
+        return new Command.SetLabels(kind, name, desired.labels());
     }
 }

@@ -15,12 +15,12 @@ public sealed interface UndoPlan {
     /**
      * The revision cannot be reverted in the current state.
      *
-     * @param obstacles the reasons, at least one
+     * @param conflicts the reasons, at least one
      */
-    record Blocked(List<Obstacle> obstacles) implements UndoPlan {
+    record Blocked(List<Conflict> conflicts) implements UndoPlan {
         /** Copies the list. */
         public Blocked {
-            obstacles = List.copyOf(obstacles);
+            conflicts = List.copyOf(conflicts);
         }
     }
 
@@ -33,5 +33,5 @@ public sealed interface UndoPlan {
      * @param reason a readable explanation
      * @param revision the later revision that changed the same field; 0 if the cause is something else
      */
-    record Obstacle(String reason, long revision) {}
+    record Conflict(String reason, long revision) {}
 }

@@ -30,8 +30,8 @@ public record FollowedPool(String name, int port) {
     }
 
     /** Returns the pools that follow the named pool, in ID order. */
-    public static List<Pool> followers(Model model, String pool) {
-        return model.followersOf(pool);
+    public static List<Pool> linkedPools(Model model, String pool) {
+        return model.linkedPoolsOf(pool);
     }
 
     /** Returns the member that the given member is a copy of, or empty if its pool is not linked. */
@@ -46,7 +46,7 @@ public record FollowedPool(String name, int port) {
     /** Returns the copies of a member in linked pools. */
     public static List<Member> copies(Model model, Member member) {
         return model.pools().find(member.poolId()).stream()
-                .flatMap(pool -> followers(model, pool.name()).stream())
+                .flatMap(pool -> linkedPools(model, pool.name()).stream())
                 .flatMap(follower -> model.member(follower.id(), member.name()).stream())
                 .toList();
     }

@@ -11,13 +11,13 @@ final class GuardLimits {
 
     private GuardLimits() {}
 
-    static void percent(String field, int value, int min) {
+    static void requirePercent(String field, int value, int min) {
         if (value < min || value > ALL) {
             throw new IllegalArgumentException("guards %s %d %% is outside %d..100 %%".formatted(field, value, min));
         }
     }
 
-    static void between(String field, Duration value, Duration min, Duration max) {
+    static void requireBetween(String field, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new IllegalArgumentException("guards %s %d ms is outside %d..%d ms"
                     .formatted(field, value.toMillis(), min.toMillis(), max.toMillis()));

@@ -54,11 +54,11 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
         if (map instanceof IdMap<V> same) {
             return same;
         }
-        IdMap<V> made = empty();
+        IdMap<V> copy = empty();
         for (Map.Entry<Integer, V> entry : map.entrySet()) {
-            made = made.with(entry.getKey(), entry.getValue());
+            copy = copy.with(entry.getKey(), entry.getValue());
         }
-        return made;
+        return copy;
     }
 
     @SuppressWarnings("unchecked")
@@ -173,10 +173,10 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
             int number = Integer.numberOfTrailingZeros(left);
             int id = prefix | number << level;
             Object mine = one.get(number);
-            Object theirs = other.get(number);
+            Object right = other.get(number);
             if (level > 0) {
-                differences(page(mine), page(theirs), level - BITS, id, found);
-            } else if (!isSame(mine, theirs) && (mine == null || !mine.equals(theirs))) {
+                differences(page(mine), page(right), level - BITS, id, found);
+            } else if (!isSame(mine, right) && (mine == null || !mine.equals(right))) {
                 found.accept(id);
             }
         }
@@ -208,11 +208,11 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
             return false;
         }
         for (int at = 0; at < one.slots.length; at++) {
-            Object mine = one.slots[at];
-            Object theirs = other.slots[at];
+            Object left = one.slots[at];
+            Object right = other.slots[at];
             boolean same = level > 0
-                    ? equal(page(mine), page(theirs), level - BITS)
-                    : isSame(mine, theirs) || mine.equals(theirs);
+                    ? equal(page(left), page(right), level - BITS)
+                    : isSame(left, right) || left.equals(right);
             if (!same) {
                 return false;
             }
@@ -260,16 +260,16 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
 
     /** Iterates over the trie in ID order. */
     private final class Entries implements Iterator<Map.Entry<Integer, V>> {
-        private final Deque<Place> path = new ArrayDeque<>();
+        private final Deque<Cursor> path = new ArrayDeque<>();
 
         /** A page on the current path and its unvisited slots. */
-        private static final class Place {
+        private static final class Cursor {
             final IdPage page;
             final int level;
             final int prefix;
             int left;
 
-            Place(IdPage page, int level, int prefix) {
+            Cursor(IdPage page, int level, int prefix) {
                 this.page = page;
                 this.level = level;
                 this.prefix = prefix;
@@ -284,7 +284,7 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
         }
 
         Entries() {
-            path.push(new Place(root, shift, 0));
+            path.push(new Cursor(root, shift, 0));
         }
 
         @Override
@@ -300,10 +300,10 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            Place place = path.element();
+            Cursor place = path.element();
             while (place.level > 0) {
                 int number = place.take();
-                place = new Place(
+                place = new Cursor(
                         page(place.page.get(number)), place.level - BITS, place.prefix | number << place.level);
                 path.push(place);
             }

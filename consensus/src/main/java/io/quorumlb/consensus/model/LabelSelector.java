@@ -68,7 +68,7 @@ public record LabelSelector(List<Term> terms) {
         String key = key(text.substring(0, unequal ? equals - 1 : equals), text, number);
         String value = text.substring(equals + 1).strip();
         if (!Labels.isValue(value)) {
-            throw wrong(text, number);
+            throw invalidTerm(text, number);
         }
         return unequal ? new Term.Unequal(key, value) : new Term.Equal(key, value);
     }
@@ -76,23 +76,23 @@ public record LabelSelector(List<Term> terms) {
     private static String key(String text, String term, int number) {
         String key = text.strip();
         if (!Labels.isKey(key)) {
-            throw wrong(term, number);
+            throw invalidTerm(term, number);
         }
         return key;
     }
 
-    private static IllegalArgumentException wrong(String term, int number) {
+    private static IllegalArgumentException invalidTerm(String term, int number) {
         return new IllegalArgumentException(
                 "term %d '%s': KEY=VALUE, KEY!=VALUE, KEY or !KEY expected, with a valid label key and value"
-                        .formatted(number, Labels.shown(term, LENGTH_MAX)));
+                        .formatted(number, Labels.sanitize(term, LENGTH_MAX)));
     }
 
     /** Returns true if the labels match every term. */
-    public boolean chooses(Labels labels) {
-        return terms.stream().allMatch(term -> fits(term, labels));
+    public boolean matches(Labels labels) {
+        return terms.stream().allMatch(term -> matchesTerm(term, labels));
     }
 
-    private static boolean fits(Term term, Labels labels) {
+    private static boolean matchesTerm(Term term, Labels labels) {
         return switch (term) {
             case Term.Equal(String key, String value) ->
                 Objects.equals(labels.values().get(key), value);

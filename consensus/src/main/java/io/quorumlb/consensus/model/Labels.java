@@ -34,12 +34,12 @@ public record Labels(SortedMap<String, String> values) {
         if (!isKey(key)) {
             throw new IllegalArgumentException(
                     "label key '%s' of %d characters: 1..%d of a-z, 0-9, '.', '_', '/' and '-', a letter or digit first, expected"
-                            .formatted(shown(key, KEY_MAX), key.length(), KEY_MAX));
+                            .formatted(sanitize(key, KEY_MAX), key.length(), KEY_MAX));
         }
         if (!isValue(value)) {
             throw new IllegalArgumentException(
                     "label %s: value '%s' of %d characters: 0..%d printable ASCII characters expected"
-                            .formatted(key, shown(value, VALUE_MAX), value.length(), VALUE_MAX));
+                            .formatted(key, sanitize(value, VALUE_MAX), value.length(), VALUE_MAX));
         }
     }
 
@@ -61,7 +61,7 @@ public record Labels(SortedMap<String, String> values) {
     }
 
     /** Makes untrusted text safe for a message: truncates it and replaces terminal control characters. */
-    static String shown(String text, int lengthMax) {
+    static String sanitize(String text, int lengthMax) {
         return text.substring(0, Math.min(text.length(), lengthMax)).replaceAll("[^ -~]", "?");
     }
 

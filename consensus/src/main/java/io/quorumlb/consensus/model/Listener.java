@@ -33,15 +33,15 @@ public record Listener(
         EmptyPolicy whenEmpty,
         Optional<String> loadBalancer,
         ObjectMeta meta)
-        implements Configured, ListenerBuilder.With {
+        implements ConfigObject, ListenerBuilder.With {
     /** Validates the name. */
     public Listener {
         ObjectName.require("listener name", name);
     }
 
     /** Returns a copy with the given listener ID and pool ID. */
-    public Listener placed(int given, int pool) {
-        return new Listener(given, name, vip, traffic, pool, hash, affinity, whenEmpty, loadBalancer, meta);
+    public Listener withIds(int newId, int pool) {
+        return new Listener(newId, name, vip, traffic, pool, hash, affinity, whenEmpty, loadBalancer, meta);
     }
 
     /** Returns the name of the fallback pool, which serves the listener while its own pool is empty. */

@@ -13,19 +13,19 @@ import java.util.stream.Collectors;
  * @param id 1..65535, assigned by the state machine
  * @param name unique among load balancers
  * @param vips one address, or one of each address family
- * @param service whether the nodes announce the VIPs
+ * @param state whether the nodes announce the VIPs
  * @param description free text, 0..{@value #DESCRIPTION_MAX} printable characters
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
 public record LoadBalancer(
-        int id, String name, SortedSet<IpAddress> vips, Service service, String description, ObjectMeta meta)
-        implements Configured, LoadBalancerBuilder.With {
+        int id, String name, SortedSet<IpAddress> vips, State state, String description, ObjectMeta meta)
+        implements ConfigObject, LoadBalancerBuilder.With {
     /** Maximum description length in characters. */
     public static final int DESCRIPTION_MAX = 255;
 
     /** Whether clients can reach a load balancer. */
-    public enum Service {
+    public enum State {
         /** The nodes announce the VIPs that they can serve. */
         ENABLED,
         /** No node announces the VIPs. The switches keep forwarding packets that still arrive. */

@@ -15,7 +15,7 @@ public record Maintenance(String reason, long sinceMillis, String by) {
     private static final long MILLIS_PER_SECOND = 1000;
 
     /** Returns a description such as {@code maintenance (new disk, since 2026-12-24T04:12:00Z, by admin)}. */
-    public String words() {
+    public String describe() {
         List<String> parts = new ArrayList<>();
         if (!reason.isEmpty()) {
             parts.add(reason);

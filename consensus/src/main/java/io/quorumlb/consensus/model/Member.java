@@ -32,7 +32,7 @@ public record Member(
         int ceiling,
         Optional<MacAddress> staticMac,
         ObjectMeta meta)
-        implements Configured, MemberBuilder.With {
+        implements ConfigObject, MemberBuilder.With {
     /** Validates the name, the weight and the ceiling. */
     public Member {
         ObjectName.require("member name", name);
@@ -52,7 +52,7 @@ public record Member(
     }
 
     /** Returns true if the member is enabled and has a weight, so it receives traffic when healthy. */
-    public boolean wanted() {
+    public boolean acceptsTraffic() {
         return admin == AdminState.ENABLED && weight > 0;
     }
 
@@ -63,12 +63,12 @@ public record Member(
 
     /** Returns a copy with the given weight, and the ceiling reset to that weight. */
     @Override
-    public Member withWeight(int wanted) {
-        return new Member(id, poolId, segmentId, name, key, wanted, admin, wanted, staticMac, meta);
+    public Member withWeight(int newWeight) {
+        return new Member(id, poolId, segmentId, name, key, newWeight, admin, newWeight, staticMac, meta);
     }
 
     /** Returns a copy with the given IDs, and the ceiling reset to the weight. */
-    public Member placed(int given, int pool, int segment) {
-        return new Member(given, pool, segment, name, key, weight, admin, weight, staticMac, meta);
+    public Member withIds(int newId, int pool, int segment) {
+        return new Member(newId, pool, segment, name, key, weight, admin, weight, staticMac, meta);
     }
 }

@@ -81,20 +81,20 @@ public final class Model {
     }
 
     /** Returns the updated name index, or the same instance if no object was added, removed or renamed. */
-    private static <T extends Configured> SortedMap<String, Integer> names(
+    private static <T extends ConfigObject> SortedMap<String, Integer> names(
             SortedMap<String, Integer> known, IdMap<T> before, IdMap<T> now) {
         SortedMap<String, Integer> next = new TreeMap<>();
         boolean same = true;
         for (int id : now.changedSince(before)) {
-            Optional<String> old = Optional.ofNullable(before.get(id)).map(Configured::name);
-            Optional<String> name = Optional.ofNullable(now.get(id)).map(Configured::name);
+            Optional<String> old = Optional.ofNullable(before.get(id)).map(ConfigObject::name);
+            Optional<String> name = Optional.ofNullable(now.get(id)).map(ConfigObject::name);
             if (!old.equals(name)) {
                 if (same) {
                     next.putAll(known);
                     same = false;
                 }
-                old.ifPresent(gone -> next.remove(gone, id));
-                name.ifPresent(come -> next.put(come, id));
+                old.ifPresent(removed -> next.remove(removed, id));
+                name.ifPresent(added -> next.put(added, id));
             }
         }
         return same ? known : Collections.unmodifiableSortedMap(next);
@@ -146,19 +146,19 @@ public final class Model {
             IdMap<Pool> otherPools,
             IdMap<Member> otherMembers,
             IdMap<Listener> otherListeners,
-            IdMap<LoadBalancer> otherOwners) {
+            IdMap<LoadBalancer> otherLoadBalancers) {
         return new Model(
                 otherSegments,
                 otherPools,
                 otherMembers,
                 otherListeners,
-                otherOwners,
+                otherLoadBalancers,
                 byPool(membersByPool, members, otherMembers),
                 new Names(
                         names(names.segments(), segments, otherSegments),
                         names(names.pools(), pools, otherPools),
                         names(names.listeners(), listeners, otherListeners),
-                        names(names.loadBalancers(), loadBalancers, otherOwners)),
+                        names(names.loadBalancers(), loadBalancers, otherLoadBalancers)),
                 Optional.of(index));
     }
 
@@ -237,8 +237,8 @@ public final class Model {
     }
 
     /** Returns the pools that follow the named pool, by ID. */
-    List<Pool> followersOf(String pool) {
-        return index.followersByPool.get().getOrDefault(pool, List.of());
+    List<Pool> linkedPoolsOf(String pool) {
+        return index.linkedPoolsBySource.get().getOrDefault(pool, List.of());
     }
 
     /** Returns the listeners that a pool serves directly or as their fallback, in ID order. */
@@ -296,16 +296,16 @@ public final class Model {
      *
      * @param name for a member, qualified by its pool: {@code web/be1}
      */
-    public Optional<Configured> object(ObjectKind kind, String name) {
+    public Optional<ConfigObject> object(ObjectKind kind, String name) {
         return switch (kind) {
-            case SEGMENT -> segment(name).map(Configured.class::cast);
-            case POOL -> pool(name).map(Configured.class::cast);
+            case SEGMENT -> segment(name).map(ConfigObject.class::cast);
+            case POOL -> pool(name).map(ConfigObject.class::cast);
             case MEMBER -> {
                 String[] path = name.split("/", 2);
                 yield path.length < 2 ? Optional.empty() : pool(path[0]).flatMap(pool -> member(pool.id(), path[1]));
             }
-            case LISTENER -> listener(name).map(Configured.class::cast);
-            case LOAD_BALANCER -> loadBalancer(name).map(Configured.class::cast);
+            case LISTENER -> listener(name).map(ConfigObject.class::cast);
+            case LOAD_BALANCER -> loadBalancer(name).map(ConfigObject.class::cast);
         };
     }
 
@@ -320,20 +320,21 @@ public final class Model {
                 stamped(
                         before.segments,
                         segments,
-                        segment -> segment.withMeta(segment.meta().at(revision))),
-                stamped(before.pools, pools, pool -> pool.withMeta(pool.meta().at(revision))),
+                        segment -> segment.withMeta(segment.meta().withRevision(revision))),
+                stamped(before.pools, pools, pool -> pool.withMeta(pool.meta().withRevision(revision))),
                 stamped(
                         before.members,
                         members,
-                        member -> member.withMeta(member.meta().at(revision))),
+                        member -> member.withMeta(member.meta().withRevision(revision))),
                 stamped(
                         before.listeners,
                         listeners,
-                        listener -> listener.withMeta(listener.meta().at(revision))),
+                        listener -> listener.withMeta(listener.meta().withRevision(revision))),
                 stamped(
                         before.loadBalancers,
                         loadBalancers,
-                        owner -> owner.withMeta(owner.meta().at(revision))));
+                        loadBalancer ->
+                                loadBalancer.withMeta(loadBalancer.meta().withRevision(revision))));
     }
 
     private static <T> IdMap<T> stamped(IdMap<T> before, IdMap<T> now, UnaryOperator<T> stamp) {
@@ -379,7 +380,7 @@ public final class Model {
                 .formatted(segments, pools, members, listeners, loadBalancers);
     }
 
-    private static <T> Optional<T> first(Collection<T> objects, Predicate<T> wanted) {
-        return objects.stream().filter(wanted).findFirst();
+    private static <T> Optional<T> first(Collection<T> objects, Predicate<T> predicate) {
+        return objects.stream().filter(predicate).findFirst();
     }
 }

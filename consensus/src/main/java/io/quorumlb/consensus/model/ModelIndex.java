@@ -24,7 +24,7 @@ final class ModelIndex {
     final Lazy<SortedMap<String, List<Listener>>> listenersByFallback;
     final Lazy<SortedMap<IpAddress, List<Listener>>> listenersByVip;
     final Lazy<SortedMap<String, List<Listener>>> listenersByLoadBalancer;
-    final Lazy<SortedMap<String, List<Pool>>> followersByPool;
+    final Lazy<SortedMap<String, List<Pool>>> linkedPoolsBySource;
     final Lazy<SortedSet<IpAddress>> loadBalancerVips;
     final Lazy<SortedSet<IpAddress>> disabledVips;
 
@@ -36,7 +36,7 @@ final class ModelIndex {
         listenersByFallback = grouped(listeners, Listener::fallback);
         listenersByVip = grouped(listeners, listener -> Optional.of(listener.vip()));
         listenersByLoadBalancer = grouped(listeners, Listener::loadBalancer);
-        followersByPool = grouped(pools, pool -> pool.follow().map(FollowedPool::name));
+        linkedPoolsBySource = grouped(pools, pool -> pool.follow().map(FollowedPool::name));
         loadBalancerVips = new Lazy<>(() -> vips(loadBalancers));
         disabledVips = new Lazy<>(() -> disabledVips(loadBalancers));
     }
@@ -64,15 +64,15 @@ final class ModelIndex {
 
     private static SortedSet<IpAddress> vips(IdMap<LoadBalancer> loadBalancers) {
         SortedSet<IpAddress> vips = new TreeSet<>();
-        loadBalancers.values().forEach(owner -> vips.addAll(owner.vips()));
+        loadBalancers.values().forEach(loadBalancer -> vips.addAll(loadBalancer.vips()));
         return vips;
     }
 
     private static SortedSet<IpAddress> disabledVips(IdMap<LoadBalancer> loadBalancers) {
         SortedSet<IpAddress> vips = new TreeSet<>();
         loadBalancers.values().stream()
-                .filter(owner -> owner.service() == LoadBalancer.Service.DISABLED)
-                .forEach(owner -> vips.addAll(owner.vips()));
+                .filter(loadBalancer -> loadBalancer.state() == LoadBalancer.State.DISABLED)
+                .forEach(loadBalancer -> vips.addAll(loadBalancer.vips()));
         return Collections.unmodifiableSortedSet(vips);
     }
 }

@@ -17,7 +17,7 @@ public enum ObjectKind {
     }
 
     /** Returns the singular name used in messages. */
-    public String word() {
+    public String displayName() {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 

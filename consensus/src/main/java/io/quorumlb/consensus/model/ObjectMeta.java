@@ -11,12 +11,12 @@ public record ObjectMeta(Labels labels, long revision) {
     public static final ObjectMeta NONE = new ObjectMeta(Labels.NONE, 0);
 
     /** Returns a copy with the given labels. */
-    public ObjectMeta labelled(Labels wanted) {
-        return new ObjectMeta(wanted, revision);
+    public ObjectMeta withLabels(Labels newLabels) {
+        return new ObjectMeta(newLabels, revision);
     }
 
     /** Returns a copy with the given revision. */
-    public ObjectMeta at(long changed) {
-        return new ObjectMeta(labels, changed);
+    public ObjectMeta withRevision(long newRevision) {
+        return new ObjectMeta(labels, newRevision);
     }
 }

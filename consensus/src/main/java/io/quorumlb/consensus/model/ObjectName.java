@@ -18,15 +18,15 @@ public final class ObjectName {
      * @throws IllegalArgumentException naming the field and the value, and suggesting a valid name
      */
     static String require(String field, String name) {
-        if (!hasForm(name, ObjectName::isWide)) {
-            String near = near(name);
+        if (!isValid(name, ObjectName::isWide)) {
+            String suggestion = suggestion(name);
             throw new IllegalArgumentException(
                     "%s '%s': 1 to %d of A-Z, a-z, 0-9, '.', '_' and '-', a letter or digit first, expected%s"
                             .formatted(
                                     field,
                                     PlainText.of(name, 2 * LENGTH_MAX),
                                     LENGTH_MAX,
-                                    near.isEmpty() ? "" : ", for example '%s'".formatted(near)));
+                                    suggestion.isEmpty() ? "" : ", for example '%s'".formatted(suggestion)));
         }
         return name;
     }
@@ -46,10 +46,10 @@ public final class ObjectName {
 
     /** Returns true if the name is valid at feature level 0. */
     public static boolean isNarrow(String name) {
-        return hasForm(name, c -> c == '-' || isNarrowLetterOrDigit(c));
+        return isValid(name, c -> c == '-' || isNarrowLetterOrDigit(c));
     }
 
-    private static boolean hasForm(String name, IntPredicate characters) {
+    private static boolean isValid(String name, IntPredicate characters) {
         return !name.isEmpty()
                 && name.length() <= LENGTH_MAX
                 && isLetterOrDigit(name.charAt(0))
@@ -72,15 +72,15 @@ public final class ObjectName {
      * Returns a valid name that resembles the text, or an empty string if there is none. An overlong name loses its
      * domain.
      */
-    private static String near(String text) {
+    private static String suggestion(String text) {
         String host = text.length() > LENGTH_MAX && text.indexOf('.') > 0 ? text.substring(0, text.indexOf('.')) : text;
-        StringBuilder near = new StringBuilder();
-        for (int i = 0; i < host.length() && near.length() < LENGTH_MAX; i++) {
+        StringBuilder suggestion = new StringBuilder();
+        for (int i = 0; i < host.length() && suggestion.length() < LENGTH_MAX; i++) {
             char c = host.charAt(i);
-            if (!near.isEmpty() || isLetterOrDigit(c)) {
-                near.append(isWide(c) ? c : '-');
+            if (!suggestion.isEmpty() || isLetterOrDigit(c)) {
+                suggestion.append(isWide(c) ? c : '-');
             }
         }
-        return near.toString();
+        return suggestion.toString();
     }
 }

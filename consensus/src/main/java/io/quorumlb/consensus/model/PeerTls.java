@@ -15,28 +15,28 @@ public enum PeerTls {
     REQUIRE;
 
     /** Returns true if outgoing connections use TLS. */
-    public boolean spoken() {
+    public boolean connectsWithTls() {
         return this == SPEAK || this == REQUIRE;
     }
 
     /** Returns true if the node accepts TLS connections. */
-    public boolean taken() {
+    public boolean acceptsTls() {
         return this != OFF;
     }
 
     /** Returns true if the node accepts plaintext connections. */
-    public boolean plainTextTaken() {
+    public boolean acceptsPlaintext() {
         return this != REQUIRE;
     }
 
     /**
      * Returns true if two nodes can connect to each other, which is the case if their modes are at most one step apart.
      */
-    public boolean fits(PeerTls other) {
+    public boolean isCompatibleWith(PeerTls other) {
         return reaches(other) && other.reaches(this);
     }
 
     private boolean reaches(PeerTls other) {
-        return spoken() ? other.taken() : other.plainTextTaken();
+        return connectsWithTls() ? other.acceptsTls() : other.acceptsPlaintext();
     }
 }

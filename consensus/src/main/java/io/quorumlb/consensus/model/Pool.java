@@ -37,7 +37,7 @@ public record Pool(
         Optional<FollowedPool> follow,
         Optional<PoolUpgrade> upgrade,
         ObjectMeta meta)
-        implements Configured, PoolBuilder.With {
+        implements ConfigObject, PoolBuilder.With {
     /** The maximum of {@link #minEligible}. */
     public static final int MIN_ELIGIBLE_MAX = 65_535;
 
@@ -52,8 +52,11 @@ public record Pool(
     }
 
     /** Returns a copy with the given algorithm and slot count in use and no pending upgrade. */
-    public Pool withTable(HashAlgoVersion wanted, int number) {
-        return with().algorithm(wanted).slots(number).upgrade(Optional.empty()).build();
+    public Pool withTable(HashAlgoVersion newAlgorithm, int newSlots) {
+        return with().algorithm(newAlgorithm)
+                .slots(newSlots)
+                .upgrade(Optional.empty())
+                .build();
     }
 
     /** Returns true if this pool is linked to the named pool. */
@@ -63,8 +66,8 @@ public record Pool(
 
     /** Returns true if an operator allowed the successor of the given generation to bypass the guard. */
     public boolean overridden(Guard guard, long generation) {
-        return override.filter(word ->
-                        word.baseGeneration() == generation && word.guards().contains(guard))
+        return override.filter(granted -> granted.baseGeneration() == generation
+                        && granted.guards().contains(guard))
                 .isPresent();
     }
 }

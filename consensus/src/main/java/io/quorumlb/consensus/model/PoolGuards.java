@@ -25,11 +25,11 @@ public record PoolGuards(
 
     /** Validates the ranges. */
     public PoolGuards {
-        GuardLimits.percent("mass_failure", massFailure, 1);
-        GuardLimits.percent("moved_max", movedMax, 1);
-        GuardLimits.percent("panic", panic, 0);
-        GuardLimits.between("generation_interval", generationInterval, Duration.ZERO, TIME_MAX);
-        GuardLimits.between("settle_max", settleMax, Duration.ZERO, TIME_MAX);
+        GuardLimits.requirePercent("mass_failure", massFailure, 1);
+        GuardLimits.requirePercent("moved_max", movedMax, 1);
+        GuardLimits.requirePercent("panic", panic, 0);
+        GuardLimits.requireBetween("generation_interval", generationInterval, Duration.ZERO, TIME_MAX);
+        GuardLimits.requireBetween("settle_max", settleMax, Duration.ZERO, TIME_MAX);
     }
 
     /**
@@ -61,7 +61,7 @@ public record PoolGuards(
                 throw new IllegalArgumentException(
                         "guards flap_reuse %d is outside 0..%d (below flap_limit)".formatted(reuse, reuseMax));
             }
-            GuardLimits.between("flap_half_life", halfLife, HALF_LIFE_MIN, HALF_LIFE_MAX);
+            GuardLimits.requireBetween("flap_half_life", halfLife, HALF_LIFE_MIN, HALF_LIFE_MAX);
         }
     }
 }

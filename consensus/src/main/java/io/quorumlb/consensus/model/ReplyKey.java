@@ -26,9 +26,9 @@ public record ReplyKey(Listener listener, Member member) {
      *
      * @param sharingMax the maximum number of listeners per member port
      */
-    public record Clash(ReplyKey one, ReplyKey other, int sharingMax) {
+    public record Conflict(ReplyKey one, ReplyKey other, int sharingMax) {
         /** Returns a readable description. */
-        public String text() {
+        public String describe() {
             boolean same = one.member.equals(other.member);
             return "replies from %s to listener '%s' (%s) would be indistinguishable from %s listener '%s' (%s)"
                             .formatted(
@@ -38,10 +38,10 @@ public record ReplyKey(Listener listener, Member member) {
                                     same ? "those to" : "those from %s to".formatted(other.member.key()),
                                     other.listener.name(),
                                     other.listener.traffic())
-                    + (one.shares(other) ? why() : "");
+                    + (one.shares(other) ? sharingLimit() : "");
         }
 
-        private String why() {
+        private String sharingLimit() {
             return sharingMax > 1
                     ? ": at most %d listeners may share a member port".formatted(sharingMax)
                     : ": sharing a member port needs feature level 1, upgrade all nodes first";
@@ -55,7 +55,8 @@ public record ReplyKey(Listener listener, Member member) {
     public boolean shares(ReplyKey other) {
         return member.equals(other.member)
                 && listener.traffic()
-                        .repliesAlike(other.listener.traffic(), member.key().port());
+                        .sharesMemberPorts(
+                                other.listener.traffic(), member.key().port());
     }
 
     /** Returns true if a packet could match both keys. */
@@ -74,12 +75,13 @@ public record ReplyKey(Listener listener, Member member) {
      * Returns the first conflict between a selected key and any other key, ordered by member ID and listener ID.
      *
      * @param model supplies the keys of all listeners and non-retired members
-     * @param wanted selects the keys to check; they are compared with all keys
+     * @param filter selects the keys to check; they are compared with all keys
      * @param sharingMax the maximum number of listeners per member port; 1 if the reply alone must identify the
      *     listener
      * @param checkpoint runs between steps and may throw to abandon the search
      */
-    public static Optional<Clash> clash(Model model, Predicate<ReplyKey> wanted, int sharingMax, Runnable checkpoint) {
+    public static Optional<Conflict> findConflict(
+            Model model, Predicate<ReplyKey> filter, int sharingMax, Runnable checkpoint) {
         SortedMap<Integer, List<Listener>> listeners = new TreeMap<>();
         model.listeners().values().forEach(listener -> {
             listeners.computeIfAbsent(listener.poolId(), _ -> new ArrayList<>()).add(listener);
@@ -88,8 +90,8 @@ public record ReplyKey(Listener listener, Member member) {
                             .computeIfAbsent(pool.id(), _ -> new ArrayList<>())
                             .add(listener));
         });
-        SortedMap<IpAddress, RepliesOfAddress> byAddress = new TreeMap<>();
-        List<ReplyKey> looked = new ArrayList<>();
+        SortedMap<IpAddress, ReplyKeyIndex> byAddress = new TreeMap<>();
+        List<ReplyKey> candidates = new ArrayList<>();
         model.members().values().stream()
                 .filter(member -> !member.retired())
                 .forEach(member -> listeners
@@ -98,30 +100,30 @@ public record ReplyKey(Listener listener, Member member) {
                             checkpoint.run();
                             var key = new ReplyKey(listener, member);
                             byAddress
-                                    .computeIfAbsent(member.key().address(), _ -> new RepliesOfAddress())
+                                    .computeIfAbsent(member.key().address(), _ -> new ReplyKeyIndex())
                                     .add(key);
-                            if (wanted.test(key)) {
-                                looked.add(key);
+                            if (filter.test(key)) {
+                                candidates.add(key);
                             }
                         }));
-        for (ReplyKey key : looked) {
+        for (ReplyKey key : candidates) {
             checkpoint.run();
-            Optional<Clash> clash = Optional.ofNullable(
+            Optional<Conflict> conflict = Optional.ofNullable(
                             byAddress.get(key.member.key().address()))
-                    .flatMap(ofAddress -> clash(key, ofAddress, sharingMax));
-            if (clash.isPresent()) {
-                return clash;
+                    .flatMap(index -> findConflict(key, index, sharingMax));
+            if (conflict.isPresent()) {
+                return conflict;
             }
         }
         return Optional.empty();
     }
 
-    private static Optional<Clash> clash(ReplyKey key, RepliesOfAddress ofAddress, int sharingMax) {
-        List<ReplyKey> others = ofAddress.overlapping(key);
-        boolean crowded = others.size() >= sharingMax;
+    private static Optional<Conflict> findConflict(ReplyKey key, ReplyKeyIndex index, int sharingMax) {
+        List<ReplyKey> others = index.overlapping(key);
+        boolean limitReached = others.size() >= sharingMax;
         return others.stream()
-                .filter(other -> crowded || !key.shares(other))
+                .filter(other -> limitReached || !key.shares(other))
                 .findFirst()
-                .map(other -> new Clash(key, other, sharingMax));
+                .map(other -> new Conflict(key, other, sharingMax));
     }
 }

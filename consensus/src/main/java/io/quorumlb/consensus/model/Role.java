@@ -10,11 +10,11 @@ public enum Role {
     ADMIN(3, "admin");
 
     private final int level;
-    private final String word;
+    private final String displayName;
 
-    Role(int level, String word) {
+    Role(int level, String displayName) {
         this.level = level;
-        this.word = word;
+        this.displayName = displayName;
     }
 
     /** Returns true if this role includes the required one. */
@@ -23,7 +23,7 @@ public enum Role {
     }
 
     /** Returns the role's name in certificates, token files and messages. */
-    public String word() {
-        return word;
+    public String displayName() {
+        return displayName;
     }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 @RecordBuilder
 public record Segment(int id, String name, List<Network> networks, ObjectMeta meta)
-        implements Configured, SegmentBuilder.With {
+        implements ConfigObject, SegmentBuilder.With {
     /**
      * A segment's network in one address family.
      *
@@ -94,7 +94,7 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
     }
 
     /** Returns a copy in which the gateway addresses of one node belong to another. */
-    public Segment inherited(NodeId from, NodeId to) {
+    public Segment withGatewaysMoved(NodeId from, NodeId to) {
         return new Segment(
                 id,
                 name,
@@ -114,10 +114,10 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
     }
 
     /** Returns the nodes that have gateway addresses in this segment. */
-    public SortedSet<NodeId> homes() {
-        SortedSet<NodeId> homes = new TreeSet<>();
-        networks.forEach(network -> homes.addAll(network.gateways().keySet()));
-        return homes;
+    public SortedSet<NodeId> preferredOwners() {
+        SortedSet<NodeId> owners = new TreeSet<>();
+        networks.forEach(network -> owners.addAll(network.gateways().keySet()));
+        return owners;
     }
 
     /** Returns the gateway addresses for which the node is the preferred owner, at most one per address family. */

@@ -33,18 +33,18 @@ public record HealthMonitor(
 
     /** Validates the ranges. */
     public HealthMonitor {
-        between("interval", interval, INTERVAL_MIN, INTERVAL_MAX);
-        between("timeout", timeout, TIMEOUT_MIN, interval);
-        between("fast interval", fastInterval, FAST_MIN, interval);
-        count("rise", rise);
-        count("fall", fall);
+        requireBetween("interval", interval, INTERVAL_MIN, INTERVAL_MAX);
+        requireBetween("timeout", timeout, TIMEOUT_MIN, interval);
+        requireBetween("fast interval", fastInterval, FAST_MIN, interval);
+        requireCount("rise", rise);
+        requireCount("fall", fall);
         if (port.isPresent() && (port.getAsInt() < 1 || port.getAsInt() > PORT_MAX)) {
             throw new IllegalArgumentException("monitor port %d is outside 1..%d".formatted(port.getAsInt(), PORT_MAX));
         }
     }
 
     /** Returns the address and port to probe: the member's address, with the monitor's port if it has one. */
-    public MemberKey asked(MemberKey member) {
+    public MemberKey probeTarget(MemberKey member) {
         return port.isEmpty() ? member : new MemberKey(member.address(), port.getAsInt());
     }
 
@@ -53,14 +53,14 @@ public record HealthMonitor(
         return interval.compareTo(FAST_DEFAULT) < 0 ? interval : FAST_DEFAULT;
     }
 
-    private static void between(String field, Duration value, Duration min, Duration max) {
+    private static void requireBetween(String field, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new IllegalArgumentException("monitor %s %d ms is outside %d..%d ms"
                     .formatted(field, value.toMillis(), min.toMillis(), max.toMillis()));
         }
     }
 
-    private static void count(String field, int value) {
+    private static void requireCount(String field, int value) {
         if (value < 1 || value > COUNT_MAX) {
             throw new IllegalArgumentException("monitor %s %d is outside 1..%d".formatted(field, value, COUNT_MAX));
         }

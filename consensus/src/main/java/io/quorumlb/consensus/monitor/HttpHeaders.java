@@ -25,7 +25,7 @@ public record HttpHeaders(SortedMap<String, String> values) {
     private static final String PUNCTUATION = "!#$%&'*+-.^_`|~";
 
     /** Headers that control message framing, which only the probe may set. */
-    private static final List<String> OWN =
+    private static final List<String> RESERVED =
             List.of("connection", "content-length", "expect", "te", "trailer", "transfer-encoding", "upgrade");
 
     /** Validates the names, the values and the count. */
@@ -49,19 +49,19 @@ public record HttpHeaders(SortedMap<String, String> values) {
     }
 
     private static void check(String name, String value) {
-        String shown = PlainText.of(name, SHOWN_MAX);
-        if (name.isEmpty() || !name.chars().allMatch(HttpHeaders::ofName)) {
+        String sanitized = PlainText.of(name, SHOWN_MAX);
+        if (name.isEmpty() || !name.chars().allMatch(HttpHeaders::isTokenChar)) {
             throw new IllegalArgumentException(
                     "monitor header '%s' is not a valid name: letters, digits and - expected, for example Host"
-                            .formatted(withoutValue(shown)));
+                            .formatted(withoutValue(sanitized)));
         }
-        if (isOwn(name)) {
-            throw new IllegalArgumentException("monitor header %s is reserved: the probe sets it".formatted(shown));
+        if (isReserved(name)) {
+            throw new IllegalArgumentException("monitor header %s is reserved: the probe sets it".formatted(sanitized));
         }
         if (!value.chars().allMatch(c -> c >= ' ' && c <= '~') || !value.equals(value.strip())) {
             throw new IllegalArgumentException(
                     "monitor header %s: printable ASCII characters without leading or trailing spaces expected"
-                            .formatted(shown));
+                            .formatted(sanitized));
         }
     }
 
@@ -80,11 +80,11 @@ public record HttpHeaders(SortedMap<String, String> values) {
         return "HttpHeaders" + values.keySet();
     }
 
-    private static boolean isOwn(String name) {
-        return OWN.stream().anyMatch(name::equalsIgnoreCase);
+    private static boolean isReserved(String name) {
+        return RESERVED.stream().anyMatch(name::equalsIgnoreCase);
     }
 
-    private static boolean ofName(int c) {
+    private static boolean isTokenChar(int c) {
         return (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')
                 || (c >= '0' && c <= '9')
@@ -92,7 +92,7 @@ public record HttpHeaders(SortedMap<String, String> values) {
     }
 
     /** Returns a header's value. The name is case-insensitive. */
-    public Optional<String> of(String name) {
+    public Optional<String> get(String name) {
         return Optional.ofNullable(values.get(name));
     }
 }

@@ -10,13 +10,14 @@ public sealed interface MonitorCheck {
      *
      * @param tls the TLS settings; empty for plaintext
      */
-    record Http(HttpQuestion question, HttpAnswer answer, Optional<ProbeTls> tls) implements MonitorCheck {
+    record Http(HttpProbeRequest request, ExpectedHttpResponse expected, Optional<ProbeTls> tls)
+            implements MonitorCheck {
         /** Validates that a HEAD request expects no body. */
         public Http {
-            if (question.method() == HttpMethod.HEAD && !answer.body().isEmpty()) {
+            if (request.method() == HttpMethod.HEAD && !expected.body().isEmpty()) {
                 throw new IllegalArgumentException(
                         "monitor expect_body '%s' cannot match: a response to HEAD has no body"
-                                .formatted(answer.body()));
+                                .formatted(expected.body()));
             }
         }
     }

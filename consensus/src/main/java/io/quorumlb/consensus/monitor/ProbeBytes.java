@@ -39,9 +39,9 @@ public final class ProbeBytes {
      * Returns true if the first {@code length} bytes of the response contain this sequence. An empty sequence always
      * matches.
      */
-    public boolean occurIn(byte[] answer, int length) {
+    public boolean occurIn(byte[] response, int length) {
         for (int start = 0; start + bytes.length <= length; start++) {
-            if (Arrays.equals(bytes, 0, bytes.length, answer, start, start + bytes.length)) {
+            if (Arrays.equals(bytes, 0, bytes.length, response, start, start + bytes.length)) {
                 return true;
             }
         }

@@ -18,13 +18,13 @@ public record ProbeTls(Trust trust, String name) {
     /** The certificates that a probe accepts. */
     public sealed interface Trust {
         /** Certificates from a CA in the node's system trust store. */
-        record SystemAuthorities() implements Trust {}
+        record SystemCas() implements Trust {}
 
         /** Certificates from the given CA. */
-        record Authority(AuthorityCertificates certificates) implements Trust {}
+        record CustomCa(CaCertificates certificates) implements Trust {}
 
         /** Any certificate, including expired ones, without verification. */
-        record Anyone() implements Trust {}
+        record AnyCertificate() implements Trust {}
     }
 
     /** Validates the name and converts it to lower case. */

@@ -93,7 +93,7 @@ public record StatusCodes(List<Range> ranges) {
     }
 
     /** Returns true if the set contains the code. */
-    public boolean has(int code) {
+    public boolean contains(int code) {
         return ranges.stream().anyMatch(range -> range.first() <= code && code <= range.last());
     }
 

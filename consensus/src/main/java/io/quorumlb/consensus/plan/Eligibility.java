@@ -20,11 +20,11 @@ final class Eligibility {
     private final Pool pool;
     private final Optional<PoolGeneration> current;
     private final PoolView view;
-    private final List<Member> wanted;
+    private final List<Member> candidates;
     private final SortedSet<Integer> heldUp = new TreeSet<>();
-    private final SortedMap<Integer, Ruling> rulings = new TreeMap<>();
+    private final SortedMap<Integer, EligibilityReason> reasons = new TreeMap<>();
     private final List<Hold> holds = new ArrayList<>();
-    private final SortedSet<Integer> in = new TreeSet<>();
+    private final SortedSet<Integer> eligible = new TreeSet<>();
     private final SortedSet<Integer> panicked = new TreeSet<>();
     private boolean panic;
     private boolean overridden;
@@ -35,59 +35,60 @@ final class Eligibility {
         this.pool = pool;
         this.current = current;
         this.view = view;
-        this.wanted = configured.stream().filter(state::wants).toList();
-        wanted.stream()
-                .filter(member -> state.held(member.id()).equals(Optional.of(Health.UP)))
+        this.candidates = configured.stream().filter(state::acceptsTraffic).toList();
+        candidates.stream()
+                .filter(member -> state.heldHealth(member.id()).equals(Optional.of(Health.UP)))
                 .forEach(member -> heldUp.add(member.id()));
     }
 
     /**
      * The result for one pool.
      *
-     * @param in the enabled members that may receive traffic
+     * @param eligible the enabled members that may receive traffic
      * @param holds the changes that are held back
      * @param panicked the members that are eligible only because of panic mode
      * @param panic true while the pool is in panic mode
      * @param overridden true if only an override kept a guard from holding back a change
      * @param monitorTried true if the pool's untried monitor fails no more weight than the mass failure guard allows
-     * @param rulings the eligibility reason of each enabled member, by ID
+     * @param reasons the eligibility reason of each enabled member, by ID
      */
-    record Found(
-            SortedSet<Integer> in,
+    record Result(
+            SortedSet<Integer> eligible,
             List<Hold> holds,
             SortedSet<Integer> panicked,
             boolean panic,
             boolean overridden,
             boolean monitorTried,
-            SortedMap<Integer, Ruling> rulings) {}
+            SortedMap<Integer, EligibilityReason> reasons) {}
 
-    static Found of(
+    static Result of(
             ClusterState state, Pool pool, Optional<PoolGeneration> current, List<Member> configured, PoolView view) {
         var eligibility = new Eligibility(state, pool, current, configured, view);
         eligibility.decide();
-        return new Found(
-                eligibility.in,
+        return new Result(
+                eligibility.eligible,
                 List.copyOf(eligibility.holds),
                 eligibility.panicked,
                 eligibility.panic,
                 eligibility.overridden,
                 eligibility.monitorTried,
-                eligibility.rulings);
+                eligibility.reasons);
     }
 
     private void decide() {
-        wanted.stream().filter(this::healthy).forEach(member -> in.add(member.id()));
-        wanted.forEach(member -> rulings.put(member.id(), byView(member)));
-        List<Member> changed = wanted.stream()
-                .filter(member -> in.contains(member.id()) != wasIn(member))
+        candidates.stream().filter(this::healthy).forEach(member -> eligible.add(member.id()));
+        candidates.forEach(member -> reasons.put(member.id(), reasonFromVerdict(member)));
+        List<Member> changed = candidates.stream()
+                .filter(member -> eligible.contains(member.id()) != wasEligible(member))
                 .filter(member -> !heldUp.contains(member.id()))
                 .toList();
-        if (view.moment() == PoolView.Moment.SETTLING && holds(Guard.SETTLING)) {
+        if (view.phase() == PoolView.Phase.SETTLING && isEnforced(Guard.SETTLING)) {
             settle(changed);
             return;
         }
-        List<Member> falling =
-                changed.stream().filter(member -> !in.contains(member.id())).toList();
+        List<Member> falling = changed.stream()
+                .filter(member -> !eligible.contains(member.id()))
+                .toList();
         if (pool.monitorUntried()) {
             tryMonitor(falling);
         } else {
@@ -99,12 +100,12 @@ final class Eligibility {
 
     private void settle(List<Member> changed) {
         panic = inPanic();
-        changed.forEach(member -> restore(member, Ruling.SETTLING));
+        changed.forEach(member -> restore(member, EligibilityReason.SETTLING));
         if (!changed.isEmpty()) {
             holds.add(Hold.of(
                     Guard.SETTLING,
                     "the new leader is waiting for fresh observations from a majority: %s"
-                            .formatted(Names.of(changed))));
+                            .formatted(NameLists.of(changed))));
         }
     }
 
@@ -113,20 +114,20 @@ final class Eligibility {
                 .isPresent();
     }
 
-    private boolean wasIn(Member member) {
+    private boolean wasEligible(Member member) {
         return current.flatMap(generation -> generation.member(member.id()))
                 .filter(before -> before.effectiveWeight() > 0)
                 .isPresent();
     }
 
-    private Ruling byView(Member member) {
+    private EligibilityReason reasonFromVerdict(Member member) {
         if (heldUp.contains(member.id())) {
-            return Ruling.HELD_UP;
+            return EligibilityReason.HELD_UP;
         }
         return switch (view.verdict(member.id())) {
-            case Verdict.Up _ -> Ruling.MAJORITY_UP;
-            case Verdict.Down _ -> Ruling.MAJORITY_DOWN;
-            case Verdict.Undecided _ -> Ruling.NO_MAJORITY;
+            case Verdict.Up _ -> EligibilityReason.MAJORITY_UP;
+            case Verdict.Down _ -> EligibilityReason.MAJORITY_DOWN;
+            case Verdict.Undecided _ -> EligibilityReason.NO_MAJORITY;
         };
     }
 
@@ -138,21 +139,21 @@ final class Eligibility {
         return switch (view.verdict(member.id())) {
             case Verdict.Up _ -> true;
             case Verdict.Down _ -> false;
-            case Verdict.Undecided _ -> wasIn(member) && !inByPanicOnly(member);
+            case Verdict.Undecided _ -> wasEligible(member) && !eligibleByPanicOnly(member);
         };
     }
 
     /** A member that panic mode admitted was not committed as healthy. */
-    private boolean inByPanicOnly(Member member) {
+    private boolean eligibleByPanicOnly(Member member) {
         return inPanic() && view.lastSeenDown().contains(member.id());
     }
 
-    private void restore(Member member, Ruling ruling) {
-        rulings.put(member.id(), ruling);
-        if (wasIn(member)) {
-            in.add(member.id());
+    private void restore(Member member, EligibilityReason reason) {
+        reasons.put(member.id(), reason);
+        if (wasEligible(member)) {
+            eligible.add(member.id());
         } else {
-            in.remove(member.id());
+            eligible.remove(member.id());
         }
     }
 
@@ -164,7 +165,7 @@ final class Eligibility {
         long down = effectiveBefore(falling);
         long all = eligibleBefore();
         boolean mass = down * 100 > pool.guards().massFailure() * all;
-        if (!mass && view.moment() != PoolView.Moment.UNTRIED) {
+        if (!mass && view.phase() != PoolView.Phase.UNTRIED) {
             monitorTried = mostPass(all);
             guardMassFailure(falling);
             return;
@@ -172,22 +173,22 @@ final class Eligibility {
         if (falling.isEmpty()) {
             return;
         }
-        if (!holds(mass ? Guard.MASS_FAILURE : Guard.DISPUTED)) {
+        if (!isEnforced(mass ? Guard.MASS_FAILURE : Guard.DISPUTED)) {
             monitorTried = true;
             return;
         }
-        falling.forEach(member -> restore(member, mass ? Ruling.MASS_FAILURE : Ruling.DISPUTED));
+        falling.forEach(member -> restore(member, mass ? EligibilityReason.MASS_FAILURE : EligibilityReason.DISPUTED));
         holds.add(
                 mass
                         ? Hold.of(
                                 Guard.MASS_FAILURE,
                                 ("the changed health monitor fails %s (%d of %d of the eligible weight): they stay eligible until"
                                                 + " they pass it, the monitor is changed again or the guard is overridden")
-                                        .formatted(Names.of(falling), down, all))
+                                        .formatted(NameLists.of(falling), down, all))
                         : Hold.of(
                                 Guard.DISPUTED,
                                 "the changed health monitor fails %s: waiting briefly for the other members' results"
-                                        .formatted(Names.of(falling))));
+                                        .formatted(NameLists.of(falling))));
     }
 
     /** An undecided member, for example after a pause, is still eligible but has not passed. */
@@ -213,23 +214,23 @@ final class Eligibility {
         List<Member> disputed = falling.stream()
                 .filter(member -> mass
                         ? view.disputed().contains(member.id())
-                        : view.young().contains(member.id()))
+                        : view.newlyDisputed().contains(member.id()))
                 .toList();
-        if (disputed.isEmpty() || !holds(mass ? Guard.MASS_FAILURE : Guard.DISPUTED)) {
+        if (disputed.isEmpty() || !isEnforced(mass ? Guard.MASS_FAILURE : Guard.DISPUTED)) {
             return;
         }
-        disputed.forEach(member -> restore(member, mass ? Ruling.MASS_FAILURE : Ruling.DISPUTED));
+        disputed.forEach(member -> restore(member, mass ? EligibilityReason.MASS_FAILURE : EligibilityReason.DISPUTED));
         holds.add(
                 mass
                         ? Hold.of(
                                 Guard.MASS_FAILURE,
                                 ("%d of %d of the eligible weight would be down, and the voters disagree on %s:"
                                                 + " held until they agree or the guard is overridden")
-                                        .formatted(down, all, Names.of(disputed)))
+                                        .formatted(down, all, NameLists.of(disputed)))
                         : Hold.of(
                                 Guard.DISPUTED,
                                 "a majority sees %s down, but another voter does not: waiting briefly for more observations"
-                                        .formatted(Names.of(disputed))));
+                                        .formatted(NameLists.of(disputed))));
     }
 
     /** Returns the weight that verdicts took down within the window and that has not returned. */
@@ -254,24 +255,24 @@ final class Eligibility {
      * Keeps flapping members from returning. A member that is already eligible is never removed for earlier flapping.
      */
     private void guardFlapping() {
-        List<Member> flapping = wanted.stream()
-                .filter(member -> in.contains(member.id())
-                        && !wasIn(member)
+        List<Member> flapping = candidates.stream()
+                .filter(member -> eligible.contains(member.id())
+                        && !wasEligible(member)
                         && !heldUp.contains(member.id())
                         && view.flapping().contains(member.id()))
                 .toList();
-        if (flapping.isEmpty() || !holds(Guard.FLAPPING)) {
+        if (flapping.isEmpty() || !isEnforced(Guard.FLAPPING)) {
             return;
         }
-        String names = Names.of(flapping);
-        if (flapping.size() == in.size()) {
+        String names = NameLists.of(flapping);
+        if (flapping.size() == eligible.size()) {
             // A flapping member is better than an empty pool.
             holds.add(Hold.of(Guard.FLAPPING, "%s would be held down, but no other member is up".formatted(names)));
             return;
         }
         flapping.forEach(member -> {
-            in.remove(member.id());
-            rulings.put(member.id(), Ruling.FLAPPING);
+            eligible.remove(member.id());
+            reasons.put(member.id(), EligibilityReason.FLAPPING);
         });
         holds.add(Hold.of(
                 Guard.FLAPPING,
@@ -280,19 +281,20 @@ final class Eligibility {
     }
 
     private void panicIfTooFew() {
-        long all = weight(wanted);
-        List<Member> out =
-                wanted.stream().filter(member -> !in.contains(member.id())).toList();
+        long all = weight(candidates);
+        List<Member> out = candidates.stream()
+                .filter(member -> !eligible.contains(member.id()))
+                .toList();
         long healthy = all - weight(out);
         if (!out.isEmpty() && healthy * 100 < pool.guards().panic() * all) {
             panic = true;
             out.forEach(member -> panicked.add(member.id()));
-            in.addAll(panicked);
-            panicked.forEach(member -> rulings.put(member, Ruling.PANIC));
+            eligible.addAll(panicked);
+            panicked.forEach(member -> reasons.put(member, EligibilityReason.PANIC));
             holds.add(new Hold(
                     Hold.PANIC,
                     "%d of %d of the enabled weight is healthy, less than %d %%: all enabled members receive traffic, including %s"
-                            .formatted(healthy, all, pool.guards().panic(), Names.of(out))));
+                            .formatted(healthy, all, pool.guards().panic(), NameLists.of(out))));
         }
     }
 
@@ -301,7 +303,7 @@ final class Eligibility {
     }
 
     /** Returns true unless the guard is overridden, and records the use of an override. */
-    private boolean holds(Guard guard) {
+    private boolean isEnforced(Guard guard) {
         boolean passed =
                 pool.overridden(guard, current.map(PoolGeneration::number).orElse(0L));
         overridden |= passed;

@@ -20,7 +20,7 @@ public record Hold(String code, String detail) {
     }
 
     /** Returns true if the hold ends by itself within seconds and need not be reported. */
-    public boolean passing() {
+    public boolean isTransient() {
         return code.equals(INTERVAL) || code.equals(Guard.SETTLING.code()) || code.equals(Guard.DISPUTED.code());
     }
 }

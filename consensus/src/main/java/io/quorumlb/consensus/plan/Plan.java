@@ -29,9 +29,9 @@ public sealed interface Plan {
         }
 
         /** Returns true if only health changes are held, and none of the holds is transient. */
-        public boolean lasting() {
+        public boolean isPersistentHealthHold() {
             return holds.stream()
-                    .noneMatch(hold -> hold.passing() || hold.code().equals(Guard.DISRUPTION.code()));
+                    .noneMatch(hold -> hold.isTransient() || hold.code().equals(Guard.DISRUPTION.code()));
         }
     }
 

@@ -2,7 +2,7 @@ package io.quorumlb.consensus.plan;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Command.CommitGeneration.Footing;
+import io.quorumlb.consensus.machine.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.Member;
@@ -70,82 +70,84 @@ public final class Planner {
         if (current.isEmpty()) {
             return new Plan.Keep();
         }
-        Eligibility.Found found = Eligibility.of(state, pool, current, configured, view);
-        SortedSet<Integer> staying = inBefore();
-        staying.retainAll(found.in());
+        Eligibility.Result eligibility = Eligibility.of(state, pool, current, configured, view);
+        SortedSet<Integer> staying = eligibleBefore();
+        staying.retainAll(eligibility.eligible());
         // Removals go alone: a concurrent drain of a returning member would get the whole generation rejected.
-        Plan removals = overPrevious(found, staying, found.holds(), false);
-        return removals instanceof Plan.Commit ? removals : overPrevious(found, found.in(), found.holds(), false);
+        Plan removals = overPrevious(eligibility, staying, eligibility.holds(), false);
+        return removals instanceof Plan.Commit
+                ? removals
+                : overPrevious(eligibility, eligibility.eligible(), eligibility.holds(), false);
     }
 
     private Plan plan() {
         if (current.isEmpty() && configured.isEmpty()) {
             return new Plan.Keep();
         }
-        Eligibility.Found found = Eligibility.of(state, pool, current, configured, view);
-        List<TableMember> next = overConfigured(found.in());
+        Eligibility.Result eligibility = Eligibility.of(state, pool, current, configured, view);
+        List<TableMember> next = overConfigured(eligibility.eligible());
         // A generation marks the start and end of panic mode even if the table is unchanged, because members admitted
         // by panic are not healthy. The end of a monitor's trial also needs a generation.
-        boolean said = found.panic() != inPanic() || found.monitorTried();
-        if (isCurrent(next) && !said) {
-            return found.holds().isEmpty() ? new Plan.Keep() : new Plan.Held(found.holds());
+        boolean forced = eligibility.panic() != inPanic() || eligibility.monitorTried();
+        if (isCurrent(next) && !forced) {
+            return eligibility.holds().isEmpty() ? new Plan.Keep() : new Plan.Held(eligibility.holds());
         }
-        List<TableMember> asked = overConfigured(inBefore());
-        boolean configurationChanged = !isCurrent(asked);
+        List<TableMember> configuredOnly = overConfigured(eligibleBefore());
+        boolean configurationChanged = !isCurrent(configuredOnly);
         if (tooSoon() && !configurationChanged) {
-            return new Plan.Held(with(found.holds(), interval()));
+            return new Plan.Held(with(eligibility.holds(), interval()));
         }
         if (!configurationChanged) {
-            GenerationCause cause = cause(found, found.monitorTried() && isCurrent(next));
-            return commit(found, next, definition(next), cause, Footing.CONFIGURED, found.holds());
+            GenerationCause cause = cause(eligibility, eligibility.monitorTried() && isCurrent(next));
+            return commit(eligibility, next, definition(next), cause, Basis.CONFIGURED, eligibility.holds());
         }
         // Evaluated without health changes, so that a held change cannot slip through when a member dies.
-        int needless = new TableChange(current, definition(asked)).needless(gone());
+        int needless = new TableChange(current, definition(configuredOnly)).needlessMoves(deletedButEligible());
         boolean disrupts = (long) needless * ALL > (long) pool.guards().movedMax() * pool.slots();
         boolean overridden = disrupts && pool.overridden(Guard.DISRUPTION, number());
         if (disrupts && !overridden) {
-            return withoutDisruption(found, needless, said);
+            return withoutDisruption(eligibility, needless, forced);
         }
-        GenerationCause cause = overridden ? GenerationCause.OVERRIDE : cause(found, true);
-        return commit(found, next, definition(next), cause, Footing.CONFIGURED, found.holds());
+        GenerationCause cause = overridden ? GenerationCause.OVERRIDE : cause(eligibility, true);
+        return commit(eligibility, next, definition(next), cause, Basis.CONFIGURED, eligibility.holds());
     }
 
     /** Holds back the configuration change, and applies health changes to the previous generation's members. */
-    private Plan withoutDisruption(Eligibility.Found found, int needless, boolean said) {
+    private Plan withoutDisruption(Eligibility.Result eligibility, int needless, boolean forced) {
         List<Hold> holds = with(
-                found.holds(),
+                eligibility.holds(),
                 Hold.of(
                         Guard.DISRUPTION,
                         ("the configuration would move %d of %d slots of members that are not down (limit %d %%):"
                                         + " held until the change is reduced or the guard is overridden")
                                 .formatted(needless, pool.slots(), pool.guards().movedMax())));
-        return overPrevious(found, found.in(), holds, said);
+        return overPrevious(eligibility, eligibility.eligible(), holds, forced);
     }
 
     /**
      * Plans a generation over the members of the current one.
      *
      * @param in the members that may receive traffic
-     * @param said true if a generation is due even if the table stays the same
+     * @param forced true if a generation is due even if the table stays the same
      */
-    private Plan overPrevious(Eligibility.Found found, SortedSet<Integer> in, List<Hold> holds, boolean said) {
+    private Plan overPrevious(Eligibility.Result eligibility, SortedSet<Integer> in, List<Hold> holds, boolean forced) {
         PoolGeneration before = current.orElseThrow();
         List<TableMember> next = before.members().stream()
                 .map(member -> overPrevious(member, in))
                 .toList();
-        if (next.equals(before.members()) && !said) {
+        if (next.equals(before.members()) && !forced) {
             return new Plan.Held(holds);
         }
-        boolean onlyHealth = gone().isEmpty();
+        boolean onlyHealth = deletedButEligible().isEmpty();
         if (tooSoon() && onlyHealth) {
             return new Plan.Held(with(holds, interval()));
         }
         var definition = PoolDefinition.of(before.algorithm(), pool.id(), before.slots(), next);
-        return commit(found, next, definition, cause(found, !onlyHealth), Footing.PREVIOUS, holds);
+        return commit(eligibility, next, definition, cause(eligibility, !onlyHealth), Basis.PREVIOUS, holds);
     }
 
     private boolean tooSoon() {
-        return view.moment() == PoolView.Moment.TOO_SOON;
+        return view.phase() == PoolView.Phase.TOO_SOON;
     }
 
     private Hold interval() {
@@ -168,7 +170,7 @@ public final class Planner {
         if (present.isEmpty()) {
             return at(before, 0);
         }
-        if (state.wants(present.get())) {
+        if (state.acceptsTraffic(present.get())) {
             int ceiling = Math.min(before.weight(), present.get().ceiling());
             int inside = before.effectiveWeight() > 0 ? before.effectiveWeight() : ceiling;
             return at(before, in.contains(before.id()) ? inside : 0);
@@ -188,11 +190,11 @@ public final class Planner {
                         member.id(),
                         member.key(),
                         member.weight(),
-                        state.wants(member) && in.contains(member.id()) ? member.ceiling() : 0))
+                        state.acceptsTraffic(member) && in.contains(member.id()) ? member.ceiling() : 0))
                 .toList();
     }
 
-    private SortedSet<Integer> inBefore() {
+    private SortedSet<Integer> eligibleBefore() {
         SortedSet<Integer> in = new TreeSet<>();
         current.map(PoolGeneration::eligible).orElse(List.of()).forEach(member -> in.add(member.id()));
         return in;
@@ -210,14 +212,14 @@ public final class Planner {
     }
 
     /** Returns the deleted members that still receive traffic. */
-    private SortedSet<Integer> gone() {
-        SortedSet<Integer> gone = inBefore();
-        configured.stream().filter(member -> !member.retired()).forEach(member -> gone.remove(member.id()));
-        return gone;
+    private SortedSet<Integer> deletedButEligible() {
+        SortedSet<Integer> deleted = eligibleBefore();
+        configured.stream().filter(member -> !member.retired()).forEach(member -> deleted.remove(member.id()));
+        return deleted;
     }
 
     private SortedSet<Integer> byHealth(List<TableMember> next) {
-        SortedSet<Integer> before = inBefore();
+        SortedSet<Integer> before = eligibleBefore();
         SortedMap<Integer, Member> members = state.model().members();
         SortedSet<Integer> changed = new TreeSet<>();
         for (TableMember member : next) {
@@ -227,56 +229,58 @@ public final class Planner {
             boolean fell = !in
                     && before.contains(member.id())
                     && configuredAs != null
-                    && ((state.wants(configuredAs) && configuredAs.ceiling() > 0)
+                    && ((state.acceptsTraffic(configuredAs) && configuredAs.ceiling() > 0)
                             || view.verdict(member.id()) instanceof Verdict.Down);
-            if ((rose && !view.letIn().contains(member.id())) || fell) {
+            if ((rose && !view.admitted().contains(member.id())) || fell) {
                 changed.add(member.id());
             }
         }
         return changed;
     }
 
-    private static GenerationCause cause(Eligibility.Found found, boolean configurationChanged) {
-        if (found.panic()) {
+    private static GenerationCause cause(Eligibility.Result eligibility, boolean configurationChanged) {
+        if (eligibility.panic()) {
             return GenerationCause.PANIC;
         }
-        if (found.overridden()) {
+        if (eligibility.overridden()) {
             return GenerationCause.OVERRIDE;
         }
         return configurationChanged ? GenerationCause.CONFIGURATION : GenerationCause.HEALTH;
     }
 
     private Plan commit(
-            Eligibility.Found found,
+            Eligibility.Result eligibility,
             List<TableMember> next,
             PoolDefinition definition,
             GenerationCause cause,
-            Footing footing,
+            Basis basis,
             List<Hold> holds) {
         var change = new TableChange(current, definition);
         SortedMap<Integer, Integer> weights = new TreeMap<>();
         next.forEach(member -> weights.put(member.id(), member.effectiveWeight()));
         SortedSet<Integer> byHealth = byHealth(next);
-        GenerationCause told = told(cause, next, byHealth);
+        GenerationCause refinedCause = refineCause(cause, next, byHealth);
         // A member that panic mode keeps in traffic also keeps its connections.
         long handoverFrom = handoverFrom(change, byHealth);
-        byHealth.addAll(found.panicked());
-        boolean overridden = found.overridden() || cause == GenerationCause.OVERRIDE;
-        String reason = found.monitorTried() && isCurrent(next)
+        byHealth.addAll(eligibility.panicked());
+        boolean overridden = eligibility.overridden() || cause == GenerationCause.OVERRIDE;
+        String reason = eligibility.monitorTried() && isCurrent(next)
                 ? "health monitor changed"
-                : Reasons.of(state, current, next, view);
+                : GenerationReasons.of(state, current, next, view);
         var command = new Command.CommitGeneration(
                 pool.id(),
                 number() + 1,
                 state.revision(),
                 weights,
                 change.after().digest(),
-                (inPanic() == found.panic() ? reason : (found.panic() ? "panic begins: " : "panic ends: ") + reason)
+                (inPanic() == eligibility.panic()
+                                ? reason
+                                : (eligibility.panic() ? "panic begins: " : "panic ends: ") + reason)
                         + (overridden ? " (guards overridden)" : ""),
-                told,
-                footing,
+                refinedCause,
+                basis,
                 List.of(),
-                found.monitorTried(),
+                eligibility.monitorTried(),
                 handoverFrom,
                 Remembered.NOTHING,
                 0);
@@ -297,20 +301,20 @@ public final class Planner {
         if (current.get().handoverFrom() > 0) {
             return current.get().handoverFrom();
         }
-        return change.needless(byHealth) > 0 ? number() : 0;
+        return change.needlessMoves(byHealth) > 0 ? number() : 0;
     }
 
     /**
      * Refines the cause: a member that an operator re-enabled counts as a configuration change, and both kinds together
      * count as mixed.
      */
-    private GenerationCause told(GenerationCause cause, List<TableMember> next, SortedSet<Integer> byHealth) {
-        SortedSet<Integer> before = inBefore();
-        boolean letIn = next.stream()
+    private GenerationCause refineCause(GenerationCause cause, List<TableMember> next, SortedSet<Integer> byHealth) {
+        SortedSet<Integer> before = eligibleBefore();
+        boolean admitted = next.stream()
                 .anyMatch(member -> member.effectiveWeight() > 0
                         && !before.contains(member.id())
-                        && view.letIn().contains(member.id()));
-        boolean configured = cause == GenerationCause.CONFIGURATION || (cause == GenerationCause.HEALTH && letIn);
+                        && view.admitted().contains(member.id()));
+        boolean configured = cause == GenerationCause.CONFIGURATION || (cause == GenerationCause.HEALTH && admitted);
         if (!configured) {
             return cause;
         }

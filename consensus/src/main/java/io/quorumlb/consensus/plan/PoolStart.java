@@ -63,7 +63,7 @@ public record PoolStart(PoolGeneration first, boolean servedBefore) {
         return generation.members().stream()
                 .filter(member -> member.effectiveWeight() == 0)
                 .map(member -> generation.settings().members().get(member.id()))
-                .noneMatch(wanted -> wanted != null && wanted.admin() == AdminState.ENABLED && wanted.weight() > 0);
+                .noneMatch(setting -> setting != null && setting.admin() == AdminState.ENABLED && setting.weight() > 0);
     }
 
     private static boolean onlyAdds(PoolGeneration before, PoolGeneration after) {

@@ -11,24 +11,24 @@ import java.util.TreeSet;
  *
  * @param verdicts by member ID; an absent member is undecided
  * @param disputed the members that a majority sees down while a voter with a fresh observation sees them up
- * @param young the disputed members that a majority has only just seen down
+ * @param newlyDisputed the disputed members that a majority has only just seen down
  * @param lastSeenDown the members whose last decided verdict is down
  * @param flapping the members that flap damping holds down
  * @param recentlyDown by ID, the effective weight of the members that verdicts took down within the guard's window
- * @param letIn the members that were already up when an operator enabled them after the current generation
- * @param moment the time-dependent restriction on planning
+ * @param admitted the members that were already up when an operator enabled them after the current generation
+ * @param phase the time-dependent restriction on planning
  */
 public record PoolView(
         SortedMap<Integer, Verdict> verdicts,
         SortedSet<Integer> disputed,
-        SortedSet<Integer> young,
+        SortedSet<Integer> newlyDisputed,
         SortedSet<Integer> lastSeenDown,
         SortedSet<Integer> flapping,
         SortedMap<Integer, Integer> recentlyDown,
-        SortedSet<Integer> letIn,
-        Moment moment) {
+        SortedSet<Integer> admitted,
+        Phase phase) {
     /** The time-dependent restriction on planning. */
-    public enum Moment {
+    public enum Phase {
         /** No restriction. */
         FREE,
         /** No generation for health alone, because the last one is too recent. */
@@ -45,16 +45,16 @@ public record PoolView(
     public PoolView {
         verdicts = Collections.unmodifiableSortedMap(new TreeMap<>(verdicts));
         disputed = Collections.unmodifiableSortedSet(new TreeSet<>(disputed));
-        young = Collections.unmodifiableSortedSet(new TreeSet<>(young));
+        newlyDisputed = Collections.unmodifiableSortedSet(new TreeSet<>(newlyDisputed));
         lastSeenDown = Collections.unmodifiableSortedSet(new TreeSet<>(lastSeenDown));
         flapping = Collections.unmodifiableSortedSet(new TreeSet<>(flapping));
         recentlyDown = Collections.unmodifiableSortedMap(new TreeMap<>(recentlyDown));
-        letIn = Collections.unmodifiableSortedSet(new TreeSet<>(letIn));
+        admitted = Collections.unmodifiableSortedSet(new TreeSet<>(admitted));
     }
 
     /** Returns a copy with the given phase. */
-    public PoolView at(Moment other) {
-        return new PoolView(verdicts, disputed, young, lastSeenDown, flapping, recentlyDown, letIn, other);
+    public PoolView withPhase(Phase other) {
+        return new PoolView(verdicts, disputed, newlyDisputed, lastSeenDown, flapping, recentlyDown, admitted, other);
     }
 
     Verdict verdict(int member) {

@@ -33,9 +33,9 @@ record TableChange(SlotTable after, Movement movement) {
     }
 
     /** Counts the slots that move away from members that are not excused. Slots without an owner do not count. */
-    int needless(SortedSet<Integer> excused) {
+    int needlessMoves(SortedSet<Integer> excused) {
         return movement.transfers().stream()
-                .filter(transfer -> transfer.from() != SlotTable.NOBODY && !excused.contains(transfer.from()))
+                .filter(transfer -> transfer.from() != SlotTable.NO_OWNER && !excused.contains(transfer.from()))
                 .mapToInt(Movement.Transfer::slots)
                 .sum();
     }

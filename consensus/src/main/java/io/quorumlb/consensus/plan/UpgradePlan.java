@@ -2,10 +2,10 @@ package io.quorumlb.consensus.plan;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Command.CommitGeneration.Footing;
-import io.quorumlb.consensus.pool.Elders;
+import io.quorumlb.consensus.machine.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.PreviousOwners;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -43,62 +43,62 @@ public record UpgradePlan(
      */
     public static UpgradePlan of(
             ClusterState state, List<PoolGeneration> generations, HashAlgoVersion algorithm, int slots) {
-        PoolGeneration present = generations.getLast();
-        SlotTable before = present.build();
-        SlotTable after = TableCache.of(present.definition(algorithm, slots));
-        int finest = Math.max(before.slots(), slots);
-        SlotTable from = before.spread(finest);
-        SlotTable to = after.spread(finest);
+        PoolGeneration current = generations.getLast();
+        SlotTable before = current.build();
+        SlotTable after = TableCache.of(current.definition(algorithm, slots));
+        int resolution = Math.max(before.slots(), slots);
+        SlotTable from = before.spread(resolution);
+        SlotTable to = after.spread(resolution);
         Movement movement = Movement.between(from, to);
-        boolean begins = movement.moved() > 0 && present.handoverFrom() == 0;
+        boolean begins = movement.moved() > 0 && current.handoverFrom() == 0;
         SortedMap<Integer, Integer> weights = new TreeMap<>();
-        present.members().forEach(member -> weights.put(member.id(), member.effectiveWeight()));
+        current.members().forEach(member -> weights.put(member.id(), member.effectiveWeight()));
         var command = new Command.CommitGeneration(
-                present.poolId(),
-                present.number() + 1,
+                current.poolId(),
+                current.number() + 1,
                 state.revision(),
                 weights,
                 after.digest(),
-                reason(present, algorithm, slots),
+                reason(current, algorithm, slots),
                 GenerationCause.CONFIGURATION,
-                Footing.UPGRADE,
+                Basis.UPGRADE,
                 List.of(),
                 false,
-                begins ? present.number() : present.handoverFrom(),
+                begins ? current.number() : current.handoverFrom(),
                 Remembered.NOTHING,
                 0);
         List<PoolGeneration> next = new ArrayList<>(generations);
         next.add(new PoolGeneration(
-                present.poolId(),
+                current.poolId(),
                 command.number(),
                 command.revision(),
                 algorithm,
                 slots,
-                present.members(),
+                current.members(),
                 command.expected(),
                 command.reason(),
                 command.cause(),
                 List.of(),
-                present.settings(),
+                current.settings(),
                 command.handoverFrom(),
                 command.remembered(),
                 0));
         SortedMap<Integer, Integer> kept = new TreeMap<>();
         SortedMap<Integer, Integer> broken = new TreeMap<>();
-        SlotTable keepers = keepers(generations).spread(finest);
-        SlotTable nextKeepers = keepers(next).spread(finest);
-        Optional<SlotTable> known = Elders.of(generations)
+        SlotTable keepers = connectionOwners(generations).spread(resolution);
+        SlotTable nextKeepers = connectionOwners(next).spread(resolution);
+        Optional<SlotTable> known = PreviousOwners.of(generations)
                 .table()
-                .filter(_ -> present.remembered() == Remembered.EVERYTHING)
-                .map(table -> table.spread(finest));
-        for (int slot = 0; slot < finest; slot++) {
+                .filter(_ -> current.remembered() == Remembered.EVERYTHING)
+                .map(table -> table.spread(resolution));
+        for (int slot = 0; slot < resolution; slot++) {
             int keeper = keepers.owner(slot);
             int part = slot;
-            boolean remembered =
-                    known.filter(table -> table.owner(part) != SlotTable.NOBODY).isPresent();
-            if (keeper != SlotTable.NOBODY && keeper != nextKeepers.owner(slot) && !remembered) {
+            boolean remembered = known.filter(table -> table.owner(part) != SlotTable.NO_OWNER)
+                    .isPresent();
+            if (keeper != SlotTable.NO_OWNER && keeper != nextKeepers.owner(slot) && !remembered) {
                 broken.merge(keeper, 1, Integer::sum);
-            } else if (keeper != SlotTable.NOBODY && keeper != to.owner(slot)) {
+            } else if (keeper != SlotTable.NO_OWNER && keeper != to.owner(slot)) {
                 kept.merge(keeper, 1, Integer::sum);
             }
         }
@@ -106,40 +106,40 @@ public record UpgradePlan(
     }
 
     /** Returns, for each slot, the member that has the connections from before the last generation. */
-    private static SlotTable keepers(List<PoolGeneration> generations) {
+    private static SlotTable connectionOwners(List<PoolGeneration> generations) {
         SlotTable owners = generations.getLast().build();
         SortedMap<Integer, Integer> keepers = new TreeMap<>();
-        SortedMap<Integer, Integer> elders = new TreeMap<>();
-        Elders.of(generations).table().ifPresent(table -> {
+        SortedMap<Integer, Integer> previousOwners = new TreeMap<>();
+        PreviousOwners.of(generations).table().ifPresent(table -> {
             for (int slot = 0; slot < table.slots(); slot++) {
-                elders.put(slot, table.owner(slot));
+                previousOwners.put(slot, table.owner(slot));
             }
         });
         for (int slot = 0; slot < owners.slots(); slot++) {
-            int elder = elders.getOrDefault(slot, SlotTable.NOBODY);
-            keepers.put(slot, elder == SlotTable.NOBODY ? owners.owner(slot) : elder);
+            int previousOwner = previousOwners.getOrDefault(slot, SlotTable.NO_OWNER);
+            keepers.put(slot, previousOwner == SlotTable.NO_OWNER ? owners.owner(slot) : previousOwner);
         }
         return SlotTable.readBack(owners.definition(), keepers);
     }
 
-    private static String reason(PoolGeneration present, HashAlgoVersion algorithm, int slots) {
+    private static String reason(PoolGeneration current, HashAlgoVersion algorithm, int slots) {
         List<String> changes = new ArrayList<>();
-        if (present.algorithm() != algorithm) {
-            changes.add("algorithm %s -> %s".formatted(present.algorithm(), algorithm));
+        if (current.algorithm() != algorithm) {
+            changes.add("algorithm %s -> %s".formatted(current.algorithm(), algorithm));
         }
-        if (present.slots() != slots) {
-            changes.add("slots %d -> %d".formatted(present.slots(), slots));
+        if (current.slots() != slots) {
+            changes.add("slots %d -> %d".formatted(current.slots(), slots));
         }
         return String.join(", ", changes);
     }
 
     /** Returns the slot count in which shares are measured. */
-    public int finest() {
+    public int resolution() {
         return Math.max(before.slots(), after.slots());
     }
 
-    /** Returns the number of slots whose connections break, out of {@link #finest()}. */
-    public int breaks() {
+    /** Returns the number of slots whose connections break, out of {@link #resolution()}. */
+    public int brokenSlots() {
         return broken.values().stream().mapToInt(Integer::intValue).sum();
     }
 }

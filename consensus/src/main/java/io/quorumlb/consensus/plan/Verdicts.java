@@ -68,7 +68,7 @@ public final class Verdicts {
         Observation vote = null;
         for (Observation seen : observations) {
             if (seen.observer().equals(voter) && seen.age().compareTo(limit) <= 0) {
-                vote = vote == null ? seen : better(vote, seen);
+                vote = vote == null ? seen : preferred(vote, seen);
             }
         }
         return vote;
@@ -104,7 +104,7 @@ public final class Verdicts {
     }
 
     /** Picks the newer of two observations by one observer. On a tie, down wins. */
-    private static Observation better(Observation one, Observation other) {
+    private static Observation preferred(Observation one, Observation other) {
         int order = one.age().compareTo(other.age());
         if (order == 0) {
             return one.health() == Health.DOWN ? one : other;

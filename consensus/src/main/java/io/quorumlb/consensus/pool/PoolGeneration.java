@@ -55,7 +55,7 @@ public record PoolGeneration(
     }
 
     /** Returns true if this generation only advances the previous generation's connection handover. */
-    public boolean goesOnWithHandover(PoolGeneration before) {
+    public boolean continuesHandover(PoolGeneration before) {
         return before.handoverFrom > 0
                 && before.cause == cause
                 && before.members.equals(members)
@@ -83,10 +83,10 @@ public record PoolGeneration(
     }
 
     /** Returns the number of members in this generation, excluding retired ones. */
-    public int present() {
+    public int memberCount() {
         return Math.toIntExact(members.stream()
                 .map(member -> settings.members().get(member.id()))
-                .filter(then -> then == null || then.admin() != AdminState.RETIRED)
+                .filter(setting -> setting == null || setting.admin() != AdminState.RETIRED)
                 .count());
     }
 

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  *
  * @param members by ID, including retired ones; empty if the pool had none or an older version committed the generation
  */
-public record PoolSettings(SortedMap<Integer, OfMember> members) {
+public record PoolSettings(SortedMap<Integer, MemberSettings> members) {
     /** No settings are known. */
     public static final PoolSettings NONE = new PoolSettings(new TreeMap<>());
 
@@ -20,7 +20,7 @@ public record PoolSettings(SortedMap<Integer, OfMember> members) {
      * @param admin the administrative state
      * @param ceiling the upper bound of the effective weight
      */
-    public record OfMember(int weight, AdminState admin, int ceiling) {}
+    public record MemberSettings(int weight, AdminState admin, int ceiling) {}
 
     /** Copies the map. */
     public PoolSettings {

@@ -29,19 +29,19 @@ public final class TableCache {
     /**
      * Returns the table for a definition, building it if necessary.
      *
-     * @throws io.quorumlb.maglev.TableRefusedException if the definition is invalid
+     * @throws io.quorumlb.maglev.InvalidTableException if the definition is invalid
      */
     public static SlotTable of(PoolDefinition definition) {
         return TABLES.get(definition, SlotTable::build);
     }
 
     /** Returns the number of cache hits since the process started. */
-    public static long found() {
+    public static long hits() {
         return TABLES.stats().hitCount();
     }
 
     /** Returns the number of tables built since the process started. */
-    public static long built() {
+    public static long misses() {
         return TABLES.stats().missCount();
     }
 }

@@ -21,11 +21,11 @@ final class ElectionGate {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionGate.class);
 
     private final RaftSettings settings;
-    private final Submissions submissions;
+    private final PendingProposals submissions;
     private boolean paused;
     private OptionalLong resumedAt = OptionalLong.empty();
 
-    ElectionGate(RaftSettings settings, Submissions submissions) {
+    ElectionGate(RaftSettings settings, PendingProposals submissions) {
         this.settings = settings;
         this.submissions = submissions;
     }

@@ -31,10 +31,10 @@ final class EventStream {
     }
 
     /** Publishes that the server has stopped, as a disk fault if the directory is not writable. */
-    void stopped(Path directory, String otherwise) {
+    void publishStopped(Path directory, String fallbackReason) {
         if (isLive()) {
-            Optional<String> disk = LogDisk.trouble(directory);
-            fail(disk.isPresent() ? LogFault.DISK : LogFault.OTHER, disk.orElse(otherwise));
+            Optional<String> disk = LogDisk.checkWritable(directory);
+            fail(disk.isPresent() ? LogFault.DISK : LogFault.OTHER, disk.orElse(fallbackReason));
         }
     }
 

@@ -20,23 +20,23 @@ public final class LogDisk {
     private static final Logger LOG = LoggerFactory.getLogger(LogDisk.class);
 
     /** Enough for a new log segment and its metadata. */
-    private static final int ROOM = 2 << 20;
+    private static final int PROBE_BYTES = 2 << 20;
 
     /**
      * Below this much free space a test write decides, because file systems reserve blocks for root and users have
      * quotas.
      */
-    private static final long PLENTY = 64L << 20;
+    private static final long AMPLE_FREE_BYTES = 64L << 20;
 
     private LogDisk() {}
 
     /** Returns why a Raft log cannot be written in a directory; empty if it can. Creates the directory if necessary. */
-    public static Optional<String> trouble(Path directory) {
+    public static Optional<String> checkWritable(Path directory) {
         try {
             DurableFiles.createDirectories(directory);
             Path probe = Files.createTempFile(directory, "write-", ".probe");
             try {
-                if (Files.getFileStore(directory).getUsableSpace() < PLENTY) {
+                if (Files.getFileStore(directory).getUsableSpace() < AMPLE_FREE_BYTES) {
                     fill(probe);
                 }
             } finally {
@@ -45,7 +45,7 @@ public final class LogDisk {
             restrict(directory);
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(sentence(directory, e));
+            return Optional.of(describeFailure(directory, e));
         }
     }
 
@@ -63,7 +63,7 @@ public final class LogDisk {
 
     private static void fill(Path probe) throws IOException {
         try (FileChannel channel = FileChannel.open(probe, StandardOpenOption.WRITE)) {
-            ByteBuffer zeros = ByteBuffer.allocate(ROOM);
+            ByteBuffer zeros = ByteBuffer.allocate(PROBE_BYTES);
             while (zeros.hasRemaining()) {
                 channel.write(zeros);
             }
@@ -72,7 +72,7 @@ public final class LogDisk {
     }
 
     /** Returns the operator message for a write failure. */
-    static String sentence(Path directory, Throwable failure) {
+    static String describeFailure(Path directory, Throwable failure) {
         return "cannot write the Raft log in %s (%s): %s"
                 .formatted(directory, reason(failure), remedy(directory, failure));
     }
@@ -83,7 +83,7 @@ public final class LogDisk {
         return reason.contains("No space left") || reason.contains("quota exceeded");
     }
 
-    private static Throwable root(Throwable failure) {
+    private static Throwable rootCause(Throwable failure) {
         return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
                 .reduce((_, deeper) -> deeper)
                 .orElse(failure);
@@ -91,7 +91,7 @@ public final class LogDisk {
 
     /** Returns the kernel's error text. */
     private static String reason(Throwable failure) {
-        return switch (root(failure)) {
+        return switch (rootCause(failure)) {
             case AccessDeniedException _ -> "Permission denied";
             case FileAlreadyExistsException other -> other.getFile() + " is not a directory";
             case FileSystemException named when named.getReason() != null -> named.getReason();
@@ -103,7 +103,7 @@ public final class LogDisk {
         if (isFull(failure)) {
             return "free space on the disk, but do not move or delete the log. The node then resumes automatically";
         }
-        if (root(failure) instanceof AccessDeniedException) {
+        if (rootCause(failure) instanceof AccessDeniedException) {
             return "make the node's user the owner of the directory, for example with 'chown -R quorumlb: %s'. The node then resumes automatically"
                     .formatted(directory);
         }

@@ -51,8 +51,8 @@ final class LogFiles {
                 Path log = group.resolve("current");
                 if (Files.isDirectory(log)) {
                     StorageSync.undoInterruptedInstall(group);
-                    MetaFiles.mend(log);
-                    look(log);
+                    MetaFiles.repair(log);
+                    verify(log);
                 }
             }
         }
@@ -88,7 +88,7 @@ final class LogFiles {
         return segments;
     }
 
-    private static void look(Path log) throws IOException {
+    private static void verify(Path log) throws IOException {
         OptionalLong expected = OptionalLong.empty();
         for (Segment segment : segments(log)) {
             if (expected.isPresent() && expected.getAsLong() > segment.first()) {
@@ -99,17 +99,17 @@ final class LogFiles {
                 throw new DamagedLogException("%s has no segment with entries %d to %d"
                         .formatted(log, expected.getAsLong(), segment.first() - 1));
             }
-            look(segment);
+            verify(segment);
             expected =
                     segment.last().isPresent() ? OptionalLong.of(segment.last().getAsLong() + 1) : OptionalLong.empty();
         }
     }
 
-    private static void look(Segment segment) throws IOException {
+    private static void verify(Segment segment) throws IOException {
         Path file = segment.file();
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
         SegmentContent content = SegmentContent.read(bytes);
-        if (content.rest() == SegmentContent.Rest.DAMAGED) {
+        if (content.tail() == SegmentContent.Tail.DAMAGED) {
             throw new DamagedLogException("%s is damaged at byte %d".formatted(file, content.end()));
         }
         if (segment.last().isPresent()) {
@@ -118,7 +118,7 @@ final class LogFiles {
                 throw new DamagedLogException(
                         "%s is truncated: its last %d entries are missing".formatted(file, missing));
             }
-        } else if (content.rest() == SegmentContent.Rest.UNFINISHED) {
+        } else if (content.tail() == SegmentContent.Tail.UNFINISHED) {
             zero(file, content.end(), bytes.limit());
             LOG.warn(
                     "{}: truncated the last entry, at byte {}, which a power failure left incomplete; if it was committed, the other nodes have it",

@@ -21,27 +21,27 @@ final class MetaFiles {
     private static final Logger LOG = LoggerFactory.getLogger(MetaFiles.class);
     private static final String VOTE = "raft-meta";
     private static final String VOTERS = "raft-meta.conf";
-    private static final String VOTERS_KEPT = "raft-meta.conf.kept";
+    private static final String VOTERS_BACKUP = "raft-meta.conf.kept";
 
     /** More elections than can have happened between the last log entry and the node's last vote. */
-    private static final long TERMS_UNKNOWN = 1000;
+    private static final long TERM_MARGIN = 1000;
 
     private MetaFiles() {}
 
     /** Restores metadata files that are empty. */
-    static void mend(Path log) throws IOException {
+    static void repair(Path log) throws IOException {
         Path vote = log.resolve(VOTE);
         if (isEmpty(vote)) {
             // The node must not vote twice in one term, so it skips to a term in which no node has voted yet.
-            long term = lastTerm(log) + TERMS_UNKNOWN;
+            long term = lastTerm(log) + TERM_MARGIN;
             DurableFiles.replace(vote, "term=%d%nvotedFor=%n".formatted(term).getBytes(StandardCharsets.UTF_8));
             LOG.warn(
                     "{} was lost while the disk was full: the node continues in term {}, which ends the current term",
                     vote,
                     term);
         }
-        if (isEmpty(log.resolve(VOTERS)) && Files.exists(log.resolve(VOTERS_KEPT))) {
-            DurableFiles.replace(log.resolve(VOTERS), Files.readAllBytes(log.resolve(VOTERS_KEPT)));
+        if (isEmpty(log.resolve(VOTERS)) && Files.exists(log.resolve(VOTERS_BACKUP))) {
+            DurableFiles.replace(log.resolve(VOTERS), Files.readAllBytes(log.resolve(VOTERS_BACKUP)));
         }
     }
 
@@ -72,13 +72,13 @@ final class MetaFiles {
      * Backs up the voter configuration as a hard link, which needs no space. Ratis replaces files and never modifies
      * them.
      */
-    static void keep(Path log) throws IOException {
+    static void backUpVoters(Path log) throws IOException {
         Path voters = log.resolve(VOTERS);
-        Path kept = log.resolve(VOTERS_KEPT);
-        if (Files.exists(voters) && !isEmpty(voters) && !(Files.exists(kept) && Files.isSameFile(voters, kept))) {
-            Files.deleteIfExists(kept);
-            Files.createLink(kept, voters);
-            DurableFiles.forceName(kept);
+        Path backup = log.resolve(VOTERS_BACKUP);
+        if (Files.exists(voters) && !isEmpty(voters) && !(Files.exists(backup) && Files.isSameFile(voters, backup))) {
+            Files.deleteIfExists(backup);
+            Files.createLink(backup, voters);
+            DurableFiles.forceName(backup);
         }
     }
 }

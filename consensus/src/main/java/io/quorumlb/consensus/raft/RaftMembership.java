@@ -55,7 +55,7 @@ final class RaftMembership {
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
 
     private final RaftSettings settings;
-    private final Submissions submissions;
+    private final PendingProposals submissions;
     private final Executor threads;
     private volatile Committed committed = new Committed(ClusterNodes.none(), new TreeMap<>(), System.nanoTime());
     private volatile RaftMembers members = RaftMembers.AS_COMMITTED;
@@ -94,9 +94,9 @@ final class RaftMembership {
     }
 
     /** A request in progress; {@code error} completes with an empty text on success. */
-    private record Attempt(String what, Optional<String> joiner, CompletableFuture<String> error) {}
+    private record Attempt(String description, Optional<String> joiner, CompletableFuture<String> error) {}
 
-    RaftMembership(RaftSettings settings, Submissions submissions, Executor threads) {
+    RaftMembership(RaftSettings settings, PendingProposals submissions, Executor threads) {
         this.settings = settings;
         this.submissions = submissions;
         this.threads = threads;
@@ -123,7 +123,7 @@ final class RaftMembership {
     }
 
     /** Compares Ratis' configuration with the committed nodes and, on the leader, starts the next step. */
-    void check(RaftServer.Division division, RaftHandOver handOver) {
+    void check(RaftServer.Division division, RaftLeadershipTransfer leadershipTransfer) {
         Committed known = committed;
         RaftConfiguration configuration = division.getRaftConf();
         PeerRoles actual = new PeerRoles(
@@ -143,7 +143,7 @@ final class RaftMembership {
         boolean stable = configuration.getPreviousPeers().isEmpty()
                 && info.getLastAppliedIndex() >= configuration.getLogEntryIndex();
         if (isIdle(current) && stable && !desired.voters().isEmpty()) {
-            current.attempt = start(division, handOver, current, known, actual);
+            current.attempt = start(division, leadershipTransfer, current, known, actual);
         }
     }
 
@@ -171,7 +171,7 @@ final class RaftMembership {
             term.attempt = Optional.empty();
             String error = attempt.error().join();
             if (!error.isEmpty()) {
-                LOG.warn("could not {}, will retry: {}", attempt.what(), error);
+                LOG.warn("could not {}, will retry: {}", attempt.description(), error);
                 attempt.joiner()
                         .ifPresentOrElse(
                                 peer -> delayJoin(term, peer, now), () -> term.idleUntil = now + RETRY_DELAY.toNanos());
@@ -192,7 +192,11 @@ final class RaftMembership {
     }
 
     private Optional<Attempt> start(
-            RaftServer.Division division, RaftHandOver handOver, Term term, Committed known, PeerRoles actual) {
+            RaftServer.Division division,
+            RaftLeadershipTransfer leadershipTransfer,
+            Term term,
+            Committed known,
+            PeerRoles actual) {
         String self = division.getId().toString();
         SortedMap<String, Long> silenceMillis = new TreeMap<>();
         silenceMillis.put(self, 0L);
@@ -208,7 +212,7 @@ final class RaftMembership {
         var planner = new MembershipPlanner(self, actual, withoutStalePeers(known, term), responsive);
         // A peer without a log appender was dropped by a failed join.
         if (!term.inherited.containsAll(actual.all()) || !silenceMillis.keySet().containsAll(actual.all())) {
-            return Optional.of(renew(handOver, term, preferred(planner.successors(), known)));
+            return Optional.of(renew(leadershipTransfer, term, preferred(planner.successors(), known)));
         }
         long now = System.nanoTime();
         List<String> joinOrder = planner.desired().all().stream()
@@ -218,7 +222,7 @@ final class RaftMembership {
         return planner.next(joinOrder)
                 .filter(step -> !(step instanceof MembershipPlanner.Remove)
                         || now - known.changedAt() >= REMOVAL_DELAY.toNanos())
-                .map(step -> start(division, handOver, known, step));
+                .map(step -> start(division, leadershipTransfer, known, step));
     }
 
     /**
@@ -236,15 +240,20 @@ final class RaftMembership {
     }
 
     /** Starts a new term: by a transfer, which is faster, or else by stepping down. */
-    private static Attempt renew(RaftHandOver handOver, Term term, List<NodeId> successors) {
+    private static Attempt renew(RaftLeadershipTransfer leadershipTransfer, Term term, List<NodeId> successors) {
         term.renewals++;
         LOG.info("starting a new term to complete a membership change, successors={}", successors);
         boolean transfer = !successors.isEmpty() && term.renewals <= 2;
-        return leadership("start a new term", transfer ? handOver.toFirstOf(successors) : handOver.stepDown());
+        return leadership(
+                "start a new term",
+                transfer ? leadershipTransfer.toFirstOf(successors) : leadershipTransfer.stepDown());
     }
 
     private Attempt start(
-            RaftServer.Division division, RaftHandOver handOver, Committed known, MembershipPlanner.Step step) {
+            RaftServer.Division division,
+            RaftLeadershipTransfer leadershipTransfer,
+            Committed known,
+            MembershipPlanner.Step step) {
         return switch (step) {
             case MembershipPlanner.Add(String peer, PeerRoles next) ->
                 new Attempt("add Raft peer " + peer, Optional.of(peer), configure(division, known, next));
@@ -254,13 +263,16 @@ final class RaftMembership {
                 new Attempt("remove Raft peer " + peer, Optional.empty(), configure(division, known, next));
             case MembershipPlanner.Resign(List<String> successors) -> {
                 LOG.info("this node is no longer a committed voter, transferring leadership to one of {}", successors);
-                yield leadership("transfer leadership", handOver.toFirstOf(preferred(successors, known)));
+                yield leadership("transfer leadership", leadershipTransfer.toFirstOf(preferred(successors, known)));
             }
         };
     }
 
-    private static Attempt leadership(String what, CompletableFuture<Boolean> done) {
-        return new Attempt(what, Optional.empty(), done.thenApply(yes -> yes ? "" : "no other voter took over"));
+    private static Attempt leadership(String description, CompletableFuture<Boolean> done) {
+        return new Attempt(
+                description,
+                Optional.empty(),
+                done.thenApply(succeeded -> succeeded ? "" : "no other voter took over"));
     }
 
     /** Puts nodes in maintenance last, because they would transfer leadership again. */
@@ -302,10 +314,10 @@ final class RaftMembership {
 
     /** A peer that is in the configuration keeps its address: Ratis would ignore another one. */
     private RaftPeer peer(RaftServer.Division division, Committed known, String id) {
-        RaftPeer present =
+        RaftPeer existing =
                 division.getRaftConf().getPeer(RaftPeerId.valueOf(id), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
-        String address = present != null
-                ? present.getAddress()
+        String address = existing != null
+                ? existing.getAddress()
                 : Objects.requireNonNull(known.nodes().members().get(node(id))).address() + ":" + settings.port();
         return RaftPeer.newBuilder().setId(id).setAddress(address).build();
     }

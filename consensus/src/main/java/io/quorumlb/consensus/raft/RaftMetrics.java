@@ -16,7 +16,7 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Stores Ratis' metrics. Ratis loads one instance per process through {@link java.util.ServiceLoader}. */
 public final class RaftMetrics extends MetricRegistries {
-    private final Map<MetricRegistryInfo, MeterRegistry> registries = new ConcurrentHashMap<>();
+    private final Map<MetricRegistryInfo, RatisComponentMetrics> registries = new ConcurrentHashMap<>();
 
     /** Called by the service loader. */
     public RaftMetrics() {}
@@ -26,7 +26,7 @@ public final class RaftMetrics extends MetricRegistries {
         SortedMap<String, Double> values = new TreeMap<>();
         if (MetricRegistries.global() instanceof RaftMetrics metrics) {
             metrics.registries.values().stream()
-                    .filter(registry -> registry.isOf(server))
+                    .filter(registry -> registry.belongsTo(server))
                     .forEach(registry -> registry.read(values));
         }
         return values;
@@ -39,7 +39,7 @@ public final class RaftMetrics extends MetricRegistries {
 
     @Override
     public RatisMetricRegistry create(MetricRegistryInfo info) {
-        return registries.computeIfAbsent(info, MeterRegistry::new);
+        return registries.computeIfAbsent(info, RatisComponentMetrics::new);
     }
 
     @Override

@@ -18,7 +18,7 @@ import java.util.UUID;
  *     read from the log on later starts
  * @param clusterId the cluster name; nodes of another cluster are rejected
  * @param directory the directory for the log and snapshots; created if necessary
- * @param identity distinguishes the cluster from the one that it was restored from, see {@link Founding}; empty if it
+ * @param identity distinguishes the cluster from the one that it was restored from, see {@link ClusterBootstrap}; empty if it
  *     was bootstrapped without state
  * @param electionMin the minimum election timeout, 50 ms..1 min
  * @param electionMax the maximum election timeout, {@code electionMin}..1 min
@@ -80,7 +80,7 @@ public record RaftSettings(
     }
 
     /** Returns the same settings with another start mode. */
-    public RaftSettings starting(LogStart other) {
+    public RaftSettings withStart(LogStart other) {
         return new RaftSettings(self, peers, clusterId, directory, identity, electionMin, electionMax, other, disk);
     }
 

@@ -24,7 +24,7 @@ public record RaftTls(
         Function<SSLSession, Optional<NodeId>> name) {
     /** Checks the stage. */
     public RaftTls {
-        if (!stage.taken()) {
+        if (!stage.acceptsTls()) {
             throw new IllegalArgumentException("certificates require a TLS stage other than off");
         }
     }

@@ -8,5 +8,5 @@ package io.quorumlb.consensus.raft;
  */
 record RaftTuning(long snapshotEntries, long segmentBytes) {
     /** The production values: at a few commits per second, a snapshot about every 15 minutes. */
-    static final RaftTuning PRODUCT = new RaftTuning(3000, 1 << 20);
+    static final RaftTuning DEFAULT = new RaftTuning(3000, 1 << 20);
 }

@@ -1,14 +1,14 @@
 package io.quorumlb.consensus.raft;
 
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
-import io.quorumlb.consensus.log.LogFigures;
+import io.quorumlb.consensus.log.LogStats;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.log.RaftMembers;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import java.io.IOException;
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * it believes the node has, so the node would stay without state, and the node could vote twice in one term. It must be
  * removed and added again.
  */
-public final class RatisLog implements GenerationLog {
+public final class RatisLog implements ReplicatedLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
     private static final Duration PROPOSE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
@@ -60,16 +60,16 @@ public final class RatisLog implements GenerationLog {
 
     private final RaftSettings settings;
     private final EventStream events;
-    private final LeadershipWatch leadership;
-    private final Submissions submissions;
+    private final LeadershipTracker leadership;
+    private final PendingProposals submissions;
     private final RaftMembership membership;
     private final RatisStateMachine stateMachine;
-    private final PeersOnly guard;
+    private final RaftPortAuthenticator authenticator;
     private final RaftServer server;
-    private final RaftHandOver handOver;
+    private final RaftLeadershipTransfer leadershipTransfer;
     private final ElectionGate elections;
-    private final DiskWatch disk;
-    private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(
+    private final DiskMonitor disk;
+    private final ScheduledExecutorService monitor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-watch").factory());
     /**
      * Ratis may block a caller while an election holds its lock, and completes futures on threads that it needs itself.
@@ -81,15 +81,15 @@ public final class RatisLog implements GenerationLog {
             RaftSettings settings,
             RaftTuning tuning,
             Optional<RaftTls> tls,
-            Consumer<RefusedPeer> strangers,
+            Consumer<RejectedPeer> rejectionListener,
             Consumer<LogEvent> consumer)
             throws RaftStartException {
         this.settings = settings;
-        guard = new PeersOnly(settings, tls, strangers);
+        authenticator = new RaftPortAuthenticator(settings, tls, rejectionListener);
         events = new EventStream(consumer);
-        leadership = new LeadershipWatch(
+        leadership = new LeadershipTracker(
                 settings.self(), events, settings.electionMax().multipliedBy(2));
-        submissions = new Submissions();
+        submissions = new PendingProposals();
         membership = new RaftMembership(settings, submissions, threads);
         stateMachine = new RatisStateMachine(
                 new SnapshotStore(settings.directory(), settings.identity()),
@@ -97,11 +97,11 @@ public final class RatisLog implements GenerationLog {
                 leadership,
                 submissions,
                 membership);
-        server = RatisServers.start(settings, tuning, READ_TIMEOUT, stateMachine, tls, guard);
-        handOver = new RaftHandOver(settings, server, stateMachine, submissions, threads);
+        server = RatisServers.start(settings, tuning, READ_TIMEOUT, stateMachine, tls, authenticator);
+        leadershipTransfer = new RaftLeadershipTransfer(settings, server, stateMachine, submissions, threads);
         elections = new ElectionGate(settings, submissions);
         Path log = settings.directory().resolve(settings.groupId().toString()).resolve("current");
-        disk = new DiskWatch(settings.directory(), log, events);
+        disk = new DiskMonitor(settings.directory(), log, events);
     }
 
     /**
@@ -109,27 +109,30 @@ public final class RatisLog implements GenerationLog {
      * later entries follow once a leader reports them as committed.
      *
      * @param tls the TLS configuration between nodes; empty for plain text
-     * @param strangers receives each caller rejected at the Raft port; called from many threads, must not block
+     * @param rejectionListener receives each caller rejected at the Raft port; called from many threads, must not block
      * @param events receives every event, one at a time, on Raft threads; must neither block nor close the log
      * @throws RaftStartException naming the directory or port and the next step; nothing is left running
      */
     public static RatisLog open(
-            RaftSettings settings, Optional<RaftTls> tls, Consumer<RefusedPeer> strangers, Consumer<LogEvent> events)
+            RaftSettings settings,
+            Optional<RaftTls> tls,
+            Consumer<RejectedPeer> rejectionListener,
+            Consumer<LogEvent> events)
             throws RaftStartException {
-        return open(settings, RaftTuning.PRODUCT, tls, strangers, events);
+        return open(settings, RaftTuning.DEFAULT, tls, rejectionListener, events);
     }
 
     static RatisLog open(
             RaftSettings settings,
             RaftTuning tuning,
             Optional<RaftTls> tls,
-            Consumer<RefusedPeer> strangers,
+            Consumer<RejectedPeer> rejectionListener,
             Consumer<LogEvent> events)
             throws RaftStartException {
-        RatisLog log = new RatisLog(settings, tuning, tls, strangers, events);
+        RatisLog log = new RatisLog(settings, tuning, tls, rejectionListener, events);
         log.disk.start();
         long period = Math.max(1, settings.electionMin().toMillis() / CHECKS_PER_ELECTION);
-        var _ = log.watch.scheduleWithFixedDelay(log::check, 0, period, TimeUnit.MILLISECONDS);
+        var _ = log.monitor.scheduleWithFixedDelay(log::check, 0, period, TimeUnit.MILLISECONDS);
         LOG.info(
                 "opened the Raft log of cluster {}: node {} of {}, directory {}",
                 settings.clusterId(),
@@ -153,8 +156,8 @@ public final class RatisLog implements GenerationLog {
             leadership.check(info);
             try {
                 RaftServer.Division division = division();
-                look(division.getRaftLog());
-                membership.check(division, handOver);
+                checkDisk(division.getRaftLog());
+                membership.check(division, leadershipTransfer);
                 elections.check(division);
             } catch (IOException e) {
                 LOG.debug("the membership check failed and will be repeated", e);
@@ -165,7 +168,7 @@ public final class RatisLog implements GenerationLog {
                         "the node was promoted while the leader failed and cannot start an election: restart the node");
             }
         } else {
-            events.stopped(
+            events.publishStopped(
                     settings.directory(),
                     "the Raft server stopped unexpectedly: find its last error in the node's log output, then restart the node");
         }
@@ -175,17 +178,17 @@ public final class RatisLog implements GenerationLog {
         return server.getDivision(RatisServers.groupId(settings));
     }
 
-    private void look(RaftLog log) {
+    private void checkDisk(RaftLog log) {
         long last = Optional.ofNullable(log.getLastEntryTermIndex())
                 .map(TermIndex::getIndex)
                 .orElse(RaftLog.INVALID_LOG_INDEX);
-        disk.look(System.nanoTime(), log.getFlushIndex(), last);
+        disk.check(System.nanoTime(), log.getFlushIndex(), last);
     }
 
     @Override
     public CompletableFuture<ProposeOutcome> propose(Command command) {
         int committed = stateMachine.featureLevel();
-        OptionalInt missing = FeatureLevels.missing(command, committed);
+        OptionalInt missing = FeatureLevels.unmetLevel(command, committed);
         if (missing.isPresent()) {
             return CompletableFuture.completedFuture(new ProposeOutcome.TooNew(missing.getAsInt(), committed));
         }
@@ -209,8 +212,8 @@ public final class RatisLog implements GenerationLog {
     }
 
     @Override
-    public CompletableFuture<Boolean> handOver(Optional<NodeId> to) {
-        return handOver.to(to);
+    public CompletableFuture<Boolean> transferLeadership(Optional<NodeId> to) {
+        return leadershipTransfer.to(to);
     }
 
     CompletableFuture<RaftClientReply> submit(long call, Message message, RaftClientRequest.Type type) {
@@ -239,16 +242,16 @@ public final class RatisLog implements GenerationLog {
     }
 
     /** Returns this server's Ratis metrics since it started. */
-    public LogFigures figures() {
+    public LogStats figures() {
         SortedMap<String, Double> values = RaftMetrics.read(server.getId().toString());
-        return new LogFigures(
+        return new LogStats(
                 count(values, "log_worker.syncTime.count"),
                 seconds(values, "log_worker.syncTime.seconds"),
                 count(values, "server.clientWriteRequest.count"),
                 seconds(values, "server.clientWriteRequest.seconds"),
                 count(values, "leader_election.electionCount"),
                 count(values, "server.numResourceLimitHits"),
-                guard.refused());
+                authenticator.rejectedCount());
     }
 
     private static long count(SortedMap<String, Double> values, String name) {
@@ -263,7 +266,7 @@ public final class RatisLog implements GenerationLog {
     public void close() {
         events.close();
         disk.close();
-        watch.shutdownNow();
+        monitor.shutdownNow();
         RatisServers.close(server);
     }
 }

@@ -22,7 +22,7 @@ final class RatisProperties {
     private static final int SNAPSHOTS_KEPT = 2;
     private static final int PENDING_MAX = 1024;
     /** The factor by which the first election timeout exceeds later ones. */
-    private static final int FIRST_ELECTION = 4;
+    private static final int FIRST_ELECTION_FACTOR = 4;
 
     private static final Duration NEVER = Duration.ofDays(30);
 
@@ -52,8 +52,8 @@ final class RatisProperties {
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
         // A starting node almost always has a leader that only needs time to reconnect, and elections are the most
         // expensive part of a start.
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, min.multiply(FIRST_ELECTION));
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, max.multiply(FIRST_ELECTION));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, min.multiply(FIRST_ELECTION_FACTOR));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, max.multiply(FIRST_ELECTION_FACTOR));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
         // After losing its quorum a leader stays out of elections for this long. The default of 10 s is too long when
         // the returning peers lack its entries. A leader that was paused for longer steps down when it resumes.

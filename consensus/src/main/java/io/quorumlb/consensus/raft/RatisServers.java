@@ -30,7 +30,7 @@ final class RatisServers {
     private static final Logger LOG = LoggerFactory.getLogger(RatisServers.class);
 
     /** Closing can deadlock if the server is shutting itself down at the same time. */
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final int BACKLOG = 1;
 
@@ -47,7 +47,7 @@ final class RatisServers {
             Duration readTimeout,
             RatisStateMachine stateMachine,
             Optional<RaftTls> tls,
-            PeersOnly guard)
+            RaftPortAuthenticator authenticator)
             throws RaftStartException {
         // Ratis does not clean up properly after these two failures, so check for them first.
         requireDirectory(settings);
@@ -55,9 +55,10 @@ final class RatisServers {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
-                (builder, types) -> guard.customize(builder.intercept(new DurableReplies(stateMachine)), types));
-        tls.filter(secured -> secured.stage().spoken())
-                .ifPresent(secured -> GrpcConfigKeys.TLS.setConf(parameters, calling(secured)));
+                (builder, types) ->
+                        authenticator.customize(builder.intercept(new DurableReplies(stateMachine)), types));
+        tls.filter(secured -> secured.stage().connectsWithTls())
+                .ifPresent(secured -> GrpcConfigKeys.TLS.setConf(parameters, clientTlsConfig(secured)));
         RaftServer server;
         try {
             LogFiles.prepare(settings.directory());
@@ -81,8 +82,8 @@ final class RatisServers {
         }
     }
 
-    /** Returns the TLS configuration for outgoing connections; {@link PeersOnly} handles incoming ones. */
-    private static GrpcTlsConfig calling(RaftTls tls) {
+    /** Returns the TLS configuration for outgoing connections; {@link RaftPortAuthenticator} handles incoming ones. */
+    private static GrpcTlsConfig clientTlsConfig(RaftTls tls) {
         return GrpcTlsConfig.newBuilder()
                 .setKeyManager(tls.key())
                 .setTrustManager(tls.trust())
@@ -123,8 +124,8 @@ final class RatisServers {
     static void close(RaftServer server) {
         Thread closing = Thread.ofPlatform().name("raft-close").daemon().start(() -> closeNow(server));
         try {
-            if (!closing.join(CLOSE_LIMIT)) {
-                LOG.warn("the Raft server did not close within {} s; continuing anyway", CLOSE_LIMIT.toSeconds());
+            if (!closing.join(CLOSE_TIMEOUT)) {
+                LOG.warn("the Raft server did not close within {} s; continuing anyway", CLOSE_TIMEOUT.toSeconds());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -141,9 +142,9 @@ final class RatisServers {
 
     private static void requireDirectory(RaftSettings settings) throws RaftStartException {
         Path directory = settings.directory();
-        Optional<String> trouble = LogDisk.trouble(directory);
-        if (trouble.isPresent()) {
-            throw new RaftStartException(LogFault.DISK, trouble.get(), new IOException(trouble.get()));
+        Optional<String> error = LogDisk.checkWritable(directory);
+        if (error.isPresent()) {
+            throw new RaftStartException(LogFault.DISK, error.get(), new IOException(error.get()));
         }
         try {
             StoppedLog.requireStopped(directory);
@@ -188,7 +189,7 @@ final class RatisServers {
                     thrown);
         }
         // The disk may have failed since the first check.
-        Optional<String> disk = LogDisk.trouble(settings.directory());
+        Optional<String> disk = LogDisk.checkWritable(settings.directory());
         if (disk.isPresent()) {
             return new RaftStartException(LogFault.DISK, disk.get(), thrown);
         }

@@ -2,7 +2,7 @@ package io.quorumlb.consensus.raft;
 
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
-import io.quorumlb.consensus.machine.Applied;
+import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.wire.EntryCodec;
@@ -45,25 +45,25 @@ import org.slf4j.LoggerFactory;
  */
 final class RatisStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
-    private static final long SNAPSHOT_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long SNAPSHOT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final EventStream events;
-    private final LeadershipWatch leadership;
-    private final Submissions submissions;
+    private final LeadershipTracker leadership;
+    private final PendingProposals submissions;
     private final RaftMembership membership;
     private final SnapshotStore snapshots;
     /** Set by {@link #initialize}, before Ratis starts its threads. */
     private volatile @Nullable StorageSync sync;
     /** The time of the last failed snapshot; used only by the apply thread. */
-    private OptionalLong snapshotFailed = OptionalLong.empty();
+    private OptionalLong snapshotFailedAt = OptionalLong.empty();
     /** Written only by the apply thread. */
     private volatile ClusterState state = ClusterState.empty();
 
     RatisStateMachine(
             SnapshotStore snapshots,
             EventStream events,
-            LeadershipWatch leadership,
-            Submissions submissions,
+            LeadershipTracker leadership,
+            PendingProposals submissions,
             RaftMembership membership) {
         this.snapshots = snapshots;
         this.events = events;
@@ -160,7 +160,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public long takeSnapshot() {
         long now = System.nanoTime();
-        if (snapshotFailed.isPresent() && now - snapshotFailed.getAsLong() < SNAPSHOT_AGAIN_NANOS) {
+        if (snapshotFailedAt.isPresent() && now - snapshotFailedAt.getAsLong() < SNAPSHOT_RETRY_NANOS) {
             return RaftLog.INVALID_LOG_INDEX;
         }
         TermIndex at = getLastAppliedTermIndex();
@@ -168,15 +168,15 @@ final class RatisStateMachine extends BaseStateMachine {
             snapshots.save(new SnapshotStore.Snapshot(at, state));
             // The purge that follows may delete the entry with the voters.
             sync().forceMetadata();
-            snapshotFailed = OptionalLong.empty();
+            snapshotFailedAt = OptionalLong.empty();
             return at.getIndex();
         } catch (IOException e) {
-            if (snapshotFailed.isEmpty()) {
+            if (snapshotFailedAt.isEmpty()) {
                 LOG.warn(
                         "cannot store a snapshot, so the Raft log keeps growing: {}",
-                        LogDisk.sentence(snapshots.directory(), e));
+                        LogDisk.describeFailure(snapshots.directory(), e));
             }
-            snapshotFailed = OptionalLong.of(now);
+            snapshotFailedAt = OptionalLong.of(now);
             return RaftLog.INVALID_LOG_INDEX;
         }
     }
@@ -195,7 +195,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = Objects.requireNonNull(transaction.getLogEntry());
-        Applied applied;
+        ApplyResult applied;
         try {
             applied = StateMachine.applyCommitted(
                     state,
@@ -209,7 +209,7 @@ final class RatisStateMachine extends BaseStateMachine {
             throw e;
         }
         state = applied.state();
-        advanced(entry.getTerm(), entry.getIndex());
+        recordApplied(entry.getTerm(), entry.getIndex());
         byte[] outcome = OutcomeCodec.toWire(applied.outcome()).toByteArray();
         return CompletableFuture.completedFuture(Message.valueOf(ByteString.copyFrom(outcome)));
     }
@@ -217,10 +217,10 @@ final class RatisStateMachine extends BaseStateMachine {
     /** Called for Ratis' internal entries. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        advanced(term, index);
+        recordApplied(term, index);
     }
 
-    private void advanced(long term, long index) {
+    private void recordApplied(long term, long index) {
         updateLastAppliedTermIndex(term, index);
         membership.applied(index, state.nodes());
         events.publish(new LogEvent.Advanced(index, state));
@@ -246,30 +246,30 @@ final class RatisStateMachine extends BaseStateMachine {
         }
         info().ifPresent(server -> {
             if (leader == null) {
-                leadership.lost(server.getCurrentTerm());
+                leadership.onLeadershipLost(server.getCurrentTerm());
             } else {
-                leadership.found(leader, server.getCurrentTerm());
+                leadership.onLeaderFound(leader, server.getCurrentTerm());
             }
         });
     }
 
     @Override
     public void notifyLeaderReady() {
-        info().filter(DivisionInfo::isLeader).ifPresent(server -> leadership.ready(server.getCurrentTerm()));
+        info().filter(DivisionInfo::isLeader).ifPresent(server -> leadership.onLeaderReady(server.getCurrentTerm()));
     }
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        info().ifPresent(server -> leadership.lost(server.getCurrentTerm()));
+        info().ifPresent(server -> leadership.onLeadershipLost(server.getCurrentTerm()));
     }
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        events.fail(LogFault.DISK, LogDisk.sentence(snapshots.directory(), cause));
+        events.fail(LogFault.DISK, LogDisk.describeFailure(snapshots.directory(), cause));
     }
 
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean all) {
-        events.stopped(snapshots.directory(), "the Raft server shut itself down: restart the node");
+        events.publishStopped(snapshots.directory(), "the Raft server shut itself down: restart the node");
     }
 }

@@ -13,15 +13,15 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  * @param entries the number of consecutive complete entries
  * @param last the offset of the last complete entry
  * @param end the offset after that entry
- * @param rest the kind of data at that offset
+ * @param tail the kind of data at that offset
  */
-record SegmentContent(int entries, int last, int end, Rest rest) {
+record SegmentContent(int entries, int last, int end, Tail tail) {
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final int CHECKSUM_BYTES = Integer.BYTES;
     private static final int LENGTH_BYTES_MAX = 5;
 
     /** The data after the last complete entry. */
-    enum Rest {
+    enum Tail {
         /** Only zeros. */
         NOTHING,
         /** A torn entry: at least its last byte was never written. */
@@ -37,7 +37,7 @@ record SegmentContent(int entries, int last, int end, Rest rest) {
         }
         for (int i = 0; i < Math.min(written, HEADER.length); i++) {
             if (bytes.get(i) != HEADER[i]) {
-                return new SegmentContent(0, 0, 0, Rest.DAMAGED);
+                return new SegmentContent(0, 0, 0, Tail.DAMAGED);
             }
         }
         int at = HEADER.length;
@@ -46,14 +46,14 @@ record SegmentContent(int entries, int last, int end, Rest rest) {
         while (at < written) {
             int lengthBytes = lengthBytes(bytes, at);
             long end = at + lengthBytes + (long) length(bytes, at, lengthBytes) + CHECKSUM_BYTES;
-            if (end > bytes.limit() || !isGood(bytes, at, (int) end)) {
-                return new SegmentContent(entries, last, at, written < end ? Rest.UNFINISHED : Rest.DAMAGED);
+            if (end > bytes.limit() || !hasValidChecksum(bytes, at, (int) end)) {
+                return new SegmentContent(entries, last, at, written < end ? Tail.UNFINISHED : Tail.DAMAGED);
             }
             last = at;
             at = (int) end;
             entries++;
         }
-        return new SegmentContent(entries, last, at, Rest.NOTHING);
+        return new SegmentContent(entries, last, at, Tail.NOTHING);
     }
 
     /** Returns the term of the last complete entry; 0 if there is none. */
@@ -83,7 +83,7 @@ record SegmentContent(int entries, int last, int end, Rest rest) {
         return length & Integer.MAX_VALUE;
     }
 
-    private static boolean isGood(ByteBuffer bytes, int at, int end) {
+    private static boolean hasValidChecksum(ByteBuffer bytes, int at, int end) {
         CRC32C checksum = new CRC32C();
         checksum.update(bytes.slice(at, end - CHECKSUM_BYTES - at));
         return (int) checksum.getValue() == bytes.getInt(end - CHECKSUM_BYTES);

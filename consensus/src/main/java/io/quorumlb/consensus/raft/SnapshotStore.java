@@ -30,7 +30,7 @@ final class SnapshotStore {
      * <p>Ratis 3.3 treats a follower's entry 0 as committed on the first heartbeat that names no previous entry, even
      * if a candidate that later lost wrote it. Such a node could never catch up.
      */
-    private static final TermIndex BEGINNING = TermIndex.valueOf(0, 0);
+    private static final TermIndex INITIAL_ENTRY = TermIndex.valueOf(0, 0);
 
     /**
      * Ratis 3.3 treats a log that ends in term 0 as empty, so its node gets no vote from a node that has committed an
@@ -46,7 +46,7 @@ final class SnapshotStore {
      * Creates the store.
      *
      * @param directory the Raft log directory
-     * @param identity the cluster identity, see {@link Founding}
+     * @param identity the cluster identity, see {@link ClusterBootstrap}
      */
     SnapshotStore(Path directory, String identity) {
         this.directory = directory;
@@ -74,7 +74,7 @@ final class SnapshotStore {
     void init(RaftStorage raftStorage) throws IOException {
         open(raftStorage);
         if (storage.getLatestSnapshot() == null) {
-            save(beginning());
+            save(initialSnapshot());
         }
     }
 
@@ -87,12 +87,12 @@ final class SnapshotStore {
         storage.init(raftStorage);
         Path log = raftStorage.getStorageDir().getCurrentDir().toPath();
         SingleFileSnapshotInfo newest = storage.getLatestSnapshot();
-        long known = (newest == null ? beginning().at() : newest.getTermIndex()).getIndex();
+        long known = (newest == null ? initialSnapshot().at() : newest.getTermIndex()).getIndex();
         OptionalLong first = LogFiles.first(log);
-        boolean forgotten = first.isEmpty()
+        boolean stateLost = first.isEmpty()
                 && newest == null
                 && raftStorage.getMetadataFile().getMetadata().getTerm() > 0;
-        if (forgotten || first.orElse(0) > known + 1) {
+        if (stateLost || first.orElse(0) > known + 1) {
             throw new DamagedLogException("%s has no snapshot of the state before %s"
                     .formatted(
                             log.resolveSibling("sm"),
@@ -101,12 +101,13 @@ final class SnapshotStore {
     }
 
     /** Returns the state from which a log without snapshots starts. */
-    Snapshot beginning() throws IOException {
-        Optional<BackupFile> backup = Founding.beginning(directory, identity);
+    Snapshot initialSnapshot() throws IOException {
+        Optional<BackupFile> backup = ClusterBootstrap.initialState(directory, identity);
         return backup.isEmpty()
-                ? new Snapshot(BEGINNING, ClusterState.empty())
+                ? new Snapshot(INITIAL_ENTRY, ClusterState.empty())
                 : new Snapshot(
-                        TermIndex.valueOf(TERM_OF_BACKUP, backup.get().header().entry()), Founding.state(backup.get()));
+                        TermIndex.valueOf(TERM_OF_BACKUP, backup.get().header().entry()),
+                        ClusterBootstrap.state(backup.get()));
     }
 
     /**

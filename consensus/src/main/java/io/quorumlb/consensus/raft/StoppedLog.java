@@ -47,19 +47,19 @@ public final class StoppedLog {
      *     learning of it
      * @param unconfirmed the number of those additional entries that change the state
      */
-    public record Last(long term, long index, ClusterState committed, ClusterState last, int unconfirmed) {}
+    public record Contents(long term, long index, ClusterState committed, ClusterState last, int unconfirmed) {}
 
     /** Returns true if the directory contains a Raft log of any cluster. */
-    public static boolean isThere(Path directory) throws IOException {
+    public static boolean exists(Path directory) throws IOException {
         return !groups(directory).isEmpty();
     }
 
     private static List<Path> groups(Path directory) throws IOException {
         List<Path> groups = new ArrayList<>();
         if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> folders =
-                    Files.newDirectoryStream(directory, folder -> Files.isDirectory(folder.resolve("current")))) {
-                folders.forEach(groups::add);
+            try (DirectoryStream<Path> directories =
+                    Files.newDirectoryStream(directory, candidate -> Files.isDirectory(candidate.resolve("current")))) {
+                directories.forEach(groups::add);
             }
         }
         return groups;
@@ -71,12 +71,12 @@ public final class StoppedLog {
      * @return empty if the node has no log of this cluster
      * @throws IOException if the node is running or the log is unreadable; the message is for operators
      */
-    public static Optional<Last> read(RaftSettings settings) throws IOException {
+    public static Optional<Contents> read(RaftSettings settings) throws IOException {
         Path group = settings.directory().resolve(settings.groupId().toString());
         if (!Files.isDirectory(group.resolve("current"))) {
             return Optional.empty();
         }
-        requireFree(group);
+        requireUnlocked(group);
         LogFiles.prepare(settings.directory());
         try (RaftStorage storage = StorageImplUtils.newRaftStorage(
                 group.toFile(), SizeInBytes.valueOf(0), StartupOption.RECOVER, CorruptionPolicy.EXCEPTION)) {
@@ -93,12 +93,12 @@ public final class StoppedLog {
      */
     public static void requireStopped(Path directory) throws IOException {
         for (Path group : groups(directory)) {
-            requireFree(group);
+            requireUnlocked(group);
         }
     }
 
     /** Checks the lock directly, because Ratis would retry for seconds and log noisily. */
-    private static void requireFree(Path group) throws IOException {
+    private static void requireUnlocked(Path group) throws IOException {
         Path file = group.resolve("in_use.lock");
         if (!Files.exists(file)) {
             return;
@@ -116,11 +116,11 @@ public final class StoppedLog {
                         .formatted(file));
     }
 
-    private static Last read(RaftStorage storage, RaftSettings settings) throws IOException {
+    private static Contents read(RaftStorage storage, RaftSettings settings) throws IOException {
         var snapshots = new SnapshotStore(settings.directory(), settings.identity());
         snapshots.open(storage);
         Optional<SnapshotStore.Snapshot> newest = snapshots.load();
-        SnapshotStore.Snapshot start = newest.isPresent() ? newest.get() : snapshots.beginning();
+        SnapshotStore.Snapshot start = newest.isPresent() ? newest.get() : snapshots.initialSnapshot();
         List<LogEntryProto> entries = new ArrayList<>();
         for (LogSegmentPath segment : LogSegmentPath.getLogSegmentPaths(storage)) {
             File file = segment.getPath().toFile();
@@ -155,7 +155,7 @@ public final class StoppedLog {
                 ? start.at()
                 : TermIndex.valueOf(
                         entries.getLast().getTerm(), entries.getLast().getIndex());
-        return new Last(end.getTerm(), end.getIndex(), committed, last, unconfirmed);
+        return new Contents(end.getTerm(), end.getIndex(), committed, last, unconfirmed);
     }
 
     /**
@@ -163,30 +163,30 @@ public final class StoppedLog {
      *
      * @return the new path; empty if the directory did not exist
      */
-    public static Optional<Path> setAside(Path directory) throws IOException {
+    public static Optional<Path> moveAside(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return Optional.empty();
         }
-        Path aside = free(directory);
+        Path aside = unusedSiblingName(directory);
         DurableFiles.move(directory, aside);
         return Optional.of(aside);
     }
 
     /** Moves a group's log out of the directory, if it is still there. */
-    static void setAside(Path directory, Path group, String name) throws IOException {
+    static void moveAside(Path directory, Path group, String name) throws IOException {
         if (Files.isDirectory(group)) {
-            Path aside = free(directory);
+            Path aside = unusedSiblingName(directory);
             DurableFiles.createDirectories(aside);
             DurableFiles.restrictToOwner(aside);
             DurableFiles.move(group, aside.resolve(UUID.fromString(name).toString()));
         }
     }
 
-    private static Path free(Path directory) {
+    private static Path unusedSiblingName(Path directory) {
         String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
         Path aside = directory.resolveSibling("%s.before-%s".formatted(directory.getFileName(), time));
-        for (int again = 2; Files.exists(aside); again++) {
-            aside = directory.resolveSibling("%s.before-%s-%d".formatted(directory.getFileName(), time, again));
+        for (int suffix = 2; Files.exists(aside); suffix++) {
+            aside = directory.resolveSibling("%s.before-%s-%d".formatted(directory.getFileName(), time, suffix));
         }
         return aside;
     }

@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.raft;
 
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.RejectedPeer;
 import java.util.List;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
@@ -34,13 +34,13 @@ final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotia
     private static final String PORT = "raft";
 
     private final RaftTls tls;
-    private final Consumer<RefusedPeer> refused;
+    private final Consumer<RejectedPeer> rejectionListener;
     private final InternalProtocolNegotiator.ProtocolNegotiator secured;
     private final InternalProtocolNegotiator.ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
 
-    TlsOrPlainText(RaftTls tls, Consumer<RefusedPeer> refused) {
+    TlsOrPlainText(RaftTls tls, Consumer<RejectedPeer> rejectionListener) {
         this.tls = tls;
-        this.refused = refused;
+        this.rejectionListener = rejectionListener;
         try {
             secured = InternalProtocolNegotiators.serverTls(GrpcSslContexts.configure(
                             SslContextBuilder.forServer(tls.key())
@@ -60,7 +60,7 @@ final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotia
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http) {
-        return new FirstByte(http);
+        return new ProtocolDetector(http);
     }
 
     @Override
@@ -74,18 +74,18 @@ final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotia
     }
 
     /** Waits for the first byte, then replaces itself with the matching handler. */
-    private final class FirstByte extends ByteToMessageDecoder {
+    private final class ProtocolDetector extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler http;
-        private ProtocolNegotiationEvent begun = InternalProtocolNegotiationEvent.getDefault();
+        private ProtocolNegotiationEvent negotiationEvent = InternalProtocolNegotiationEvent.getDefault();
 
-        FirstByte(GrpcHttp2ConnectionHandler http) {
+        ProtocolDetector(GrpcHttp2ConnectionHandler http) {
             this.http = http;
         }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
             if (event instanceof ProtocolNegotiationEvent negotiation) {
-                begun = negotiation;
+                negotiationEvent = negotiation;
             } else {
                 super.userEventTriggered(context, event);
             }
@@ -94,32 +94,32 @@ final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotia
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             boolean handshake = in.getByte(in.readerIndex()) == HANDSHAKE;
-            if (!handshake && !tls.stage().plainTextTaken()) {
+            if (!handshake && !tls.stage().acceptsPlaintext()) {
                 in.skipBytes(in.readableBytes());
-                refused.accept(RefusedPeer.ofPlainText(PORT, address(context)));
+                rejectionListener.accept(RejectedPeer.ofPlainText(PORT, address(context)));
                 var _ = context.close();
                 return;
             }
             ChannelHandler next = (handshake ? secured : plain).newHandler(http);
             context.pipeline().addAfter(context.name(), null, next);
-            context.fireUserEventTriggered(begun);
+            context.fireUserEventTriggered(negotiationEvent);
             if (handshake) {
                 // The negotiation event has added the SslHandler.
                 String tls = context.pipeline().context(SslHandler.class).name();
-                context.pipeline().addAfter(tls, null, new HandshakeEnd());
+                context.pipeline().addAfter(tls, null, new HandshakeListener());
             }
             context.pipeline().remove(this);
         }
     }
 
     /** Reports a failed handshake. */
-    private final class HandshakeEnd extends ChannelInboundHandlerAdapter {
+    private final class HandshakeListener extends ChannelInboundHandlerAdapter {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
             if (event instanceof SslHandshakeCompletionEvent end) {
                 // A disconnect or a timeout is not a rejection; a slow peer may retry.
                 if (end.cause() instanceof SSLException && !(end.cause() instanceof SslHandshakeTimeoutException)) {
-                    RefusedPeer.of(PORT, address(context), end.cause()).ifPresent(refused);
+                    RejectedPeer.of(PORT, address(context), end.cause()).ifPresent(rejectionListener);
                 }
                 context.pipeline().remove(this);
             }

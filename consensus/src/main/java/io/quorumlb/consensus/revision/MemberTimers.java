@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  * @param ramp the ramp in progress; empty if the ceiling is fixed
  */
 @RecordBuilder
-public record MemberTimers(Optional<Hold> hold, Optional<DrainEnd> drain, Optional<Ramp> ramp)
+public record MemberTimers(Optional<Hold> hold, Optional<DrainDeadline> drain, Optional<Ramp> ramp)
         implements MemberTimersBuilder.With {
     /** No timers. */
     public static final MemberTimers NONE = new MemberTimers(Optional.empty(), Optional.empty(), Optional.empty());
@@ -38,7 +38,7 @@ public record MemberTimers(Optional<Hold> hold, Optional<DrainEnd> drain, Option
     }
 
     /** The deadline of a drain, at which the member is deleted. */
-    public record DrainEnd(long untilMillis) {}
+    public record DrainDeadline(long untilMillis) {}
 
     /**
      * A ramp that raises a member's ceiling to its full weight in equal steps.
@@ -80,7 +80,7 @@ public record MemberTimers(Optional<Hold> hold, Optional<DrainEnd> drain, Option
 
         /** Returns the time of the next step. */
         public long nextMillis() {
-            return later(startMillis, (lengthMillis * (done + 1) + steps - 1) / steps);
+            return saturatedAdd(startMillis, (lengthMillis * (done + 1) + steps - 1) / steps);
         }
 
         /** Returns the ramp after all due steps, or empty if it has finished. */
@@ -97,7 +97,7 @@ public record MemberTimers(Optional<Hold> hold, Optional<DrainEnd> drain, Option
     }
 
     /** Adds a duration to a time, saturating at {@code Long.MAX_VALUE}. */
-    public static long later(long millis, long duration) {
+    public static long saturatedAdd(long millis, long duration) {
         return millis > Long.MAX_VALUE - duration ? Long.MAX_VALUE : millis + duration;
     }
 
@@ -111,7 +111,7 @@ public record MemberTimers(Optional<Hold> hold, Optional<DrainEnd> drain, Option
         long next = Math.min(
                 hold.map(Hold::untilMillis).orElse(Long.MAX_VALUE),
                 Math.min(
-                        drain.map(DrainEnd::untilMillis).orElse(Long.MAX_VALUE),
+                        drain.map(DrainDeadline::untilMillis).orElse(Long.MAX_VALUE),
                         ramp.map(Ramp::nextMillis).orElse(Long.MAX_VALUE)));
         return isEmpty() ? OptionalLong.empty() : OptionalLong.of(next);
     }

@@ -7,9 +7,9 @@ package io.quorumlb.consensus.revision;
  * @param millis the time on the replicated clock, in milliseconds since 1970
  * @param cause the trigger of the change
  * @param write the sequence number of its audit record; 0 if there is none
- * @param replaced the previous values of everything that changed
+ * @param reverseDelta the previous values of everything that changed
  */
-public record Revision(long number, long millis, Cause cause, long write, Replaced replaced) {
+public record Revision(long number, long millis, Cause cause, long write, ReverseDelta reverseDelta) {
     /** The trigger of a configuration change. */
     public enum Cause {
         /** A client's write. */
@@ -24,6 +24,6 @@ public record Revision(long number, long millis, Cause cause, long write, Replac
 
     /** Returns the change between two configurations. */
     public static Revision between(Configuration before, Configuration after, long millis, Cause cause, long write) {
-        return new Revision(after.revision(), millis, cause, write, Replaced.between(before, after));
+        return new Revision(after.revision(), millis, cause, write, ReverseDelta.between(before, after));
     }
 }

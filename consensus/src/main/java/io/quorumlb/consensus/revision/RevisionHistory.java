@@ -37,20 +37,22 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
     public static RevisionHistory of(List<Revision> revisions) {
         return new RevisionHistory(
                 revisions,
-                revisions.stream().mapToLong(one -> one.replaced().bytes()).sum());
+                revisions.stream()
+                        .mapToLong(current -> current.reverseDelta().bytes())
+                        .sum());
     }
 
     /** Appends a revision and evicts the oldest ones that no longer fit. */
     public RevisionHistory with(Revision next) {
         List<Revision> all = new ArrayList<>(revisions);
         all.add(next);
-        long left = bytes + next.replaced().bytes();
-        int gone = 0;
-        while (gone < all.size() && (left > BYTES_MAX || all.size() - gone > COUNT_MAX)) {
-            left -= all.get(gone).replaced().bytes();
-            gone++;
+        long size = bytes + next.reverseDelta().bytes();
+        int evicted = 0;
+        while (evicted < all.size() && (size > BYTES_MAX || all.size() - evicted > COUNT_MAX)) {
+            size -= all.get(evicted).reverseDelta().bytes();
+            evicted++;
         }
-        return new RevisionHistory(all.subList(gone, all.size()), left);
+        return new RevisionHistory(all.subList(evicted, all.size()), size);
     }
 
     /** Returns a revision, or empty if it is not retained or does not exist. */
@@ -69,10 +71,10 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
     public SortedMap<Long, Configuration> configurations(Configuration now, long since) {
         SortedMap<Long, Configuration> found = new TreeMap<>();
         found.put(now.revision(), now);
-        Configuration one = now;
-        for (int at = revisions.size() - 1; at >= 0 && one.revision() > since; at--) {
-            one = revisions.get(at).replaced().before(one);
-            found.put(one.revision(), one);
+        Configuration current = now;
+        for (int at = revisions.size() - 1; at >= 0 && current.revision() > since; at--) {
+            current = revisions.get(at).reverseDelta().before(current);
+            found.put(current.revision(), current);
         }
         return Collections.unmodifiableSortedMap(found);
     }

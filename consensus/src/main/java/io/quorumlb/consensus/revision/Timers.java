@@ -69,7 +69,7 @@ public record Timers(SortedMap<Integer, MemberTimers> members) {
             return this;
         }
         SortedMap<Integer, MemberTimers> present = new TreeMap<>(members);
-        freed(before, after).forEach(member -> present.put(member.id(), of(before, member)));
+        unlinkedMembers(before, after).forEach(member -> present.put(member.id(), of(before, member)));
         SortedMap<Integer, MemberTimers> kept = new TreeMap<>();
         present.forEach((id, timers) -> {
             Member now = after.members().get(id);
@@ -77,31 +77,31 @@ public record Timers(SortedMap<Integer, MemberTimers> members) {
                 return;
             }
             Member old = before.members().get(id);
-            MemberTimers left = timers;
-            if (now.admin() != AdminState.DRAINED || follows(after, now)) {
-                left = left.withDrain(Optional.empty());
+            MemberTimers remaining = timers;
+            if (now.admin() != AdminState.DRAINED || isLinked(after, now)) {
+                remaining = remaining.withDrain(Optional.empty());
             }
             if (old == null
                     || now.admin() != AdminState.ENABLED
                     || now.weight() != old.weight()
                     || now.ceiling() != old.ceiling()
-                    || follows(after, now)) {
-                left = left.withRamp(Optional.empty());
+                    || isLinked(after, now)) {
+                remaining = remaining.withRamp(Optional.empty());
             }
-            kept.put(id, left);
+            kept.put(id, remaining);
         });
         return new Timers(kept);
     }
 
-    private static boolean follows(Model model, Member member) {
+    private static boolean isLinked(Model model, Member member) {
         return model.pools().find(member.poolId()).flatMap(Pool::follow).isPresent();
     }
 
     /** Returns the previous versions of the members of pools that were just unlinked. */
-    private static List<Member> freed(Model before, Model after) {
+    private static List<Member> unlinkedMembers(Model before, Model after) {
         return after.pools().changedSince(before.pools()).stream()
                 .flatMap(id -> before.presentMembersOf(id).stream())
-                .filter(member -> follows(before, member) && !follows(after, member))
+                .filter(member -> isLinked(before, member) && !isLinked(after, member))
                 .toList();
     }
 }

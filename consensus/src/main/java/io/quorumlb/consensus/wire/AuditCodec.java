@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.wire;
 
 import io.quorumlb.consensus.machine.AuditChange;
-import io.quorumlb.consensus.machine.Authorship;
+import io.quorumlb.consensus.machine.AuditInfo;
 import io.quorumlb.consensus.machine.WriteRecord;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.NodeId;
@@ -17,7 +17,7 @@ public final class AuditCodec {
 
     /** Returns the record of a successful write, with an empty status. */
     public static AuditRecord toWire(WriteRecord record) {
-        Authorship author = record.author();
+        AuditInfo author = record.author();
         return AuditRecord.newBuilder()
                 .setTimeMillis(record.millis())
                 .setSequence(record.sequence())
@@ -56,7 +56,7 @@ public final class AuditCodec {
         return new WriteRecord(
                 WireField.number("snapshot.audit.sequence", message.getSequence()),
                 WireField.number("snapshot.audit.time_millis", message.getTimeMillis()),
-                new Authorship(
+                new AuditInfo(
                         new Caller(
                                 message.getCaller(),
                                 WireEnums.ROLE.fromWire("snapshot.audit.role", message.getRole()),
@@ -69,7 +69,7 @@ public final class AuditCodec {
                 WireField.number("snapshot.audit.revision", message.getRevision()));
     }
 
-    static void toWire(Authorship author, Origin.Builder message) {
+    static void toWire(AuditInfo author, Origin.Builder message) {
         message.setCaller(author.caller().name())
                 .setCallerRole(WireEnums.ROLE.toWire(author.caller().role()))
                 .setCallerAddress(author.caller().address())
@@ -79,11 +79,11 @@ public final class AuditCodec {
                 .addAllChanges(toWire(author.changes()));
     }
 
-    static Optional<Authorship> author(Origin message) {
+    static Optional<AuditInfo> author(Origin message) {
         if (message.getCaller().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new Authorship(
+        return Optional.of(new AuditInfo(
                 new Caller(
                         message.getCaller(),
                         WireEnums.ROLE.fromWire("origin.caller_role", message.getCallerRole()),

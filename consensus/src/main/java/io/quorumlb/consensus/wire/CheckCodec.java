@@ -1,10 +1,10 @@
 package io.quorumlb.consensus.wire;
 
 import com.google.protobuf.ByteString;
-import io.quorumlb.consensus.monitor.HttpAnswer;
+import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
-import io.quorumlb.consensus.monitor.HttpQuestion;
+import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.MonitorCheck.Silence;
 import io.quorumlb.consensus.monitor.ProbeBytes;
@@ -42,14 +42,14 @@ final class CheckCodec {
     }
 
     private static void fill(HealthMonitor.Builder message, MonitorCheck.Http http) {
-        message.setPath(http.question().path())
-                .putAllHeaders(http.question().headers().values())
-                .setExpectBody(http.answer().body());
-        if (http.question().method() != HttpMethod.GET) {
-            message.setMethod(WireEnums.HTTP_METHOD.toWire(http.question().method()));
+        message.setPath(http.request().path())
+                .putAllHeaders(http.request().headers().values())
+                .setExpectBody(http.expected().body());
+        if (http.request().method() != HttpMethod.GET) {
+            message.setMethod(WireEnums.HTTP_METHOD.toWire(http.request().method()));
         }
-        if (!http.answer().statuses().equals(StatusCodes.SUCCESS)) {
-            message.setExpectStatus(http.answer().statuses().toString());
+        if (!http.expected().statuses().equals(StatusCodes.SUCCESS)) {
+            message.setExpectStatus(http.expected().statuses().toString());
         }
         if (http.tls().isPresent()) {
             ProbeTlsCodec.fill(message.setType(MonitorType.MONITOR_TYPE_HTTPS), http.tls());
@@ -62,9 +62,9 @@ final class CheckCodec {
         MonitorType type = message.getType();
         MonitorCheck check = switch (type) {
             case MONITOR_TYPE_HTTP -> http(message, Optional.empty());
-            case MONITOR_TYPE_HTTPS -> http(message, Optional.of(ProbeTlsCodec.needed(message)));
+            case MONITOR_TYPE_HTTPS -> http(message, Optional.of(ProbeTlsCodec.required(message)));
             case MONITOR_TYPE_TCP -> new MonitorCheck.Tcp();
-            case MONITOR_TYPE_TLS -> new MonitorCheck.Tls(ProbeTlsCodec.needed(message));
+            case MONITOR_TYPE_TLS -> new MonitorCheck.Tls(ProbeTlsCodec.required(message));
             case MONITOR_TYPE_GRPC -> new MonitorCheck.Grpc(message.getService(), ProbeTlsCodec.fromWire(message));
             case MONITOR_TYPE_UDP ->
                 new MonitorCheck.Udp(
@@ -78,17 +78,17 @@ final class CheckCodec {
                         "MONITOR_TYPE_HTTP, MONITOR_TYPE_HTTPS, MONITOR_TYPE_TCP, MONITOR_TYPE_TLS,"
                                 + " MONITOR_TYPE_GRPC or MONITOR_TYPE_UDP");
         };
-        CheckFields.requireOwn(message);
+        CheckFields.requireApplicable(message);
         return check;
     }
 
     private static MonitorCheck http(HealthMonitor message, Optional<ProbeTls> tls) {
         return new MonitorCheck.Http(
-                new HttpQuestion(
+                new HttpProbeRequest(
                         WireEnums.HTTP_METHOD.fromWire("monitor.method", message.getMethod()),
                         message.getPath(),
                         new HttpHeaders(new TreeMap<>(message.getHeadersMap()))),
-                new HttpAnswer(
+                new ExpectedHttpResponse(
                         message.getExpectStatus().isEmpty()
                                 ? StatusCodes.SUCCESS
                                 : WireField.parse(

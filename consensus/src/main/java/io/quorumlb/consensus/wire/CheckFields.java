@@ -8,19 +8,19 @@ import java.util.Optional;
 /** Validates the health monitor fields that apply only to some probe types. */
 final class CheckFields {
     /** A group of probe types that share fields. */
-    private enum Owner {
+    private enum ProbeKind {
         HTTP("an HTTP"),
         UDP("a UDP"),
         GRPC("a gRPC"),
         TLS("a TLS, HTTPS or gRPC");
 
-        private final String words;
+        private final String description;
 
-        Owner(String words) {
-            this.words = words;
+        ProbeKind(String description) {
+            this.description = description;
         }
 
-        private boolean has(MonitorType type) {
+        private boolean includes(MonitorType type) {
             return switch (type) {
                 case MONITOR_TYPE_HTTP -> this == HTTP;
                 case MONITOR_TYPE_HTTPS -> this == HTTP || this == TLS;
@@ -39,35 +39,35 @@ final class CheckFields {
      *
      * @throws IllegalArgumentException naming the field and the probe types that support it
      */
-    static void requireOwn(HealthMonitor message) {
+    static void requireApplicable(HealthMonitor message) {
         for (FieldDescriptor field : message.getAllFields().keySet()) {
-            Optional<Owner> other = owner(field).filter(owner -> !owner.has(message.getType()));
+            Optional<ProbeKind> other = kindOf(field).filter(kind -> !kind.includes(message.getType()));
             if (other.isPresent()) {
                 throw new IllegalArgumentException("monitor.%s applies only to %s probe%s"
-                        .formatted(field.getName(), other.get().words, hint(message.getType(), field)));
+                        .formatted(field.getName(), other.get().description, hint(message.getType(), field)));
             }
         }
     }
 
     private static String hint(MonitorType type, FieldDescriptor field) {
-        boolean answerOfHttp = field.getNumber() == HealthMonitor.EXPECT_FIELD_NUMBER && Owner.HTTP.has(type);
-        return answerOfHttp ? "; an HTTP probe uses expect_status and expect_body" : "";
+        boolean expectOnHttp = field.getNumber() == HealthMonitor.EXPECT_FIELD_NUMBER && ProbeKind.HTTP.includes(type);
+        return expectOnHttp ? "; an HTTP probe uses expect_status and expect_body" : "";
     }
 
-    private static Optional<Owner> owner(FieldDescriptor field) {
+    private static Optional<ProbeKind> kindOf(FieldDescriptor field) {
         return switch (field.getNumber()) {
             case HealthMonitor.PATH_FIELD_NUMBER,
                     HealthMonitor.METHOD_FIELD_NUMBER,
                     HealthMonitor.HEADERS_FIELD_NUMBER,
                     HealthMonitor.EXPECT_STATUS_FIELD_NUMBER,
-                    HealthMonitor.EXPECT_BODY_FIELD_NUMBER -> Optional.of(Owner.HTTP);
+                    HealthMonitor.EXPECT_BODY_FIELD_NUMBER -> Optional.of(ProbeKind.HTTP);
             case HealthMonitor.PAYLOAD_FIELD_NUMBER,
                     HealthMonitor.EXPECT_FIELD_NUMBER,
-                    HealthMonitor.SILENCE_UP_FIELD_NUMBER -> Optional.of(Owner.UDP);
-            case HealthMonitor.SERVICE_FIELD_NUMBER -> Optional.of(Owner.GRPC);
+                    HealthMonitor.SILENCE_UP_FIELD_NUMBER -> Optional.of(ProbeKind.UDP);
+            case HealthMonitor.SERVICE_FIELD_NUMBER -> Optional.of(ProbeKind.GRPC);
             case HealthMonitor.TLS_FIELD_NUMBER,
                     HealthMonitor.TLS_NAME_FIELD_NUMBER,
-                    HealthMonitor.TLS_AUTHORITY_FIELD_NUMBER -> Optional.of(Owner.TLS);
+                    HealthMonitor.TLS_AUTHORITY_FIELD_NUMBER -> Optional.of(ProbeKind.TLS);
             default -> Optional.empty();
         };
     }

@@ -10,13 +10,13 @@ public final class EmptyPolicyCodec {
 
     /** The drop policy is left unspecified, because versions that do not know the field drop anyway. */
     static void toWire(EmptyPolicy policy, Listener.Builder message) {
-        message.setWhenEmpty(word(policy)).setFallbackPool(fallback(policy));
+        message.setWhenEmpty(toWireValue(policy)).setFallbackPool(fallback(policy));
     }
 
     static SetWhenEmpty toWire(String listener, EmptyPolicy policy) {
         return SetWhenEmpty.newBuilder()
                 .setListener(listener)
-                .setWhenEmpty(word(policy))
+                .setWhenEmpty(toWireValue(policy))
                 .setFallbackPool(fallback(policy))
                 .build();
     }
@@ -25,7 +25,7 @@ public final class EmptyPolicyCodec {
         return policy instanceof EmptyPolicy.FallbackPool(String pool) ? pool : "";
     }
 
-    private static io.quorumlb.proto.v1.EmptyPolicy word(EmptyPolicy policy) {
+    private static io.quorumlb.proto.v1.EmptyPolicy toWireValue(EmptyPolicy policy) {
         return switch (policy) {
             case EmptyPolicy.Drop _ -> io.quorumlb.proto.v1.EmptyPolicy.EMPTY_POLICY_UNSPECIFIED;
             case EmptyPolicy.Reject _ -> io.quorumlb.proto.v1.EmptyPolicy.EMPTY_POLICY_REJECT;
@@ -41,10 +41,10 @@ public final class EmptyPolicyCodec {
      * @param fallbackPool a pool name with EMPTY_POLICY_FALLBACK_POOL, otherwise empty
      */
     public static EmptyPolicy fromWire(io.quorumlb.proto.v1.EmptyPolicy policy, String fallbackPool) {
-        boolean falls = policy == io.quorumlb.proto.v1.EmptyPolicy.EMPTY_POLICY_FALLBACK_POOL;
-        if (falls == fallbackPool.isEmpty()) {
+        boolean isFallback = policy == io.quorumlb.proto.v1.EmptyPolicy.EMPTY_POLICY_FALLBACK_POOL;
+        if (isFallback == fallbackPool.isEmpty()) {
             throw new IllegalArgumentException(
-                    falls
+                    isFallback
                             ? "listener.fallback_pool is empty: EMPTY_POLICY_FALLBACK_POOL needs a pool name"
                             : "listener.fallback_pool '%s' must be empty with %s".formatted(fallbackPool, policy));
         }

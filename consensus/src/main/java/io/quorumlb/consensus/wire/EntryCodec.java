@@ -88,14 +88,14 @@ public final class EntryCodec {
                 entry.setSetWhenEmpty(EmptyPolicyCodec.toWire(listener, policy));
             case Command.DeleteListener(String name) -> entry.setDeleteListener(name);
             case Command.SetService set -> entry.setSetService(toWire(set));
-            case Command.FoundCluster found -> entry.setFoundCluster(NodesCodec.toWire(found));
+            case Command.BootstrapCluster found -> entry.setFoundCluster(NodesCodec.toWire(found));
             case Command.SetNode set -> entry.setSetNode(NodesCodec.toWire(set));
             case Command.RemoveNode(var node) -> entry.setRemoveNode(node.value());
             case Command.SetMaintenance set -> entry.setSetMaintenance(NodesCodec.toWire(set));
             case Command.AssignGateways assign -> entry.setAssignGateways(toWire(assign));
             case Command.CommitGeneration commit -> entry.setCommitGeneration(toWire(commit));
-            case Command.Requested(var origin, var asked) ->
-                toWire(asked).toBuilder().setOrigin(OriginCodec.toWire(origin));
+            case Command.Requested(var origin, var request) ->
+                toWire(request).toBuilder().setOrigin(OriginCodec.toWire(origin));
             case Command.SetSlotFunction(var function) ->
                 entry.setSetSlotFunction(WireEnums.SLOT_FUNCTION.toWire(function));
             case Command.SetFeatureLevel(int level) -> entry.setSetFeatureLevel(level);
@@ -112,7 +112,8 @@ public final class EntryCodec {
                 entry.setOverrideGuards(
                         OverrideGuards.newBuilder().setPool(pool).setOverride(GuardCodec.toWire(override)));
             case Command.Batch batch -> entry.setBatch(toWire(batch));
-            case Command.CreateLoadBalancer(var owner) -> entry.setCreateLoadBalancer(LoadBalancerCodec.toWire(owner));
+            case Command.CreateLoadBalancer(var loadBalancer) ->
+                entry.setCreateLoadBalancer(LoadBalancerCodec.toWire(loadBalancer));
             case Command.SetLoadBalancer set -> entry.setSetLoadBalancer(LoadBalancerCodec.toWire(set));
             case Command.DeleteLoadBalancer(String name) -> entry.setDeleteLoadBalancer(name);
             case Command.SetLabels(var kind, String name, var labels) ->
@@ -125,7 +126,7 @@ public final class EntryCodec {
             case Command.DrainMember drain -> entry.setDrainMember(TimersCodec.toWire(drain));
             case Command.RampMember ramp -> entry.setRampMember(TimersCodec.toWire(ramp));
             case Command.RampWeight ramp -> entry.setRampWeight(TimersCodec.toWire(ramp));
-            case Command.PassTime(long millis) ->
+            case Command.AdvanceClock(long millis) ->
                 entry.setPassTime(PassTime.newBuilder().setMillis(millis));
         };
         return filled.build();
@@ -207,11 +208,11 @@ public final class EntryCodec {
                 new Command.CompactPool(
                         entry.getCompactPool().getPool(), entry.getCompactPool().getMovedMax());
             case PREPARE_POOL_UPGRADE -> {
-                PreparePoolUpgrade asked = entry.getPreparePoolUpgrade();
+                PreparePoolUpgrade request = entry.getPreparePoolUpgrade();
                 yield new Command.PreparePoolUpgrade(
-                        asked.getPool(),
-                        WireEnums.HASH_ALGORITHM.fromWire("prepare_pool_upgrade.algorithm", asked.getAlgorithm()),
-                        asked.getSlots());
+                        request.getPool(),
+                        WireEnums.HASH_ALGORITHM.fromWire("prepare_pool_upgrade.algorithm", request.getAlgorithm()),
+                        request.getSlots());
             }
             case CANCEL_POOL_UPGRADE -> new Command.CancelPoolUpgrade(entry.getCancelPoolUpgrade());
             case CREATE_LISTENER -> {
@@ -243,7 +244,8 @@ public final class EntryCodec {
             case SET_SLOT_FUNCTION ->
                 new Command.SetSlotFunction(
                         WireEnums.SLOT_FUNCTION.fromWire("set_slot_function", entry.getSetSlotFunction()));
-            case SET_FEATURE_LEVEL -> new Command.SetFeatureLevel(FeatureLevels.known(entry.getSetFeatureLevel()));
+            case SET_FEATURE_LEVEL ->
+                new Command.SetFeatureLevel(FeatureLevels.requireSupported(entry.getSetFeatureLevel()));
             case SET_POOL_FOLLOW ->
                 new Command.SetPoolFollow(
                         entry.getSetPoolFollow().getPool(),
@@ -283,7 +285,7 @@ public final class EntryCodec {
             case RAMP_MEMBER -> TimersCodec.fromWire(entry.getRampMember());
             case RAMP_WEIGHT -> TimersCodec.fromWire(entry.getRampWeight());
             case PASS_TIME ->
-                new Command.PassTime(
+                new Command.AdvanceClock(
                         WireField.number("pass_time.millis", entry.getPassTime().getMillis()));
             case COMMAND_NOT_SET -> throw new UnreadableEntryException("log entry without a command");
         };
@@ -368,8 +370,8 @@ public final class EntryCodec {
         for (GatewayOwner message : messages) {
             var gateway = new GatewayId(
                     message.getSegmentId(), WireField.parse(field + ".home", message.getHome(), NodeId::new));
-            NodeId owner = WireField.parse(field + ".owner", message.getOwner(), NodeId::new);
-            if (owners.putIfAbsent(gateway, owner) != null) {
+            NodeId loadBalancer = WireField.parse(field + ".owner", message.getOwner(), NodeId::new);
+            if (owners.putIfAbsent(gateway, loadBalancer) != null) {
                 throw new IllegalArgumentException("%s names %s twice".formatted(field, gateway));
             }
         }
@@ -385,7 +387,7 @@ public final class EntryCodec {
                 .setExpectedDigest(commit.expected().hex())
                 .setReason(commit.reason())
                 .setCause(WireEnums.GENERATION_CAUSE.toWire(commit.cause()))
-                .setFooting(WireEnums.FOOTING.toWire(commit.footing()));
+                .setFooting(WireEnums.BASIS.toWire(commit.basis()));
         if (commit.monitorTried()) {
             message.setMonitorTried(true);
         }
@@ -407,7 +409,7 @@ public final class EntryCodec {
                 WireField.digest("commit_generation.expected_digest", message.getExpectedDigest()),
                 message.getReason(),
                 WireEnums.GENERATION_CAUSE.fromWire("commit_generation.cause", message.getCause()),
-                WireEnums.FOOTING.fromWire("commit_generation.footing", message.getFooting()),
+                WireEnums.BASIS.fromWire("commit_generation.footing", message.getFooting()),
                 message.getEvidenceList().stream().map(GuardCodec::fromWire).toList(),
                 message.getMonitorTried(),
                 message.getHandoverFrom(),

@@ -22,37 +22,37 @@ public final class FeatureLevels {
      *
      * @param committed the cluster's level, as far as this node has applied the log; it never falls
      */
-    public static OptionalInt missing(Command command, int committed) {
+    public static OptionalInt unmetLevel(Command command, int committed) {
         if (committed >= FeatureLevel.known() || command instanceof Command.SetFeatureLevel) {
             return OptionalInt.empty();
         }
-        int needed = needed(EntryCodec.toWire(command));
-        return needed > committed ? OptionalInt.of(needed) : OptionalInt.empty();
+        int required = required(EntryCodec.toWire(command));
+        return required > committed ? OptionalInt.of(required) : OptionalInt.empty();
     }
 
     /** Returns the lowest level that can read the message: the maximum over everything that is set in it. */
-    public static int needed(Message message) {
+    public static int required(Message message) {
         return message.getAllFields().entrySet().stream()
                 .mapToInt(field -> Math.max(
                         field.getKey().getOptions().getExtension(LevelProto.since),
                         field.getValue() instanceof String text
-                                ? neededByText(field.getKey(), text)
-                                : neededByValue(field.getValue())))
+                                ? requiredByText(field.getKey(), text)
+                                : requiredByValue(field.getValue())))
                 .max()
                 .orElse(0);
     }
 
-    private static int neededByText(FieldDescriptor field, String text) {
+    private static int requiredByText(FieldDescriptor field, String text) {
         int wideSince = field.getOptions().getExtension(LevelProto.wideSince);
         return wideSince == 0 || ObjectName.isNarrow(text) ? 0 : wideSince;
     }
 
-    private static int neededByValue(Object value) {
+    private static int requiredByValue(Object value) {
         return switch (value) {
-            case Message part -> needed(part);
-            case EnumValueDescriptor word -> word.getOptions().getExtension(LevelProto.valueSince);
+            case Message part -> required(part);
+            case EnumValueDescriptor enumValue -> enumValue.getOptions().getExtension(LevelProto.valueSince);
             case List<?> parts ->
-                parts.stream().mapToInt(FeatureLevels::neededByValue).max().orElse(0);
+                parts.stream().mapToInt(FeatureLevels::requiredByValue).max().orElse(0);
             default -> 0;
         };
     }
@@ -62,7 +62,7 @@ public final class FeatureLevels {
      *
      * @throws UnreadableEntryException if this version does not support it
      */
-    static int known(int level) {
+    static int requireSupported(int level) {
         if (Integer.compareUnsigned(level, FeatureLevel.known()) > 0) {
             throw new UnreadableEntryException("the cluster is at feature level %s, but this version supports only %d"
                     .formatted(Integer.toUnsignedString(level), FeatureLevel.known()));

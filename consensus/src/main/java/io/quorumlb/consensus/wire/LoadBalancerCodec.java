@@ -2,7 +2,7 @@ package io.quorumlb.consensus.wire;
 
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.LoadBalancer;
-import io.quorumlb.consensus.model.LoadBalancer.Service;
+import io.quorumlb.consensus.model.LoadBalancer.State;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.proto.v1.LoadBalancerState;
@@ -16,15 +16,15 @@ public final class LoadBalancerCodec {
     private LoadBalancerCodec() {}
 
     /** Returns the load balancer as a message. */
-    public static io.quorumlb.proto.v1.LoadBalancer toWire(LoadBalancer owner) {
+    public static io.quorumlb.proto.v1.LoadBalancer toWire(LoadBalancer loadBalancer) {
         var message = io.quorumlb.proto.v1.LoadBalancer.newBuilder()
-                .setId(owner.id())
-                .setName(owner.name())
-                .setState(WireEnums.LOAD_BALANCER_STATE.toWire(owner.service()))
-                .setDescription(owner.description())
-                .putAllLabels(owner.meta().labels().values())
-                .setRevision(owner.meta().revision());
-        for (IpAddress vip : owner.vips()) {
+                .setId(loadBalancer.id())
+                .setName(loadBalancer.name())
+                .setState(WireEnums.LOAD_BALANCER_STATE.toWire(loadBalancer.state()))
+                .setDescription(loadBalancer.description())
+                .putAllLabels(loadBalancer.meta().labels().values())
+                .setRevision(loadBalancer.meta().revision());
+        for (IpAddress vip : loadBalancer.vips()) {
             switch (vip.family()) {
                 case IPV4 -> message.setVip(vip.toString());
                 case IPV6 -> message.setVip6(vip.toString());
@@ -42,7 +42,7 @@ public final class LoadBalancerCodec {
                 WireField.number("load_balancer.id", message.getId()),
                 message.getName(),
                 vips,
-                service("load_balancer.state", message.getState()).orElse(Service.ENABLED),
+                state("load_balancer.state", message.getState()).orElse(State.ENABLED),
                 message.getDescription(),
                 MetaCodec.fromWire("load_balancer", message.getLabelsMap(), message.getRevision()));
     }
@@ -59,7 +59,7 @@ public final class LoadBalancerCodec {
     }
 
     /** Returns the state of a wire value; empty if it is unspecified. */
-    public static Optional<Service> service(String field, LoadBalancerState state) {
+    public static Optional<State> state(String field, LoadBalancerState state) {
         return state == LoadBalancerState.LOAD_BALANCER_STATE_UNSPECIFIED
                 ? Optional.empty()
                 : Optional.of(WireEnums.LOAD_BALANCER_STATE.fromWire(field, state));
@@ -75,7 +75,7 @@ public final class LoadBalancerCodec {
     static Command.SetLoadBalancer fromWire(SetLoadBalancer message) {
         return new Command.SetLoadBalancer(
                 message.getName(),
-                service("set_load_balancer.state", message.getState()),
+                state("set_load_balancer.state", message.getState()),
                 message.hasDescription() ? Optional.of(message.getDescription()) : Optional.empty());
     }
 }

@@ -225,7 +225,7 @@ public final class ModelCodec {
 
     /** Parses a MAC address field. An empty field means no address. */
     public static Optional<MacAddress> staticMac(String field, String text) {
-        return text.isEmpty() ? Optional.empty() : Optional.of(WireField.parse(field, text, MacAddress::ofStation));
+        return text.isEmpty() ? Optional.empty() : Optional.of(WireField.parse(field, text, MacAddress::parseUnicast));
     }
 
     /** Returns a listener of the model as a message with the name of its pool. */

@@ -41,14 +41,14 @@ public final class NodesCodec {
                 maintenance(message.getMaintenanceList()));
     }
 
-    static FoundCluster toWire(Command.FoundCluster found) {
+    static FoundCluster toWire(Command.BootstrapCluster bootstrap) {
         return FoundCluster.newBuilder()
-                .addAllNodes(found.nodes().stream().map(NodesCodec::toWire).toList())
+                .addAllNodes(bootstrap.nodes().stream().map(NodesCodec::toWire).toList())
                 .build();
     }
 
-    static Command.FoundCluster fromWire(FoundCluster message) {
-        return new Command.FoundCluster(message.getNodesList().stream()
+    static Command.BootstrapCluster fromWire(FoundCluster message) {
+        return new Command.BootstrapCluster(message.getNodesList().stream()
                 .map(node -> fromWire("found_cluster.nodes", node))
                 .toList());
     }

@@ -6,7 +6,7 @@ import com.google.protobuf.MessageLite;
 import io.quorumlb.consensus.machine.AuditTrail;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Origin;
-import io.quorumlb.consensus.machine.Requests;
+import io.quorumlb.consensus.machine.RequestCache;
 import io.quorumlb.consensus.machine.StoredResponse;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.proto.v1.ClusterSnapshot;
@@ -33,16 +33,16 @@ public final class OriginCodec {
     }
 
     /** Returns a request message's content digest, which does not depend on the order of map entries. */
-    public static String content(MessageLite asked) {
+    public static String content(MessageLite request) {
         try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(ordered(asked));
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(serializeDeterministically(request));
             return HexFormat.of().formatHex(digest, 0, CONTENT_BYTES);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 
-    private static byte[] ordered(MessageLite message) {
+    private static byte[] serializeDeterministically(MessageLite message) {
         byte[] bytes = new byte[message.getSerializedSize()];
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         out.useDeterministicSerialization();
@@ -86,34 +86,34 @@ public final class OriginCodec {
         return Optional.of(new StoredResponse(bytes.toByteArray()));
     }
 
-    static void toWire(Requests requests, ClusterSnapshot.Builder message) {
+    static void toWire(RequestCache requests, ClusterSnapshot.Builder message) {
         message.setClockMillis(requests.clockMillis());
         requests.minutes()
-                .forEach((minute, done) -> done.forEach((request, answer) -> {
+                .forEach((minute, done) -> done.forEach((request, result) -> {
                     var stored = SnapshotRequest.newBuilder()
                             .setRequestId(request.value())
-                            .setContent(answer.content())
+                            .setContent(result.content())
                             .setMinute(minute)
-                            .setDone(OutcomeCodec.toWire(answer.done()));
-                    answer.response().ifPresent(response -> stored.setResponse(ByteString.copyFrom(response.bytes())));
+                            .setDone(OutcomeCodec.toWire(result.done()));
+                    result.response().ifPresent(response -> stored.setResponse(ByteString.copyFrom(response.bytes())));
                     message.addRequests(stored);
                 }));
         requests.audit().records().forEach(record -> message.addAudit(AuditCodec.toWire(record)));
     }
 
-    static Requests fromWire(ClusterSnapshot message) {
-        SortedMap<Long, SortedMap<RequestId, Requests.Answer>> minutes = new TreeMap<>();
+    static RequestCache fromWire(ClusterSnapshot message) {
+        SortedMap<Long, SortedMap<RequestId, RequestCache.CachedResult>> minutes = new TreeMap<>();
         for (SnapshotRequest request : message.getRequestsList()) {
-            var answer = new Requests.Answer(
+            var result = new RequestCache.CachedResult(
                     request.getContent(),
                     OutcomeCodec.fromWire(request.getDone()),
                     request.hasResponse() ? response(request.getResponse()) : Optional.empty());
             var id = WireField.parse("snapshot.requests.request_id", request.getRequestId(), RequestId::new);
             minutes.computeIfAbsent(
                             WireField.number("snapshot.requests.minute", request.getMinute()), _ -> new TreeMap<>())
-                    .put(id, answer);
+                    .put(id, result);
         }
-        return new Requests(
+        return new RequestCache(
                 WireField.number("snapshot.clock_millis", message.getClockMillis()),
                 minutes,
                 new AuditTrail(message.getAuditList().stream()

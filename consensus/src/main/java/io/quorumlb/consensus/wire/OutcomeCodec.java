@@ -16,8 +16,8 @@ public final class OutcomeCodec {
         return switch (outcome) {
             case Outcome.Done done ->
                 EntryOutcome.newBuilder().setDone(toWire(done)).build();
-            case Outcome.Refused refused ->
-                EntryOutcome.newBuilder().setRefused(toWire(refused)).build();
+            case Outcome.Rejected rejection ->
+                EntryOutcome.newBuilder().setRefused(toWire(rejection)).build();
         };
     }
 
@@ -51,18 +51,18 @@ public final class OutcomeCodec {
     }
 
     /** Returns the rejection as a message. */
-    public static Refused toWire(Outcome.Refused refused) {
+    public static Refused toWire(Outcome.Rejected rejection) {
         return Refused.newBuilder()
-                .setCause(WireEnums.REFUSAL_CAUSE.toWire(refused.cause()))
-                .setField(refused.field())
-                .setMessage(refused.message())
+                .setCause(WireEnums.REJECTION_CAUSE.toWire(rejection.cause()))
+                .setField(rejection.field())
+                .setMessage(rejection.message())
                 .build();
     }
 
     /** Returns the rejection of a message. */
-    public static Outcome.Refused fromWire(Refused message) {
-        return new Outcome.Refused(
-                WireEnums.REFUSAL_CAUSE.fromWire("refused.cause", message.getCause()),
+    public static Outcome.Rejected fromWire(Refused message) {
+        return new Outcome.Rejected(
+                WireEnums.REJECTION_CAUSE.fromWire("refused.cause", message.getCause()),
                 message.getField(),
                 message.getMessage());
     }

@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.wire;
 
-import io.quorumlb.consensus.monitor.AuthorityCertificates;
+import io.quorumlb.consensus.monitor.CaCertificates;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ProbeTls;
@@ -10,30 +10,30 @@ import java.util.Optional;
 final class ProbeTlsCodec {
     private ProbeTlsCodec() {}
 
-    static void fill(HealthMonitor.Builder message, Optional<io.quorumlb.consensus.monitor.ProbeTls> spoken) {
-        if (spoken.isEmpty()) {
+    static void fill(HealthMonitor.Builder message, Optional<io.quorumlb.consensus.monitor.ProbeTls> settings) {
+        if (settings.isEmpty()) {
             message.setTls(ProbeTls.PROBE_TLS_OFF);
             return;
         }
-        io.quorumlb.consensus.monitor.ProbeTls tls = spoken.get();
+        io.quorumlb.consensus.monitor.ProbeTls tls = settings.get();
         message.setTlsName(tls.name());
         switch (tls.trust()) {
-            case Trust.SystemAuthorities() -> message.setTls(ProbeTls.PROBE_TLS_SYSTEM);
-            case Trust.Authority(var certificates) ->
+            case Trust.SystemCas() -> message.setTls(ProbeTls.PROBE_TLS_SYSTEM);
+            case Trust.CustomCa(var certificates) ->
                 message.setTls(ProbeTls.PROBE_TLS_AUTHORITY).setTlsAuthority(certificates.pem());
-            case Trust.Anyone() -> message.setTls(ProbeTls.PROBE_TLS_ANY);
+            case Trust.AnyCertificate() -> message.setTls(ProbeTls.PROBE_TLS_ANY);
         }
     }
 
     /** Returns the TLS settings of a probe type that requires TLS. */
-    static io.quorumlb.consensus.monitor.ProbeTls needed(HealthMonitor message) {
+    static io.quorumlb.consensus.monitor.ProbeTls required(HealthMonitor message) {
         if (message.getTls() == ProbeTls.PROBE_TLS_OFF) {
             throw new IllegalArgumentException(
                     "monitor.tls is PROBE_TLS_OFF, but this probe type requires TLS: only gRPC and MONITOR_TYPE_HTTP probes can use plaintext");
         }
         return fromWire(message)
-                .orElseGet(() -> new io.quorumlb.consensus.monitor.ProbeTls(
-                        new Trust.SystemAuthorities(), message.getTlsName()));
+                .orElseGet(
+                        () -> new io.quorumlb.consensus.monitor.ProbeTls(new Trust.SystemCas(), message.getTlsName()));
     }
 
     /** Returns the TLS settings, or empty if TLS is off or unspecified. */
@@ -42,16 +42,16 @@ final class ProbeTlsCodec {
         Optional<Trust> trust = switch (message.getTls()) {
             case PROBE_TLS_UNSPECIFIED -> authority ? Optional.of(authority(message)) : Optional.empty();
             case PROBE_TLS_OFF -> Optional.empty();
-            case PROBE_TLS_SYSTEM -> Optional.of(new Trust.SystemAuthorities());
+            case PROBE_TLS_SYSTEM -> Optional.of(new Trust.SystemCas());
             case PROBE_TLS_AUTHORITY -> Optional.of(authority(message));
-            case PROBE_TLS_ANY -> Optional.of(new Trust.Anyone());
+            case PROBE_TLS_ANY -> Optional.of(new Trust.AnyCertificate());
             case UNRECOGNIZED ->
                 throw WireField.unknownEnum(
                         "monitor.tls",
                         message.getTls(),
                         "PROBE_TLS_OFF, PROBE_TLS_SYSTEM, PROBE_TLS_AUTHORITY or PROBE_TLS_ANY");
         };
-        if (authority && !(trust.isPresent() && trust.get() instanceof Trust.Authority)) {
+        if (authority && !(trust.isPresent() && trust.get() instanceof Trust.CustomCa)) {
             throw new IllegalArgumentException(
                     "monitor.tls_authority conflicts with %s: set only one of them".formatted(message.getTls()));
         }
@@ -60,10 +60,10 @@ final class ProbeTlsCodec {
             throw new IllegalArgumentException(
                     "monitor.tls_name '%s' requires TLS: set monitor.tls".formatted(message.getTlsName()));
         }
-        return trust.map(whose -> new io.quorumlb.consensus.monitor.ProbeTls(whose, message.getTlsName()));
+        return trust.map(trusted -> new io.quorumlb.consensus.monitor.ProbeTls(trusted, message.getTlsName()));
     }
 
     private static Trust authority(HealthMonitor message) {
-        return new Trust.Authority(new AuthorityCertificates(message.getTlsAuthority()));
+        return new Trust.CustomCa(new CaCertificates(message.getTlsAuthority()));
     }
 }

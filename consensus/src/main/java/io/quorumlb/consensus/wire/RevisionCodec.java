@@ -2,8 +2,8 @@ package io.quorumlb.consensus.wire;
 
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.revision.MemberTimers;
-import io.quorumlb.consensus.revision.Replaced;
-import io.quorumlb.consensus.revision.Replaced.Part;
+import io.quorumlb.consensus.revision.ReverseDelta;
+import io.quorumlb.consensus.revision.ReverseDelta.Part;
 import io.quorumlb.consensus.revision.Revision;
 import io.quorumlb.consensus.revision.RevisionHistory;
 import io.quorumlb.proto.v1.SnapshotMemberTimers;
@@ -31,24 +31,24 @@ final class RevisionCodec {
     }
 
     private static SnapshotRevision toWire(Revision revision) {
-        Replaced replaced = revision.replaced();
+        ReverseDelta delta = revision.reverseDelta();
         var message = SnapshotRevision.newBuilder()
                 .setRevision(revision.number())
                 .setTimeMillis(revision.millis())
                 .setCause(WireEnums.REVISION_CAUSE.toWire(revision.cause()))
                 .setWrite(revision.write())
-                .addAllMadeSegments(replaced.segments().made())
-                .addAllMadePools(replaced.pools().made())
-                .addAllMadeMembers(replaced.members().made())
-                .addAllMadeListeners(replaced.listeners().made())
-                .addAllMadeLoadBalancers(replaced.loadBalancers().made())
-                .addAllMadeTimers(replaced.timers().made());
-        replaced.segments().old().values().forEach(old -> message.addSegments(ModelCodec.toWire(old)));
-        replaced.pools().old().values().forEach(old -> message.addPools(ModelCodec.toWire(old)));
-        replaced.members().old().values().forEach(old -> message.addMembers(SnapshotCodec.toWire(old, NO_NAMES)));
-        replaced.listeners().old().values().forEach(old -> message.addListeners(SnapshotCodec.toWire(old, NO_NAMES)));
-        replaced.loadBalancers().old().values().forEach(old -> message.addLoadBalancers(LoadBalancerCodec.toWire(old)));
-        replaced.timers()
+                .addAllMadeSegments(delta.segments().created())
+                .addAllMadePools(delta.pools().created())
+                .addAllMadeMembers(delta.members().created())
+                .addAllMadeListeners(delta.listeners().created())
+                .addAllMadeLoadBalancers(delta.loadBalancers().created())
+                .addAllMadeTimers(delta.timers().created());
+        delta.segments().old().values().forEach(old -> message.addSegments(ModelCodec.toWire(old)));
+        delta.pools().old().values().forEach(old -> message.addPools(ModelCodec.toWire(old)));
+        delta.members().old().values().forEach(old -> message.addMembers(SnapshotCodec.toWire(old, NO_NAMES)));
+        delta.listeners().old().values().forEach(old -> message.addListeners(SnapshotCodec.toWire(old, NO_NAMES)));
+        delta.loadBalancers().old().values().forEach(old -> message.addLoadBalancers(LoadBalancerCodec.toWire(old)));
+        delta.timers()
                 .old()
                 .forEach((id, old) -> message.addTimers(
                         SnapshotMemberTimers.newBuilder().setMemberId(id).setTimers(TimersCodec.toWire(old))));
@@ -63,7 +63,7 @@ final class RevisionCodec {
                 WireField.number("snapshot.revisions.time_millis", message.getTimeMillis()),
                 WireEnums.REVISION_CAUSE.fromWire("snapshot.revisions.cause", message.getCause()),
                 WireField.number("snapshot.revisions.write", message.getWrite()),
-                new Replaced(
+                new ReverseDelta(
                         part(
                                 message.getSegmentsList(),
                                 ModelCodec::fromWire,
@@ -89,9 +89,9 @@ final class RevisionCodec {
     }
 
     private static <M, T> Part<T> part(
-            List<M> messages, Function<M, T> object, ToIntFunction<T> id, List<Integer> made) {
+            List<M> messages, Function<M, T> object, ToIntFunction<T> id, List<Integer> created) {
         SortedMap<Integer, T> old = new TreeMap<>();
         messages.stream().map(object).forEach(one -> old.put(id.applyAsInt(one), one));
-        return new Part<>(old, new TreeSet<>(made));
+        return new Part<>(old, new TreeSet<>(created));
     }
 }

@@ -47,7 +47,9 @@ public final class SnapshotCodec {
         model.pools().values().forEach(pool -> message.addPools(ModelCodec.toWire(pool)));
         model.members().values().forEach(member -> message.addMembers(toWire(member, model)));
         model.listeners().values().forEach(listener -> message.addListeners(toWire(listener, model)));
-        model.loadBalancers().values().forEach(owner -> message.addLoadBalancers(LoadBalancerCodec.toWire(owner)));
+        model.loadBalancers()
+                .values()
+                .forEach(loadBalancer -> message.addLoadBalancers(LoadBalancerCodec.toWire(loadBalancer)));
         state.history().values().forEach(generations -> addTo(message, generations));
         NodesCodec.toWire(state.nodes(), message);
         state.emptySince()
@@ -67,7 +69,7 @@ public final class SnapshotCodec {
      */
     public static ClusterState fromWire(ClusterSnapshot message) {
         // Checked first, because the rest of a newer snapshot may mean something that this version does not know.
-        int featureLevel = FeatureLevels.known(message.getFeatureLevel());
+        int featureLevel = FeatureLevels.requireSupported(message.getFeatureLevel());
         SortedMap<Integer, Segment> segments = new TreeMap<>();
         message.getSegmentsList().stream()
                 .map(ModelCodec::fromWire)
@@ -85,7 +87,7 @@ public final class SnapshotCodec {
         SortedMap<Integer, LoadBalancer> loadBalancers = new TreeMap<>();
         message.getLoadBalancersList().stream()
                 .map(LoadBalancerCodec::fromWire)
-                .forEach(owner -> put(loadBalancers, "load_balancers", owner.id(), owner));
+                .forEach(loadBalancer -> put(loadBalancers, "load_balancers", loadBalancer.id(), loadBalancer));
         SortedMap<Integer, List<PoolGeneration>> history = new TreeMap<>();
         message.getGenerationsList()
                 .forEach(generation ->
@@ -153,7 +155,7 @@ public final class SnapshotCodec {
 
     static Listener fromWire(SnapshotListener message) {
         Listener listener = ModelCodec.fromWire(message.getListener());
-        return listener.placed(listener.id(), WireField.number("snapshot.listeners.pool_id", message.getPoolId()));
+        return listener.withIds(listener.id(), WireField.number("snapshot.listeners.pool_id", message.getPoolId()));
     }
 
     /** Adds a pool's generations. Settings that equal those of the previous generation are not repeated. */
@@ -187,13 +189,13 @@ public final class SnapshotCodec {
             generations.add(generation.withSettings(before));
             return;
         }
-        SortedMap<Integer, PoolSettings.OfMember> members = new TreeMap<>();
+        SortedMap<Integer, PoolSettings.MemberSettings> members = new TreeMap<>();
         message.getSettingsList()
                 .forEach(member -> put(
                         members,
                         "generations.settings",
                         member.getMemberId(),
-                        new PoolSettings.OfMember(
+                        new PoolSettings.MemberSettings(
                                 member.getWeight(),
                                 WireEnums.ADMIN_STATE.fromWire(
                                         "snapshot.generations.settings.admin", member.getAdmin()),

@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.wire;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.revision.MemberTimers.DrainEnd;
+import io.quorumlb.consensus.revision.MemberTimers.DrainDeadline;
 import io.quorumlb.consensus.revision.MemberTimers.Hold;
 import io.quorumlb.consensus.revision.MemberTimers.Ramp;
 import io.quorumlb.consensus.revision.Timers;
@@ -69,7 +69,7 @@ public final class TimersCodec {
         return new io.quorumlb.consensus.revision.MemberTimers(
                 message.hasHold() ? Optional.of(fromWire(message.getHold())) : Optional.empty(),
                 message.hasDrainEnd()
-                        ? Optional.of(new DrainEnd(WireField.number(
+                        ? Optional.of(new DrainDeadline(WireField.number(
                                 "timers.drain_end.until_millis",
                                 message.getDrainEnd().getUntilMillis())))
                         : Optional.empty(),

@@ -29,7 +29,7 @@ final class TrafficCodec {
             case PROTOCOL_TCP -> ofTransport(Protocol.TCP, message);
             case PROTOCOL_UDP -> ofTransport(Protocol.UDP, message);
             case PROTOCOL_ANY -> {
-                withoutPorts("with PROTOCOL_ANY", message);
+                requireNoPorts("with PROTOCOL_ANY", message);
                 if (message.getAllPorts()) {
                     throw new IllegalArgumentException("listener.all_ports: PROTOCOL_ANY has no ports, false expected");
                 }
@@ -43,7 +43,7 @@ final class TrafficCodec {
 
     private static Traffic ofTransport(Protocol protocol, Listener message) {
         if (message.getAllPorts()) {
-            withoutPorts("with all_ports", message);
+            requireNoPorts("with all_ports", message);
             return new Traffic.AllPorts(protocol);
         }
         int first = port("listener.port", message.getPort());
@@ -72,16 +72,16 @@ final class TrafficCodec {
         return port;
     }
 
-    private static void withoutPorts(String why, Listener message) {
-        absent("listener.port", message.getPort(), why);
-        absent("listener.port_last", message.getPortLast(), why);
-        absent("listener.member_port", message.getMemberPort(), why);
+    private static void requireNoPorts(String condition, Listener message) {
+        requireZero("listener.port", message.getPort(), condition);
+        requireZero("listener.port_last", message.getPortLast(), condition);
+        requireZero("listener.member_port", message.getMemberPort(), condition);
     }
 
-    private static void absent(String field, int value, String why) {
+    private static void requireZero(String field, int value, String condition) {
         if (value != 0) {
             throw new IllegalArgumentException(
-                    "%s %s: 0 expected %s".formatted(field, Integer.toUnsignedString(value), why));
+                    "%s %s: 0 expected %s".formatted(field, Integer.toUnsignedString(value), condition));
         }
     }
 

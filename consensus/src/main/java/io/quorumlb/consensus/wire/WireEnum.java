@@ -15,26 +15,26 @@ public final class WireEnum<E extends Enum<E>, W extends Enum<W>> {
     private static final String UNSPECIFIED = "UNSPECIFIED";
     private static final String UNRECOGNIZED = "UNRECOGNIZED";
 
-    private final Map<E, W> words;
+    private final Map<E, W> wireValues;
     private final Map<W, E> values;
     private final String expected;
 
-    private WireEnum(Class<E> type, Class<W> wire, Optional<E> unspecified, Optional<E> unsaid, String expected) {
-        this.words = new EnumMap<>(type);
+    private WireEnum(Class<E> type, Class<W> wire, Optional<E> unspecified, Optional<E> omitted, String expected) {
+        this.wireValues = new EnumMap<>(type);
         this.values = new EnumMap<>(wire);
         this.expected = expected;
-        for (W word : wire.getEnumConstants()) {
-            if (word.name().endsWith("_" + UNSPECIFIED)) {
-                unspecified.ifPresent(value -> values.put(word, value));
-                unsaid.ifPresent(value -> words.put(value, word));
-            } else if (!word.name().equals(UNRECOGNIZED)) {
+        for (W wireValue : wire.getEnumConstants()) {
+            if (wireValue.name().endsWith("_" + UNSPECIFIED)) {
+                unspecified.ifPresent(value -> values.put(wireValue, value));
+                omitted.ifPresent(value -> wireValues.put(value, wireValue));
+            } else if (!wireValue.name().equals(UNRECOGNIZED)) {
                 String prefix = wire.getEnumConstants()[0].name().replace(UNSPECIFIED, "");
-                E value = Enum.valueOf(type, word.name().substring(prefix.length()));
-                values.put(word, value);
-                words.putIfAbsent(value, word);
+                E value = Enum.valueOf(type, wireValue.name().substring(prefix.length()));
+                values.put(wireValue, value);
+                wireValues.putIfAbsent(value, wireValue);
             }
         }
-        if (words.size() < type.getEnumConstants().length) {
+        if (wireValues.size() < type.getEnumConstants().length) {
             throw new IllegalStateException("%s lacks a value for a constant of %s".formatted(wire, type));
         }
     }
@@ -61,19 +61,19 @@ public final class WireEnum<E extends Enum<E>, W extends Enum<W>> {
     /**
      * Returns a mapping that writes one value as unspecified, so that older versions can read messages with that value.
      */
-    public static <E extends Enum<E>, W extends Enum<W>> WireEnum<E, W> withUnsaid(
-            Class<E> type, Class<W> wire, E unsaid, String expected) {
-        return new WireEnum<>(type, wire, Optional.of(unsaid), Optional.of(unsaid), expected);
+    public static <E extends Enum<E>, W extends Enum<W>> WireEnum<E, W> withOmitted(
+            Class<E> type, Class<W> wire, E omitted, String expected) {
+        return new WireEnum<>(type, wire, Optional.of(omitted), Optional.of(omitted), expected);
     }
 
     /** Returns the wire constant for a value. */
     public W toWire(E value) {
-        return Optional.ofNullable(words.get(value)).orElseThrow();
+        return Optional.ofNullable(wireValues.get(value)).orElseThrow();
     }
 
     /** Returns the value of a wire constant, or empty if it is unspecified or from a later version. */
-    public Optional<E> value(W word) {
-        return Optional.ofNullable(values.get(word));
+    public Optional<E> value(W wireValue) {
+        return Optional.ofNullable(values.get(wireValue));
     }
 
     /**
@@ -81,9 +81,9 @@ public final class WireEnum<E extends Enum<E>, W extends Enum<W>> {
      *
      * @throws IllegalArgumentException naming the field if it is unset or unknown
      */
-    public E fromWire(String field, W word) {
-        return value(word)
-                .orElseThrow(
-                        () -> new IllegalArgumentException("%s is %s: %s expected".formatted(field, word, expected)));
+    public E fromWire(String field, W wireValue) {
+        return value(wireValue)
+                .orElseThrow(() ->
+                        new IllegalArgumentException("%s is %s: %s expected".formatted(field, wireValue, expected)));
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.wire;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Command.CommitGeneration.Footing;
+import io.quorumlb.consensus.machine.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
@@ -37,8 +37,8 @@ public final class WireEnums {
     public static final WireEnum<AdminState, io.quorumlb.proto.v1.AdminState> ADMIN_STATE = WireEnum.of(
             AdminState.class, io.quorumlb.proto.v1.AdminState.class, "ADMIN_STATE_ENABLED or ADMIN_STATE_DRAINED");
 
-    public static final WireEnum<LoadBalancer.Service, LoadBalancerState> LOAD_BALANCER_STATE = WireEnum.of(
-            LoadBalancer.Service.class,
+    public static final WireEnum<LoadBalancer.State, LoadBalancerState> LOAD_BALANCER_STATE = WireEnum.of(
+            LoadBalancer.State.class,
             LoadBalancerState.class,
             "LOAD_BALANCER_STATE_ENABLED or LOAD_BALANCER_STATE_DISABLED");
 
@@ -56,7 +56,7 @@ public final class WireEnums {
             SlotFunction.class, io.quorumlb.proto.v1.SlotFunction.class, SlotFunction.MULTIPATH, "a slot function");
 
     public static final WireEnum<GenerationCause, io.quorumlb.proto.v1.GenerationCause> GENERATION_CAUSE =
-            WireEnum.withUnsaid(
+            WireEnum.withOmitted(
                     GenerationCause.class,
                     io.quorumlb.proto.v1.GenerationCause.class,
                     GenerationCause.UNKNOWN,
@@ -74,7 +74,7 @@ public final class WireEnums {
     static final WireEnum<VotingRole, io.quorumlb.proto.v1.VotingRole> VOTING_ROLE =
             WireEnum.of(VotingRole.class, io.quorumlb.proto.v1.VotingRole.class, "a voting role");
 
-    static final WireEnum<Cause, RefusalCause> REFUSAL_CAUSE =
+    static final WireEnum<Cause, RefusalCause> REJECTION_CAUSE =
             WireEnum.of(Cause.class, RefusalCause.class, "a rejection cause");
 
     static final WireEnum<HttpMethod, io.quorumlb.proto.v1.HttpMethod> HTTP_METHOD = WireEnum.withDefault(
@@ -87,13 +87,13 @@ public final class WireEnums {
             HashFields.class, io.quorumlb.proto.v1.HashFields.class, HashFields.FIVE_TUPLE, "a set of hash fields");
 
     static final WireEnum<Affinity, io.quorumlb.proto.v1.Affinity> AFFINITY =
-            WireEnum.withUnsaid(Affinity.class, io.quorumlb.proto.v1.Affinity.class, Affinity.SLOT, "an affinity");
+            WireEnum.withOmitted(Affinity.class, io.quorumlb.proto.v1.Affinity.class, Affinity.SLOT, "an affinity");
 
-    static final WireEnum<Remembered, RememberedConnections> REMEMBERED = WireEnum.withUnsaid(
+    static final WireEnum<Remembered, RememberedConnections> REMEMBERED = WireEnum.withOmitted(
             Remembered.class, RememberedConnections.class, Remembered.NOTHING, "a class of tracked connections");
 
-    static final WireEnum<Footing, GenerationFooting> FOOTING = WireEnum.withUnsaid(
-            Footing.class, GenerationFooting.class, Footing.CONFIGURED, "GENERATION_FOOTING_PREVIOUS or none");
+    static final WireEnum<Basis, GenerationFooting> BASIS = WireEnum.withOmitted(
+            Basis.class, GenerationFooting.class, Basis.CONFIGURED, "GENERATION_FOOTING_PREVIOUS or none");
 
     private WireEnums() {}
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Audit records are committed together with their writes. */
 class AuditTrailTest {
-    private static final Authorship ANNA = new Authorship(
+    private static final AuditInfo ANNA = new AuditInfo(
             new Caller("anna", Role.OPERATOR, "10.40.0.9:51000"), "SetSlotFunction", "", new NodeId("n2"));
     private static final Command COMMAND = new Command.SetSlotFunction(SlotFunction.MULTIPATH);
 
@@ -40,7 +40,7 @@ class AuditTrailTest {
     }
 
     private void apply(Origin origin) {
-        Applied applied = StateMachine.apply(state, new Command.Requested(origin, COMMAND));
+        ApplyResult applied = StateMachine.apply(state, new Command.Requested(origin, COMMAND));
         assertInstanceOf(Outcome.Done.class, applied.outcome());
         state = applied.state();
     }
@@ -57,7 +57,7 @@ class AuditTrailTest {
         var refused =
                 new Command.Requested(origin("a", 1_000).withAuthor(Optional.of(ANNA)), new Command.DeletePool("nil"));
         assertInstanceOf(
-                Outcome.Refused.class, StateMachine.apply(state, refused).outcome());
+                Outcome.Rejected.class, StateMachine.apply(state, refused).outcome());
         assertEquals(state, StateMachine.apply(state, refused).state());
     }
 
@@ -90,7 +90,7 @@ class AuditTrailTest {
 
     @Test
     void aRecordIsBoundedWhateverTheCallSays() {
-        Authorship loud = new Authorship(ANNA.caller(), "M".repeat(10_000), "x\u001b[2J\n".repeat(10_000), ANNA.node());
+        AuditInfo loud = new AuditInfo(ANNA.caller(), "M".repeat(10_000), "x\u001b[2J\n".repeat(10_000), ANNA.node());
         assertEquals(64, loud.method().length());
         assertEquals(200, loud.object().length());
         assertTrue(loud.object().startsWith("x?[2J?x?"), loud.object());

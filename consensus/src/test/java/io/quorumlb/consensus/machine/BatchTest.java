@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class BatchTest {
     private static final HealthMonitor MONITOR =
-            Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+            TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
 
     private ClusterState state = ClusterState.empty();
 
@@ -56,7 +56,7 @@ class BatchTest {
     }
 
     private static Command.Edit pool(String name) {
-        return new Command.CreatePool(Plain.pool(0, name, HashAlgoVersion.V2, 256, MONITOR));
+        return new Command.CreatePool(TestObjects.pool(0, name, HashAlgoVersion.V2, 256, MONITOR));
     }
 
     private static Command.Edit member(String pool, String name, String key, int weight) {
@@ -65,19 +65,19 @@ class BatchTest {
     }
 
     private static Listener listener(String name, String vip) {
-        return Plain.listener(0, name, IpAddress.parse(vip), Protocol.TCP, 80, 0);
+        return TestObjects.listener(0, name, IpAddress.parse(vip), Protocol.TCP, 80, 0);
     }
 
     private Outcome.Done done(Command.Edit... parts) {
-        Applied applied = StateMachine.apply(state, new Command.Batch(List.of(parts)));
+        ApplyResult applied = StateMachine.apply(state, new Command.Batch(List.of(parts)));
         state = applied.state();
         return assertInstanceOf(Outcome.Done.class, applied.outcome());
     }
 
     private void refused(Cause cause, String field, String words, Command.Batch command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         assertSame(state, applied.state(), "a refused batch changes nothing");
-        var refused = assertInstanceOf(Outcome.Refused.class, applied.outcome());
+        var refused = assertInstanceOf(Outcome.Rejected.class, applied.outcome());
         assertEquals(cause, refused.cause(), refused::message);
         assertEquals(field, refused.field());
         assertTrue(refused.message().contains(words), refused::message);
@@ -102,7 +102,7 @@ class BatchTest {
         var weights = new TreeMap<Integer, Integer>();
         state.model().membersOf(found.id()).forEach(member -> weights.put(member.id(), member.weight()));
         long number = state.generationNumber(found.id()) + 1;
-        var commit = Plain.generation(
+        var commit = TestObjects.generation(
                 found.id(),
                 number,
                 state.revision(),
@@ -110,7 +110,7 @@ class BatchTest {
                 SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, 1, 256, List.of()))
                         .digest(),
                 "test");
-        Applied applied = StateMachine.apply(state, commit);
+        ApplyResult applied = StateMachine.apply(state, commit);
         assertInstanceOf(Outcome.Done.class, applied.outcome());
         state = applied.state();
     }
@@ -252,7 +252,7 @@ class BatchTest {
         var _ = done(new Command.SetSegmentGateways(wanted));
         assertEquals(
                 List.of(new NodeId("n1"), new NodeId("n3")),
-                List.copyOf(state.model().segment("p2").orElseThrow().homes()));
+                List.copyOf(state.model().segment("p2").orElseThrow().preferredOwners()));
         assertTrue(state.movedGateways().isEmpty());
         var other = ((Command.CreateSegment) segment("p2", "10.20.0.0/23", "n1")).segment();
         refused(
@@ -265,8 +265,8 @@ class BatchTest {
     @Test
     void aPoolsMonitorChanges() {
         configure();
-        var http = Plain.monitor(Plain.http("/"), Duration.ofSeconds(2), Duration.ofSeconds(1), 1, 1);
-        Applied applied = StateMachine.apply(state, new Command.SetPoolMonitor("web", http));
+        var http = TestObjects.monitor(TestObjects.http("/"), Duration.ofSeconds(2), Duration.ofSeconds(1), 1, 1);
+        ApplyResult applied = StateMachine.apply(state, new Command.SetPoolMonitor("web", http));
         assertEquals(http, applied.state().model().pool("web").orElseThrow().monitor());
         refused(Cause.NOT_FOUND, "pools[nil].name", "does not exist", new Command.SetPoolMonitor("nil", http));
     }
@@ -310,15 +310,15 @@ class BatchTest {
         ClusterState singly = start;
         for (int i = 0; i < 120; i++) {
             if (source.next(singly) instanceof Command.Edit edit
-                    && StateMachine.apply(singly, edit) instanceof Applied(var next, Outcome.Done _)
+                    && StateMachine.apply(singly, edit) instanceof ApplyResult(var next, Outcome.Done _)
                     && !follows(next)) {
                 parts.add(edit);
                 singly = next;
             }
         }
-        Applied together = StateMachine.apply(start, new Command.Batch(parts));
+        ApplyResult together = StateMachine.apply(start, new Command.Batch(parts));
         // Between two parts a pool may have no listener, so that nobody minds who is deleted.
-        assumeFalse(together.outcome() instanceof Outcome.Refused refused
+        assumeFalse(together.outcome() instanceof Outcome.Rejected refused
                 && refused.message().contains(Guard.DISRUPTION.code()));
         var done = assertInstanceOf(Outcome.Done.class, together.outcome(), together.outcome()::toString);
         assertEquals(unstamped(singly.model()), unstamped(together.state().model()));

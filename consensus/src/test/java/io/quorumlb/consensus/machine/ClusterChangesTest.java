@@ -48,51 +48,52 @@ class ClusterChangesTest {
 
         void take(ClusterChange change) {
             switch (change) {
-                case ClusterChange.OfSegment(Kind kind, Segment segment) -> put(segments, kind, segment.id(), segment);
-                case ClusterChange.OfPool(Kind kind, Pool pool) -> {
+                case ClusterChange.SegmentChanged(Kind kind, Segment segment) ->
+                    put(segments, kind, segment.id(), segment);
+                case ClusterChange.PoolChanged(Kind kind, Pool pool) -> {
                     put(pools, kind, pool.id(), pool);
                     if (kind == Kind.DELETED) {
                         generations.remove(pool.name());
                         empty.remove(pool.name());
                     }
                 }
-                case ClusterChange.OfMember(Kind kind, Member member, String pool, String segment) -> {
+                case ClusterChange.MemberChanged(Kind kind, Member member, String pool, String segment) -> {
                     assertTrue(!pool.isEmpty() && !segment.isEmpty(), change::toString);
                     put(members, kind, member.id(), member);
                     if (kind == Kind.DELETED) {
                         timers.remove(pool + "/" + member.name());
                     }
                 }
-                case ClusterChange.OfListener(Kind kind, Listener listener, String pool) -> {
+                case ClusterChange.ListenerChanged(Kind kind, Listener listener, String pool) -> {
                     assertTrue(!pool.isEmpty(), change::toString);
                     put(listeners, kind, listener.id(), listener);
                 }
-                case ClusterChange.OfLoadBalancer(Kind kind, LoadBalancer owner) ->
+                case ClusterChange.LoadBalancerChanged(Kind kind, LoadBalancer owner) ->
                     put(loadBalancers, kind, owner.id(), owner);
-                case ClusterChange.OfGeneration(var generation, String pool) -> {
+                case ClusterChange.GenerationChanged(var generation, String pool) -> {
                     assertEquals(generations.getOrDefault(pool, 0L) + 1, generation.number());
                     generations.put(pool, generation.number());
                 }
-                case ClusterChange.OfEmptiness(String pool, boolean begins) ->
+                case ClusterChange.EmptinessChanged(String pool, boolean begins) ->
                     assertTrue(begins ? empty.add(pool) : empty.remove(pool));
-                case ClusterChange.OfService(NodeId node, Service service, String reason) -> {
+                case ClusterChange.ServiceChanged(NodeId node, Service service, String reason) -> {
                     switch (service) {
                         case OUT -> out.put(node, reason);
                         case IN -> out.remove(node);
                     }
                 }
-                case ClusterChange.OfMaintenance(NodeId node, var word) -> {
+                case ClusterChange.MaintenanceChanged(NodeId node, var word) -> {
                     maintenance.remove(node);
                     word.ifPresent(now -> maintenance.put(node, now));
                 }
-                case ClusterChange.OfTimers(String pool, String member, MemberTimers now) ->
+                case ClusterChange.TimersChanged(String pool, String member, MemberTimers now) ->
                     timers.put(pool + "/" + member, now);
-                case ClusterChange.OfFeatureLevel(int level) -> featureLevel = level;
-                case ClusterChange.OfNode(Kind kind, ClusterNode node) -> {
+                case ClusterChange.FeatureLevelChanged(int level) -> featureLevel = level;
+                case ClusterChange.NodeChanged(Kind kind, ClusterNode node) -> {
                     ClusterNode before = kind == Kind.DELETED ? nodes.remove(node.id()) : nodes.put(node.id(), node);
                     assertEquals(kind != Kind.CREATED, before != null, () -> kind + " " + node);
                 }
-                case ClusterChange.OfGateway _, ClusterChange.OfSlotFunction _ -> {
+                case ClusterChange.GatewayChanged _, ClusterChange.SlotFunctionChanged _ -> {
                     // Compared with nothing here.
                 }
             }
@@ -159,7 +160,7 @@ class ClusterChangesTest {
         var follower = new Follower();
         List<ClusterChange> all = ClusterChanges.between(ClusterState.empty(), state);
         all.stream()
-                .filter(change -> !(change instanceof ClusterChange.OfGeneration))
+                .filter(change -> !(change instanceof ClusterChange.GenerationChanged))
                 .forEach(follower::take);
         assertEquals(state.model().pools(), follower.pools);
         assertEquals(state.model().listeners(), follower.listeners);

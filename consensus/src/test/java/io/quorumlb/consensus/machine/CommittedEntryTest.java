@@ -15,11 +15,11 @@ class CommittedEntryTest {
         var write = new Command.CreatePool(null);
         assertThrows(RuntimeException.class, () -> StateMachine.apply(state, write));
 
-        Applied applied = StateMachine.applyCommitted(state, write);
+        ApplyResult applied = StateMachine.applyCommitted(state, write);
 
         assertSame(state, applied.state());
         assertEquals(
                 StateMachine.INTERNAL_ERROR,
-                assertInstanceOf(Outcome.Refused.class, applied.outcome()).field());
+                assertInstanceOf(Outcome.Rejected.class, applied.outcome()).field());
     }
 }

@@ -29,9 +29,9 @@ class EmptyPoolsTest {
     @BeforeEach
     void configure() {
         done(new Command.CreateSegment(new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())));
-        var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+        var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
         done(new Command.CreatePool(
-                Plain.pool(0, "web", HashAlgoVersion.V2, 256, monitor).withMinEligible(2)));
+                TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, monitor).withMinEligible(2)));
         for (int i = 1; i <= 3; i++) {
             done(new Command.CreateMember(
                     "web",
@@ -42,7 +42,7 @@ class EmptyPoolsTest {
     }
 
     private void done(Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         assertInstanceOf(Outcome.Done.class, applied.outcome(), () -> command + ": " + applied.outcome());
         state = applied.state();
     }
@@ -52,7 +52,7 @@ class EmptyPoolsTest {
         List.of(eligible).forEach(member -> weights.put(member, 1));
         var digest = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, WEB, 256, List.of()))
                 .digest();
-        done(Plain.generation(WEB, state.generationNumber(WEB) + 1, state.revision(), weights, digest, "test"));
+        done(TestObjects.generation(WEB, state.generationNumber(WEB) + 1, state.revision(), weights, digest, "test"));
     }
 
     private void emptySince(long generation) {

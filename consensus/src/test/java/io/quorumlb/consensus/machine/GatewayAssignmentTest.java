@@ -42,7 +42,7 @@ class GatewayAssignmentTest {
     }
 
     private Outcome assign(SortedMap<GatewayId, NodeId> before, SortedMap<GatewayId, NodeId> moved) {
-        Applied applied = StateMachine.apply(state, new Command.AssignGateways(before, moved, "test"));
+        ApplyResult applied = StateMachine.apply(state, new Command.AssignGateways(before, moved, "test"));
         state = applied.state();
         return applied.outcome();
     }
@@ -77,7 +77,7 @@ class GatewayAssignmentTest {
         ClusterState unchanged = state;
         assertEquals(
                 cause,
-                assertInstanceOf(Outcome.Refused.class, assign(before, moved)).cause());
+                assertInstanceOf(Outcome.Rejected.class, assign(before, moved)).cause());
         assertSame(unchanged, state);
     }
 

@@ -48,10 +48,10 @@ class InvariantsTest {
         int done = 0;
         for (int i = 0; i < COMMANDS; i++) {
             Command command = source.next(state);
-            Applied applied = StateMachine.apply(state, command);
+            ApplyResult applied = StateMachine.apply(state, command);
             assertEquals(applied, StateMachine.apply(state, command), "a function of its arguments");
             switch (applied.outcome()) {
-                case Outcome.Refused _ -> assertSame(state, applied.state());
+                case Outcome.Rejected _ -> assertSame(state, applied.state());
                 case Outcome.Done(int _, long revision) -> {
                     done++;
                     if (!applied.state().equals(state)) {
@@ -167,19 +167,19 @@ class InvariantsTest {
                                 member.admin(),
                                 member.ceiling(),
                                 member.staticMac(),
-                                member.meta().at(0))));
+                                member.meta().withRevision(0))));
         return members;
     }
 
     /** A packet to a VIP has one narrowest listener, a reply has one listener. */
     private static void checkTranslation(Model model) {
-        assertEquals(Optional.empty(), ReplyKey.clash(model, _ -> true, ReplyKey.SHARING_MAX, () -> {}));
+        assertEquals(Optional.empty(), ReplyKey.findConflict(model, _ -> true, ReplyKey.SHARING_MAX, () -> {}));
         List<Listener> listeners = List.copyOf(model.listeners().values());
         for (Listener one : listeners) {
             for (Listener other : listeners) {
                 boolean apart = one.id() == other.id()
                         || !one.vip().equals(other.vip())
-                        || one.traffic().dividesWith(other.traffic());
+                        || one.traffic().canShareVipWith(other.traffic());
                 assertTrue(apart, () -> one + " and " + other);
             }
         }

@@ -42,12 +42,12 @@ class ListenersTest {
                         new Segment.Network(IpPrefix.parse("fd00:20::/64"), new TreeMap<>()),
                         new Segment.Network(IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())))));
         for (String pool : List.of("a", "b", "six")) {
-            done(new Command.CreatePool(Plain.pool(
+            done(new Command.CreatePool(TestObjects.pool(
                     0,
                     pool,
                     HashAlgoVersion.V2,
                     1024,
-                    Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3))));
+                    TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3))));
         }
         done(member("a", "10.20.0.2:8080"));
         done(member("b", "10.20.0.3:8080"));
@@ -55,15 +55,15 @@ class ListenersTest {
     }
 
     private void done(Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         assertInstanceOf(Outcome.Done.class, applied.outcome(), () -> command + ": " + applied.outcome());
         state = applied.state();
     }
 
     private void refused(Cause cause, String field, String words, Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         assertSame(state, applied.state(), "a refused command changes nothing");
-        var refused = assertInstanceOf(Outcome.Refused.class, applied.outcome());
+        var refused = assertInstanceOf(Outcome.Rejected.class, applied.outcome());
         assertTrue(refused.message().contains(words), refused::message);
         assertEquals(field, refused.field());
         assertEquals(cause, refused.cause());
@@ -76,7 +76,8 @@ class ListenersTest {
     }
 
     private static Command listener(String name, String pool, String vip, String traffic) {
-        return new Command.CreateListener(pool, Plain.listener(0, name, IpAddress.parse(vip), traffic(traffic), 0));
+        return new Command.CreateListener(
+                pool, TestObjects.listener(0, name, IpAddress.parse(vip), traffic(traffic), 0));
     }
 
     /** Reads {@code any}, {@code tcp all}, {@code udp 53}, {@code udp 53>5353}, {@code tcp 80-90}. */

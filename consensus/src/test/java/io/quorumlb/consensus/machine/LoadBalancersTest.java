@@ -10,7 +10,7 @@ import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
-import io.quorumlb.consensus.model.LoadBalancer.Service;
+import io.quorumlb.consensus.model.LoadBalancer.State;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.HealthMonitor;
@@ -28,21 +28,21 @@ import org.junit.jupiter.api.Test;
 
 class LoadBalancersTest {
     private static final HealthMonitor MONITOR =
-            Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+            TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
 
     private ClusterState state = ClusterState.empty();
 
     private Outcome.Done done(Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         state = applied.state();
         return assertInstanceOf(
                 Outcome.Done.class, applied.outcome(), () -> applied.outcome().toString());
     }
 
     private void refused(Cause cause, String field, String words, Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         assertSame(state, applied.state());
-        var refused = assertInstanceOf(Outcome.Refused.class, applied.outcome());
+        var refused = assertInstanceOf(Outcome.Rejected.class, applied.outcome());
         assertEquals(cause, refused.cause(), refused::message);
         assertEquals(field, refused.field());
         assertTrue(refused.message().contains(words), refused::message);
@@ -53,7 +53,7 @@ class LoadBalancersTest {
         for (String vip : vips) {
             addresses.add(IpAddress.parse(vip));
         }
-        return new LoadBalancer(0, name, addresses, Service.ENABLED, "", ObjectMeta.NONE);
+        return new LoadBalancer(0, name, addresses, State.ENABLED, "", ObjectMeta.NONE);
     }
 
     private static Command.Edit create(String name, String... vips) {
@@ -61,7 +61,7 @@ class LoadBalancersTest {
     }
 
     private static Listener listener(String name, String vip, int port) {
-        return Plain.listener(0, name, IpAddress.parse(vip), Protocol.TCP, port, 0);
+        return TestObjects.listener(0, name, IpAddress.parse(vip), Protocol.TCP, port, 0);
     }
 
     private static Listener owned(String name, String vip, int port, String owner) {
@@ -75,7 +75,7 @@ class LoadBalancersTest {
     @BeforeEach
     void configure() {
         done(new Command.CreateSegment(new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())));
-        done(new Command.CreatePool(Plain.pool(0, "web", HashAlgoVersion.V2, 256, MONITOR)));
+        done(new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, MONITOR)));
     }
 
     @Test
@@ -169,13 +169,13 @@ class LoadBalancersTest {
     void itIsDisabledAndDescribed() {
         done(create("shop", "192.0.2.1"));
         assertEquals(new TreeSet<>(), state.model().disabledVips());
-        done(new Command.SetLoadBalancer("shop", Optional.of(Service.DISABLED), Optional.empty()));
+        done(new Command.SetLoadBalancer("shop", Optional.of(State.DISABLED), Optional.empty()));
         assertEquals(
                 new TreeSet<>(List.of(IpAddress.parse("192.0.2.1"))),
                 state.model().disabledVips());
         done(new Command.SetLoadBalancer("shop", Optional.empty(), Optional.of("the shop")));
         LoadBalancer shop = state.model().loadBalancer("shop").orElseThrow();
-        assertEquals(Service.DISABLED, shop.service());
+        assertEquals(State.DISABLED, shop.state());
         assertEquals("the shop", shop.description());
         assertEquals(state.revision(), shop.meta().revision());
         refused(

@@ -22,7 +22,7 @@ class NodeServiceTest {
     private ClusterState state = ClusterState.empty();
 
     private Outcome set(NodeId node, Service service, NodeId... staying) {
-        Applied applied = StateMachine.apply(
+        ApplyResult applied = StateMachine.apply(
                 state, new Command.SetService(node, service, "test", new TreeSet<>(List.of(staying))));
         state = applied.state();
         return applied.outcome();
@@ -43,7 +43,7 @@ class NodeServiceTest {
         set(N2, Service.OUT, N1, N3);
         ClusterState before = state;
         for (NodeId[] staying : List.of(new NodeId[] {}, new NodeId[] {N3}, new NodeId[] {N1, N2, N3})) {
-            Outcome.Refused refused = assertInstanceOf(Outcome.Refused.class, set(N3, Service.OUT, staying));
+            Outcome.Rejected refused = assertInstanceOf(Outcome.Rejected.class, set(N3, Service.OUT, staying));
             assertEquals(Outcome.Cause.LIMIT, refused.cause());
             assertSame(before, state);
         }
@@ -59,7 +59,7 @@ class NodeServiceTest {
     }
 
     private Outcome maintain(NodeId node, Service service, int stayingMin, NodeId... staying) {
-        Applied applied = StateMachine.apply(
+        ApplyResult applied = StateMachine.apply(
                 state,
                 new Command.SetMaintenance(
                         node, service, "new disk", "admin", new TreeSet<>(List.of(staying)), stayingMin));
@@ -73,17 +73,17 @@ class NodeServiceTest {
         assertEquals(
                 Optional.of(new Maintenance("new disk", 0, "admin")),
                 state.nodes().maintenance(N2));
-        assertFalse(state.nodes().carries(N2));
+        assertFalse(state.nodes().isForwarding(N2));
         assertTrue(state.inService(N2), "nothing is wrong with it");
         assertEquals(new Outcome.Done(0, 0), maintain(N2, Service.IN, 0));
-        assertTrue(state.nodes().carries(N2));
+        assertTrue(state.nodes().isForwarding(N2));
     }
 
     @Test
     void twoOperatorsDoNotTakeTwoOfThreeNodes() {
         maintain(N2, Service.OUT, 2, N1, N3);
         ClusterState before = state;
-        Outcome.Refused refused = assertInstanceOf(Outcome.Refused.class, maintain(N1, Service.OUT, 2, N2, N3));
+        Outcome.Rejected refused = assertInstanceOf(Outcome.Rejected.class, maintain(N1, Service.OUT, 2, N2, N3));
         assertEquals(Outcome.Cause.LIMIT, refused.cause());
         assertSame(before, state);
         assertEquals(new Outcome.Done(0, 0), maintain(N1, Service.OUT, 0, N2, N3), "unless one insists");
@@ -93,14 +93,14 @@ class NodeServiceTest {
     void aNodeInMaintenanceIsNobodyWhoStays() {
         maintain(N2, Service.OUT, 2, N1, N3);
         set(N1, Service.OUT, N2, N3);
-        assertInstanceOf(Outcome.Refused.class, set(N3, Service.OUT, N1, N2));
+        assertInstanceOf(Outcome.Rejected.class, set(N3, Service.OUT, N1, N2));
     }
 
     @Test
     void maintenanceAskedAgainKeepsItsBeginning() {
-        state = state.withRequests(state.requests().at(1_000));
+        state = state.withRequests(state.requests().advancedTo(1_000));
         maintain(N2, Service.OUT, 2, N1, N3);
-        state = state.withRequests(state.requests().at(9_000));
+        state = state.withRequests(state.requests().advancedTo(9_000));
         state = StateMachine.apply(state, new Command.SetMaintenance(N2, Service.OUT, "", "other", new TreeSet<>(), 2))
                 .state();
         assertEquals(

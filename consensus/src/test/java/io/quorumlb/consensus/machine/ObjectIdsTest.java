@@ -16,12 +16,12 @@ class ObjectIdsTest {
     private ClusterState state = ClusterState.empty();
 
     private static Command.Edit pool(String name) {
-        var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
-        return new Command.CreatePool(Plain.pool(0, name, HashAlgoVersion.V2, 256, monitor));
+        var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+        return new Command.CreatePool(TestObjects.pool(0, name, HashAlgoVersion.V2, 256, monitor));
     }
 
     private int done(Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         state = applied.state();
         return assertInstanceOf(Outcome.Done.class, applied.outcome()).id();
     }
@@ -46,10 +46,10 @@ class ObjectIdsTest {
     @Test
     void fourFifthsAreScarce() {
         lastPool(52_427);
-        assertEquals(Set.of(), ObjectIds.scarce(state));
+        assertEquals(Set.of(), ObjectIds.nearlyExhausted(state));
         lastPool(52_428);
-        assertEquals(Set.of(ObjectKind.POOL), ObjectIds.scarce(state));
+        assertEquals(Set.of(ObjectKind.POOL), ObjectIds.nearlyExhausted(state));
         done(new Command.SetFeatureLevel(1));
-        assertEquals(Set.of(), ObjectIds.scarce(state), "from now on they are given again");
+        assertEquals(Set.of(), ObjectIds.nearlyExhausted(state), "from now on they are given again");
     }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.model.AdminState;
-import io.quorumlb.consensus.model.Configured;
+import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
@@ -32,8 +32,8 @@ class ObjectRevisionTest {
         return LongStream.range(0, 30);
     }
 
-    private static SortedMap<String, Configured> objects(Model model) {
-        SortedMap<String, Configured> objects = new TreeMap<>();
+    private static SortedMap<String, ConfigObject> objects(Model model) {
+        SortedMap<String, ConfigObject> objects = new TreeMap<>();
         model.segments().forEach((id, it) -> objects.put("segment " + id, it));
         model.pools().forEach((id, it) -> objects.put("pool " + id, it));
         model.members().forEach((id, it) -> objects.put("member " + id, it));
@@ -50,11 +50,11 @@ class ObjectRevisionTest {
         ClusterState before = ClusterState.empty();
         for (int i = 0; i < 400; i++) {
             ClusterState after = StateMachine.apply(before, source.next(before)).state();
-            SortedMap<String, Configured> known = objects(before.model());
+            SortedMap<String, ConfigObject> known = objects(before.model());
             long revision = after.revision();
             boolean same = revision == before.revision();
             objects(after.model()).forEach((name, object) -> {
-                Configured old = known.get(name);
+                ConfigObject old = known.get(name);
                 if (old != null && old.meta().revision() == object.meta().revision()) {
                     assertEquals(old, object, name);
                 } else {
@@ -74,8 +74,8 @@ class ObjectRevisionTest {
                 OptionalLong.empty(),
                 OptionalLong.of(expected),
                 Optional.empty());
-        Applied applied = StateMachine.apply(state, new Command.Requested(origin, command));
-        if (applied.outcome() instanceof Outcome.Refused) {
+        ApplyResult applied = StateMachine.apply(state, new Command.Requested(origin, command));
+        if (applied.outcome() instanceof Outcome.Rejected) {
             assertSame(state, applied.state());
         }
         state = applied.state();
@@ -83,7 +83,7 @@ class ObjectRevisionTest {
     }
 
     private String refused(Cause cause, Command command, long expected) {
-        var refused = assertInstanceOf(Outcome.Refused.class, write(command, expected));
+        var refused = assertInstanceOf(Outcome.Rejected.class, write(command, expected));
         assertEquals(cause, refused.cause(), refused::message);
         assertEquals("options.expected_object_revision", refused.field());
         return refused.message();
@@ -175,9 +175,9 @@ class ObjectRevisionTest {
                 StateMachine.apply(state, label(ObjectKind.MEMBER, name, "a")).state());
         var changes = ClusterChanges.between(before, state);
         assertEquals(1, changes.size(), changes::toString);
-        assertInstanceOf(ClusterChange.OfMember.class, changes.getFirst());
+        assertInstanceOf(ClusterChange.MemberChanged.class, changes.getFirst());
         var missing = assertInstanceOf(
-                Outcome.Refused.class,
+                Outcome.Rejected.class,
                 StateMachine.apply(state, label(ObjectKind.LISTENER, "nowhere", "a"))
                         .outcome());
         assertEquals(Cause.NOT_FOUND, missing.cause());

@@ -1,10 +1,10 @@
 package io.quorumlb.consensus.machine;
 
-import io.quorumlb.consensus.monitor.AuthorityCertificates;
-import io.quorumlb.consensus.monitor.HttpAnswer;
+import io.quorumlb.consensus.monitor.CaCertificates;
+import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
-import io.quorumlb.consensus.monitor.HttpQuestion;
+import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
@@ -39,8 +39,8 @@ final class RandomChecks {
         }
         int first = random.nextInt(200, 600);
         return new MonitorCheck.Http(
-                new HttpQuestion(method, "/health/" + random.nextInt(9), new HttpHeaders(headers)),
-                new HttpAnswer(
+                new HttpProbeRequest(method, "/health/" + random.nextInt(9), new HttpHeaders(headers)),
+                new ExpectedHttpResponse(
                         StatusCodes.parse("204,%d-%d".formatted(first, random.nextInt(first, 600))),
                         method == HttpMethod.HEAD ? "" : "ready " + random.nextInt(9)),
                 tls);
@@ -50,19 +50,19 @@ final class RandomChecks {
         String name = random.nextBoolean() ? "" : "web-%d.example.com".formatted(random.nextInt(9));
         return new ProbeTls(
                 switch (random.nextInt(3)) {
-                    case 0 -> new Trust.SystemAuthorities();
-                    case 1 -> new Trust.Authority(authority(random));
-                    default -> new Trust.Anyone();
+                    case 0 -> new Trust.SystemCas();
+                    case 1 -> new Trust.CustomCa(authority(random));
+                    default -> new Trust.AnyCertificate();
                 },
                 name);
     }
 
     /** Looks like certificates to all that does not verify them. */
-    private static AuthorityCertificates authority(RandomGenerator random) {
+    private static CaCertificates authority(RandomGenerator random) {
         byte[] bytes = new byte[random.nextInt(2, 200)];
         random.nextBytes(bytes);
         bytes[0] = 0x30;
-        return new AuthorityCertificates("-----BEGIN CERTIFICATE-----%s-----END CERTIFICATE-----"
+        return new CaCertificates("-----BEGIN CERTIFICATE-----%s-----END CERTIFICATE-----"
                 .formatted(Base64.getEncoder().encodeToString(bytes)));
     }
 }

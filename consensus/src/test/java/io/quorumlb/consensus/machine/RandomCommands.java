@@ -7,7 +7,7 @@ import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
-import io.quorumlb.consensus.model.LoadBalancer.Service;
+import io.quorumlb.consensus.model.LoadBalancer.State;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.RequestId;
@@ -64,7 +64,7 @@ public final class RandomCommands {
     public Command next(ClusterState state) {
         Command command = command(state);
         Command next = random.nextInt(3) == 0 ? new Command.Requested(origin(state, command), command) : command;
-        OptionalInt missing = FeatureLevels.missing(next, state.featureLevel());
+        OptionalInt missing = FeatureLevels.unmetLevel(next, state.featureLevel());
         return missing.isPresent() ? new Command.SetFeatureLevel(missing.getAsInt()) : next;
     }
 
@@ -83,9 +83,9 @@ public final class RandomCommands {
         return number % 3 == 0 ? origin : origin.withAuthor(Optional.of(author(number)));
     }
 
-    private static Authorship author(int number) {
+    private static AuditInfo author(int number) {
         Role role = number % 2 == 0 ? Role.OPERATOR : Role.ADMIN;
-        return new Authorship(
+        return new AuditInfo(
                 new Caller("user " + number, role, "10.40.0." + number),
                 "Method" + number,
                 "object/" + number,
@@ -127,7 +127,7 @@ public final class RandomCommands {
             case 16 -> redefined(state);
             case 17 -> rarely() ? batch(state) : generations.next(state);
             case 18 -> timed();
-            case 19 -> random.nextBoolean() ? timed() : new Command.PassTime(millis += random.nextInt(5_000));
+            case 19 -> random.nextBoolean() ? timed() : new Command.AdvanceClock(millis += random.nextInt(5_000));
             default -> {
                 // Drawn in any case: the histories of a seed stay what they were in all else.
                 Command generation = generations.next(state);
@@ -175,7 +175,7 @@ public final class RandomCommands {
     private Command nodes(ClusterState state) {
         var members = state.nodes().members();
         if (members.isEmpty()) {
-            return new Command.FoundCluster(List.of(node(1), node(2), node(3)));
+            return new Command.BootstrapCluster(List.of(node(1), node(2), node(3)));
         }
         ClusterNode node = node(labelling.nextInt(1, 6));
         return labelling.nextInt(4) == 0
@@ -226,7 +226,7 @@ public final class RandomCommands {
             case 6 ->
                 new Command.SetLoadBalancer(
                         objects.owner(),
-                        labelling.nextBoolean() ? Optional.of(Service.DISABLED) : Optional.empty(),
+                        labelling.nextBoolean() ? Optional.of(State.DISABLED) : Optional.empty(),
                         labelling.nextBoolean() ? Optional.of("words " + labelling.nextInt(3)) : Optional.empty());
             default -> new Command.DeleteLoadBalancer(objects.owner());
         };

@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.machine;
 
-import io.quorumlb.consensus.machine.Command.CommitGeneration.Footing;
+import io.quorumlb.consensus.machine.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Evidence;
@@ -49,10 +49,10 @@ final class RandomGenerations {
                 state.featureLevel() > 0 ? state.generationNumber(pool) : 0);
     }
 
-    private Footing footing(ClusterState state, int pool) {
-        Footing footing = objects.rarely() ? Footing.PREVIOUS : Footing.CONFIGURED;
+    private Basis footing(ClusterState state, int pool) {
+        Basis footing = objects.rarely() ? Basis.PREVIOUS : Basis.CONFIGURED;
         boolean waits = state.model().pools().find(pool).flatMap(Pool::upgrade).isPresent();
-        return upgrading.nextInt(waits ? 2 : 20) == 0 && state.featureLevel() > 0 ? Footing.UPGRADE : footing;
+        return upgrading.nextInt(waits ? 2 : 20) == 0 && state.featureLevel() > 0 ? Basis.UPGRADE : footing;
     }
 
     private static Remembered remembered(long generation) {

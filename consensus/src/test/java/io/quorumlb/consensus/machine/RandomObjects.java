@@ -7,7 +7,7 @@ import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
-import io.quorumlb.consensus.model.LoadBalancer.Service;
+import io.quorumlb.consensus.model.LoadBalancer.State;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectMeta;
@@ -141,7 +141,7 @@ final class RandomObjects {
     private MonitorCheck check() {
         ProbeBytes bytes = ProbeBytes.of(new byte[] {(byte) random.nextInt(), 0, -1});
         return switch (random.nextInt(8)) {
-            case 0, 1 -> Plain.http("/health");
+            case 0, 1 -> TestObjects.http("/health");
             case 2 -> new MonitorCheck.Tcp();
             case 3 -> new MonitorCheck.Udp(bytes, rarely() ? ProbeBytes.NONE : bytes, Silence.FAILURE);
             case 4 -> new MonitorCheck.Udp(bytes, ProbeBytes.NONE, Silence.WEAKLY_UP);
@@ -176,7 +176,7 @@ final class RandomObjects {
     private Listener listener() {
         String vip = family() == IpFamily.IPV4 ? "192.0.2.%d" : "2001:db8::%d";
         IpAddress inside = address(family(), 0, 99);
-        var listener = Plain.listener(
+        var listener = TestObjects.listener(
                         0,
                         name("l"),
                         rarely() ? inside : IpAddress.parse(vip.formatted(random.nextInt(1, 4))),
@@ -199,7 +199,7 @@ final class RandomObjects {
             return listener;
         }
         LoadBalancer owner = owners.get(labelling.nextInt(owners.size()));
-        return Plain.listener(0, listener.name(), owner.vips().first(), listener.traffic(), 0)
+        return TestObjects.listener(0, listener.name(), owner.vips().first(), listener.traffic(), 0)
                 .withHash(listener.hash())
                 .withWhenEmpty(listener.whenEmpty())
                 .withLoadBalancer(Optional.of(owner.name()))
@@ -239,7 +239,7 @@ final class RandomObjects {
                 0,
                 owner(),
                 vips,
-                labelling.nextBoolean() ? Service.ENABLED : Service.DISABLED,
+                labelling.nextBoolean() ? State.ENABLED : State.DISABLED,
                 "words " + labelling.nextInt(3),
                 meta());
     }

@@ -49,15 +49,15 @@ class StateMachineTest {
     }
 
     private Outcome.Done done(Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         state = applied.state();
         return assertInstanceOf(Outcome.Done.class, applied.outcome());
     }
 
     private void refused(Cause cause, String field, String words, Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         assertSame(state, applied.state(), "a refused command changes nothing");
-        var refused = assertInstanceOf(Outcome.Refused.class, applied.outcome());
+        var refused = assertInstanceOf(Outcome.Rejected.class, applied.outcome());
         assertEquals(cause, refused.cause());
         assertEquals(field, refused.field());
         assertTrue(refused.message().contains(words), refused::message);
@@ -68,12 +68,12 @@ class StateMachineTest {
     }
 
     private static Command pool(String name) {
-        return new Command.CreatePool(Plain.pool(
+        return new Command.CreatePool(TestObjects.pool(
                 0,
                 name,
                 HashAlgoVersion.V1,
                 1024,
-                Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3)));
+                TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3)));
     }
 
     private static Command member(String pool, String segment, String name, String key) {
@@ -82,7 +82,8 @@ class StateMachineTest {
     }
 
     private static Command listener(String pool, String name, String vip, int port) {
-        return new Command.CreateListener(pool, Plain.listener(0, name, IpAddress.parse(vip), Protocol.TCP, port, 0));
+        return new Command.CreateListener(
+                pool, TestObjects.listener(0, name, IpAddress.parse(vip), Protocol.TCP, port, 0));
     }
 
     private Command generation(int pool, long number) {
@@ -90,7 +91,7 @@ class StateMachineTest {
     }
 
     private Command generation(int pool, long number, Map<Integer, Integer> weights) {
-        return Plain.generation(pool, number, state.revision(), new TreeMap<>(weights), DIGEST, "test");
+        return TestObjects.generation(pool, number, state.revision(), new TreeMap<>(weights), DIGEST, "test");
     }
 
     @Test
@@ -103,7 +104,7 @@ class StateMachineTest {
         Member be2 = state.model().members().get(2);
         assertEquals(
                 new Member(2, 1, 1, "be2", MemberKey.parse("10.20.0.3:8080"), 1, AdminState.ENABLED)
-                        .withMeta(ObjectMeta.NONE.at(4)),
+                        .withMeta(ObjectMeta.NONE.withRevision(4)),
                 be2);
     }
 
@@ -256,12 +257,12 @@ class StateMachineTest {
     @Test
     void everyMemberMustBeWorthASlot() {
         configure();
-        done(new Command.CreatePool(Plain.pool(
+        done(new Command.CreatePool(TestObjects.pool(
                 0,
                 "small",
                 HashAlgoVersion.V2,
                 256,
-                Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3))));
+                TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3))));
         done(member("small", "p2", "s1", "10.20.0.11:8080"));
         done(member("small", "p2", "s2", "10.20.0.12:8080"));
         refused(
@@ -308,8 +309,8 @@ class StateMachineTest {
                                 Remembered.NOTHING,
                                 0)
                         .withSettings(new PoolSettings(new TreeMap<>(Map.of(
-                                1, new PoolSettings.OfMember(1, AdminState.ENABLED, 1),
-                                2, new PoolSettings.OfMember(1, AdminState.ENABLED, 1))))),
+                                1, new PoolSettings.MemberSettings(1, AdminState.ENABLED, 1),
+                                2, new PoolSettings.MemberSettings(1, AdminState.ENABLED, 1))))),
                 generation);
         assertEquals(5, state.revision(), "a generation is no configuration change");
     }

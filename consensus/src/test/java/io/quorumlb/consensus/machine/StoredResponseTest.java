@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Responses and audit details travel in entries and snapshots, from feature level 2 on and within a bound. */
 class StoredResponseTest {
     private static Command write(String id, int bytes) {
-        var author = new Authorship(
+        var author = new AuditInfo(
                 new Caller("anna", Role.ADMIN, "10.40.0.9"),
                 "SetNodeMaintenance",
                 "n3",
@@ -40,7 +40,7 @@ class StoredResponseTest {
     void anEntryCarriesThemAndNeedsLevelTwo() {
         for (Command write : List.of(write("empty", 0), write("some", 9))) {
             assertEquals(write, EntryCodec.fromWire(EntryCodec.toWire(write)));
-            assertEquals(OptionalInt.of(2), FeatureLevels.missing(write, 1));
+            assertEquals(OptionalInt.of(2), FeatureLevels.unmetLevel(write, 1));
         }
     }
 
@@ -48,18 +48,18 @@ class StoredResponseTest {
     void aWriteBeyondTheBoundKeepsOnlyItsOutcome() {
         ClusterState state = StateMachine.apply(ClusterState.empty(), new Command.SetFeatureLevel(2))
                 .state();
-        int fitting = Requests.RESPONSE_BYTES_MAX / StoredResponse.BYTES_MAX;
+        int fitting = RequestCache.RESPONSE_BYTES_MAX / StoredResponse.BYTES_MAX;
         for (int i = 1; i <= fitting + 1; i++) {
             state = StateMachine.apply(state, write("r" + i, StoredResponse.BYTES_MAX))
                     .state();
         }
         assertTrue(state.requests()
-                .answer(new RequestId("r" + fitting))
+                .lookup(new RequestId("r" + fitting))
                 .orElseThrow()
                 .response()
                 .isPresent());
         assertTrue(state.requests()
-                .answer(new RequestId("r" + (fitting + 1)))
+                .lookup(new RequestId("r" + (fitting + 1)))
                 .orElseThrow()
                 .response()
                 .isEmpty());

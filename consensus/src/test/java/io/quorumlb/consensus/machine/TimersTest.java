@@ -46,8 +46,8 @@ class TimersTest {
     @BeforeEach
     void configure() {
         at(0, new Command.CreateSegment(new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())));
-        var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
-        at(0, new Command.CreatePool(Plain.pool(0, "web", HashAlgoVersion.V2, 1024, monitor)));
+        var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+        at(0, new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 1024, monitor)));
         for (int member = 1; member <= 3; member++) {
             var key = MemberKey.parse("10.20.0.%d:8080".formatted(member));
             at(
@@ -70,20 +70,20 @@ class TimersTest {
     }
 
     private Outcome.Done done(Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         state = applied.state();
         return assertInstanceOf(Outcome.Done.class, applied.outcome(), applied.outcome()::toString);
     }
 
     /** The log's time passes until so many milliseconds after the start. */
     private void pass(long millis) {
-        done(new Command.PassTime(START + millis));
+        done(new Command.AdvanceClock(START + millis));
     }
 
-    private Outcome.Refused refused(Cause cause, Command command) {
-        Applied applied = StateMachine.apply(state, command);
+    private Outcome.Rejected refused(Cause cause, Command command) {
+        ApplyResult applied = StateMachine.apply(state, command);
         assertSame(state, applied.state());
-        var refused = assertInstanceOf(Outcome.Refused.class, applied.outcome());
+        var refused = assertInstanceOf(Outcome.Rejected.class, applied.outcome());
         assertEquals(cause, refused.cause(), refused.message());
         return refused;
     }
@@ -99,15 +99,15 @@ class TimersTest {
     @Test
     void aHoldLastsForItsTimeByTheLogAndNoLonger() {
         at(500, hold(Health.DOWN, 10_000));
-        assertEquals(Optional.of(Health.DOWN), state.held(BE1));
-        assertFalse(state.wants(be1()));
+        assertEquals(Optional.of(Health.DOWN), state.heldHealth(BE1));
+        assertFalse(state.acceptsTraffic(be1()));
         long revision = state.revision();
         pass(10_499);
-        assertEquals(Optional.of(Health.DOWN), state.held(BE1));
+        assertEquals(Optional.of(Health.DOWN), state.heldHealth(BE1));
         assertEquals(revision, state.revision(), "time alone is no change of the configuration");
         pass(10_500);
-        assertEquals(Optional.empty(), state.held(BE1));
-        assertTrue(state.wants(be1()));
+        assertEquals(Optional.empty(), state.heldHealth(BE1));
+        assertTrue(state.acceptsTraffic(be1()));
         assertEquals(revision + 1, state.revision());
     }
 
@@ -116,9 +116,9 @@ class TimersTest {
         at(0, hold(Health.DOWN, 10_000));
         at(1, hold(Health.UP, 60_000));
         pass(20_000);
-        assertEquals(Optional.of(Health.UP), state.held(BE1));
+        assertEquals(Optional.of(Health.UP), state.heldHealth(BE1));
         at(20_001, new Command.ReleaseMember("web", "be1"));
-        assertEquals(Optional.empty(), state.held(BE1));
+        assertEquals(Optional.empty(), state.heldHealth(BE1));
         long revision = state.revision();
         at(20_002, new Command.ReleaseMember("web", "be1"));
         assertEquals(revision, state.revision(), "there was nothing to end");
@@ -294,7 +294,7 @@ class TimersTest {
         List.of(1, 2, 3).forEach(member -> weights.put(member, 100));
         Digest any = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V1, 1, 256, List.of()))
                 .digest();
-        done(Plain.generation(1, 1, state.revision(), weights, any, "all in"));
+        done(TestObjects.generation(1, 1, state.revision(), weights, any, "all in"));
         at(0, new Command.DrainMember("web", "be1", OptionalLong.of(1_000)));
         at(0, new Command.DrainMember("web", "be2", OptionalLong.of(1_000)));
         pass(1_000);
@@ -320,11 +320,11 @@ class TimersTest {
     void theWayDoesNotMatter(long seed) {
         ClusterState start = RandomCommands.state(seed, 400);
         long clock = start.requests().clockMillis();
-        ClusterState atOnce =
-                StateMachine.apply(start, new Command.PassTime(clock + 200_000)).state();
+        ClusterState atOnce = StateMachine.apply(start, new Command.AdvanceClock(clock + 200_000))
+                .state();
         ClusterState inSteps = start;
         for (int step = 1; step <= 200; step++) {
-            inSteps = StateMachine.apply(inSteps, new Command.PassTime(clock + step * 1_000L))
+            inSteps = StateMachine.apply(inSteps, new Command.AdvanceClock(clock + step * 1_000L))
                     .state();
         }
         assertEquals(atOnce.timers(), inSteps.timers());

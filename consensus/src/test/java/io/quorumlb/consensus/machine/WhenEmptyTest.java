@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Pools web, sorry, busy and six with a member each; listeners www of web and api of busy. */
 class WhenEmptyTest {
     private static final HealthMonitor MONITOR =
-            Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+            TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
 
     private ClusterState state = ClusterState.empty();
 
@@ -40,7 +40,8 @@ class WhenEmptyTest {
                         new Segment.Network(IpPrefix.parse("fd00:20::/64"), new TreeMap<>()),
                         new Segment.Network(IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())))));
         List.of("web", "sorry", "busy", "six")
-                .forEach(pool -> done(new Command.CreatePool(Plain.pool(0, pool, HashAlgoVersion.V2, 256, MONITOR))));
+                .forEach(pool ->
+                        done(new Command.CreatePool(TestObjects.pool(0, pool, HashAlgoVersion.V2, 256, MONITOR))));
         done(member("web", "be1", "10.20.0.2:8080"));
         done(member("sorry", "be1", "10.20.0.3:8080"));
         done(member("busy", "be1", "10.20.0.4:8080"));
@@ -57,20 +58,20 @@ class WhenEmptyTest {
     private static Command listener(String name, String pool, String vip, EmptyPolicy policy) {
         return new Command.CreateListener(
                 pool,
-                Plain.listener(0, name, IpAddress.parse(vip), Protocol.TCP, 80, 0)
+                TestObjects.listener(0, name, IpAddress.parse(vip), Protocol.TCP, 80, 0)
                         .withWhenEmpty(policy));
     }
 
     private void done(Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         assertInstanceOf(Outcome.Done.class, applied.outcome(), () -> command + ": " + applied.outcome());
         state = applied.state();
     }
 
     private void refused(Cause cause, String field, String words, Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         assertSame(state, applied.state(), "a refused command changes nothing");
-        var refused = assertInstanceOf(Outcome.Refused.class, applied.outcome());
+        var refused = assertInstanceOf(Outcome.Rejected.class, applied.outcome());
         assertEquals(field, refused.field());
         assertEquals(cause, refused.cause());
         assertTrue(refused.message().contains(words), refused::message);
@@ -158,11 +159,11 @@ class WhenEmptyTest {
     @Test
     void allPoolsTogetherHaveALimitOfSlots() {
         List<Command.Edit> large = IntStream.range(0, 7)
-                .<Command.Edit>mapToObj(
-                        i -> new Command.CreatePool(Plain.pool(0, "large" + i, HashAlgoVersion.V2, 65_536, MONITOR)))
+                .<Command.Edit>mapToObj(i ->
+                        new Command.CreatePool(TestObjects.pool(0, "large" + i, HashAlgoVersion.V2, 65_536, MONITOR)))
                 .toList();
         done(new Command.Batch(large));
-        Command.Edit last = new Command.CreatePool(Plain.pool(0, "last", HashAlgoVersion.V2, 65_536, MONITOR));
+        Command.Edit last = new Command.CreatePool(TestObjects.pool(0, "last", HashAlgoVersion.V2, 65_536, MONITOR));
         ClusterState before = state;
         done(last);
         done(new Command.SetFeatureLevel(1));

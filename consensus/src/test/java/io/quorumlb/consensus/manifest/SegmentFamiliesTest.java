@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Applied;
+import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Plain;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.LabelSelector;
@@ -45,7 +45,7 @@ class SegmentFamiliesTest {
     }
 
     private Outcome run(Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         state = applied.state();
         return applied.outcome();
     }
@@ -57,23 +57,23 @@ class SegmentFamiliesTest {
         }
     }
 
-    private SitePlan plan(Segment wanted) {
-        var site = new Site(List.of(wanted), List.of(), List.of(), List.of());
-        return SiteDiff.between(site, state.model(), SiteDiff.Absent.KEPT, LabelSelector.ALL);
+    private ManifestPlan plan(Segment wanted) {
+        var site = new Manifest(List.of(wanted), List.of(), List.of(), List.of());
+        return ManifestDiff.between(site, state.model(), ManifestDiff.Absent.KEPT, LabelSelector.ALL);
     }
 
     private Command apply(String... prefixes) {
-        return assertInstanceOf(SitePlan.Changes.class, plan(segment("p2", prefixes)))
+        return assertInstanceOf(ManifestPlan.Changes.class, plan(segment("p2", prefixes)))
                 .batch();
     }
 
     private Command undo(long revision) {
-        return assertInstanceOf(UndoPlan.Possible.class, Undoing.of(state, revision))
+        return assertInstanceOf(UndoPlan.Possible.class, UndoPlanner.of(state, revision))
                 .command();
     }
 
     private void assertRejected(String expected, Command command) {
-        String message = assertInstanceOf(Outcome.Refused.class, run(command)).message();
+        String message = assertInstanceOf(Outcome.Rejected.class, run(command)).message();
         assertTrue(message.contains(expected), message);
     }
 
@@ -82,12 +82,12 @@ class SegmentFamiliesTest {
     }
 
     private static Command pool() {
-        return new Command.CreatePool(Plain.pool(
+        return new Command.CreatePool(TestObjects.pool(
                 0,
                 "web",
                 HashAlgoVersion.V2,
                 256,
-                Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3)));
+                TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3)));
     }
 
     @ParameterizedTest
@@ -116,11 +116,11 @@ class SegmentFamiliesTest {
                 new Command.CreateSegment(segment("p3", "fd00:30:0:1::/64")),
                 pool(),
                 new Command.CreateListener(
-                        "web", Plain.listener(0, "www", IpAddress.parse("fd00:20::80"), Protocol.TCP, 80, 0)));
+                        "web", TestObjects.listener(0, "www", IpAddress.parse("fd00:20::80"), Protocol.TCP, 80, 0)));
         assertRejected("overlaps segment 'p3'", apply(V4, "fd00:30::/48"));
         assertRejected("overlaps segment 'p3'", apply(V4, "fd00:30:0:1::100/120"));
         assertRejected("contains VIP fd00:20::80", apply(V4, V6));
-        assertInstanceOf(SitePlan.Fixed.class, plan(segment("p2", "10.21.0.0/24", "fd00:21::/64")));
+        assertInstanceOf(ManifestPlan.Rejected.class, plan(segment("p2", "10.21.0.0/24", "fd00:21::/64")));
     }
 
     @Test

@@ -99,7 +99,7 @@ class LabelsTest {
             })
     void aSelectorChoosesWhatFitsEveryTerm(String selector, boolean chosen) {
         var labels = labels("site", "a", "note", "x=y", "none", "");
-        assertEquals(chosen, LabelSelector.parse(selector).chooses(labels));
+        assertEquals(chosen, LabelSelector.parse(selector).matches(labels));
     }
 
     @ParameterizedTest
@@ -159,11 +159,11 @@ class LabelsTest {
                     };
                 })
                 .toList();
-        boolean each = terms.stream().allMatch(term -> LabelSelector.parse(term).chooses(labels));
+        boolean each = terms.stream().allMatch(term -> LabelSelector.parse(term).matches(labels));
         assertEquals(
                 each,
                 LabelSelector.parse(terms.stream().collect(Collectors.joining(",")))
-                        .chooses(labels));
+                        .matches(labels));
         for (String term : terms) {
             String opposite = term.startsWith("!")
                     ? term.substring(1)
@@ -171,8 +171,8 @@ class LabelsTest {
                             ? term.replace("!=", "=")
                             : term.contains("=") ? term.replace("=", "!=") : "!" + term;
             assertEquals(
-                    !LabelSelector.parse(term).chooses(labels),
-                    LabelSelector.parse(opposite).chooses(labels),
+                    !LabelSelector.parse(term).matches(labels),
+                    LabelSelector.parse(opposite).matches(labels),
                     term);
         }
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.pool.GenerationCause;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** A changed monitor is tried on the eligible members before it may remove most of them. */
 class ChangedMonitorTest {
     private static final HealthMonitor OTHER =
-            Plain.monitor(Plain.http("/moved"), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+            TestObjects.monitor(TestObjects.http("/moved"), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
 
     private static PoolFixture changed(int members) {
         PoolFixture web = PoolFixture.up(members);
@@ -37,16 +37,16 @@ class ChangedMonitorTest {
                         "the changed health monitor fails be1, be2, be3, be4, 4 of 4 of the eligible weight: they stay"
                                 + " until they pass it, it is changed again or it is overridden")),
                 held.holds());
-        assertTrue(held.lasting());
+        assertTrue(held.isPersistentHealthHold());
     }
 
     @Test
     void oneThatFailsFewTakesThemOutWhenAllHaveBeenAsked() {
         PoolFixture web = changed(4);
         web.see(PoolFixture.DOWN, 2);
-        web.moment = PoolView.Moment.UNTRIED;
+        web.moment = PoolView.Phase.UNTRIED;
         assertEquals(List.of("disputed"), web.held());
-        web.moment = PoolView.Moment.FREE;
+        web.moment = PoolView.Phase.FREE;
         web.commit();
         assertEquals(List.of(1, 3, 4), web.eligible());
         assertFalse(web.pool().monitorUntried());
@@ -55,9 +55,9 @@ class ChangedMonitorTest {
     @Test
     void onceItHasBeenPassedWhatAllSeeDeadGoesAtOnce() {
         PoolFixture web = changed(4);
-        web.moment = PoolView.Moment.UNTRIED;
+        web.moment = PoolView.Phase.UNTRIED;
         assertInstanceOf(Plan.Keep.class, web.plan());
-        web.moment = PoolView.Moment.FREE;
+        web.moment = PoolView.Phase.FREE;
         Plan.Commit passed = web.commit();
         assertEquals(0, passed.movement().moved());
         assertEquals(GenerationCause.CONFIGURATION, web.current().cause());
@@ -94,7 +94,7 @@ class ChangedMonitorTest {
     @Test
     void anotherChangeOfTheConfigurationIsNoTrial() {
         PoolFixture web = changed(4);
-        web.moment = PoolView.Moment.UNTRIED;
+        web.moment = PoolView.Phase.UNTRIED;
         web.add(5);
         web.commit();
         assertTrue(web.pool().monitorUntried());

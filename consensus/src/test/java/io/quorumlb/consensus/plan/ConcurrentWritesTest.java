@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Applied;
+import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Plain;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.Guard;
@@ -61,16 +61,16 @@ class ConcurrentWritesTest {
     }
 
     private static String rejected(PoolFixture pool, Command planned) {
-        Applied applied = StateMachine.apply(pool.state, planned);
+        ApplyResult applied = StateMachine.apply(pool.state, planned);
         assertSame(pool.state, applied.state());
-        var refused = assertInstanceOf(Outcome.Refused.class, applied.outcome());
+        var refused = assertInstanceOf(Outcome.Rejected.class, applied.outcome());
         assertEquals(Outcome.Cause.STALE, refused.cause());
         return refused.message();
     }
 
     private static Command otherPool(PoolFixture pool) {
-        return new Command.CreatePool(
-                Plain.pool(0, "other", HashAlgoVersion.V2, 256, pool.pool().monitor()));
+        return new Command.CreatePool(TestObjects.pool(
+                0, "other", HashAlgoVersion.V2, 256, pool.pool().monitor()));
     }
 
     @Test
@@ -214,7 +214,7 @@ class ConcurrentWritesTest {
             SortedMap<GatewayId, NodeId> moved =
                     new TreeMap<>(Map.of(new GatewayId(2, N1), N2, new GatewayId(3, N1), N2));
             site.apply(new Command.DeleteSegment("goes"));
-            Applied applied =
+            ApplyResult applied =
                     StateMachine.apply(site.state, new Command.AssignGateways(new TreeMap<>(), moved, "n1 is silent"));
             assertEquals(
                     site.state.featureLevel() == 2 ? Map.of(new GatewayId(2, N1), N2) : Map.of(),
@@ -223,7 +223,7 @@ class ConcurrentWritesTest {
     }
 
     private static HealthMonitor monitor(int rise) {
-        return Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), rise, 3);
+        return TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), rise, 3);
     }
 
     private static Command segment(String name, int network) {

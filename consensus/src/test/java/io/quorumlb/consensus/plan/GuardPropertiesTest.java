@@ -92,7 +92,7 @@ class GuardPropertiesTest {
                 pool.recentlyDown.put(member, 1);
             }
         }
-        pool.moment = List.of(PoolView.Moment.values()).get(random.nextInt(3));
+        pool.moment = List.of(PoolView.Phase.values()).get(random.nextInt(3));
     }
 
     private static void check(PoolFixture pool, PoolGeneration before, Plan.Commit commit) {
@@ -109,12 +109,12 @@ class GuardPropertiesTest {
             Member configured = members.get(member.id());
             boolean fell = member.effectiveWeight() > 0
                     && after.member(member.id()).orElseThrow().effectiveWeight() == 0;
-            if (fell && configured != null && configured.wanted()) {
+            if (fell && configured != null && configured.acceptsTraffic()) {
                 boolean down = pool.verdicts.get(member.id()) instanceof Verdict.Down;
                 assertTrue(
                         down || before.cause() == GenerationCause.PANIC,
                         () -> "healthy member taken out: " + after.reason());
-                assertFalse(pool.moment == PoolView.Moment.SETTLING, "health changed while settling");
+                assertFalse(pool.moment == PoolView.Phase.SETTLING, "health changed while settling");
                 assertFalse(
                         down && pool.young.contains(member.id()) && !isPanic(before, after),
                         "a young dispute does not wait");
@@ -130,7 +130,7 @@ class GuardPropertiesTest {
         for (TableMember member : before.eligible()) {
             Member configured = pool.state.model().members().get(member.id());
             boolean fell = pool.current().member(member.id()).orElseThrow().effectiveWeight() == 0;
-            if (fell && configured != null && configured.wanted()) {
+            if (fell && configured != null && configured.acceptsTraffic()) {
                 pool.recentlyDown.put(member.id(), member.effectiveWeight());
             }
         }
@@ -146,7 +146,7 @@ class GuardPropertiesTest {
         SlotTable table = generation.build();
         table.slotsByMember()
                 .forEach((member, slots) -> assertTrue(
-                        member == SlotTable.NOBODY || slots == 0 || effective.getOrDefault(member, 0) > 0,
+                        member == SlotTable.NO_OWNER || slots == 0 || effective.getOrDefault(member, 0) > 0,
                         () -> "member %d has %d slots".formatted(member, slots)));
     }
 

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Applied;
+import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.Outcome.Cause;
-import io.quorumlb.consensus.machine.Plain;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -28,7 +28,7 @@ class GuardedDeletionTest {
         PoolFixture web = PoolFixture.up(members);
         web.apply(new Command.SetFeatureLevel(1));
         web.apply(new Command.CreateListener(
-                "web", Plain.listener(0, "www", IpAddress.parse("192.0.2.10"), Protocol.TCP, 80, 0)));
+                "web", TestObjects.listener(0, "www", IpAddress.parse("192.0.2.10"), Protocol.TCP, 80, 0)));
         return web;
     }
 
@@ -37,9 +37,9 @@ class GuardedDeletionTest {
     }
 
     private static String refused(PoolFixture web, Command command) {
-        Applied applied = StateMachine.apply(web.state, command);
+        ApplyResult applied = StateMachine.apply(web.state, command);
         assertSame(web.state, applied.state());
-        var refused = assertInstanceOf(Outcome.Refused.class, applied.outcome());
+        var refused = assertInstanceOf(Outcome.Rejected.class, applied.outcome());
         assertEquals(Cause.LIMIT, refused.cause(), refused::message);
         return refused.message();
     }
@@ -114,14 +114,14 @@ class GuardedDeletionTest {
 
     private static Command www(String pool) {
         return new Command.SetListener(
-                pool, Plain.listener(0, "www", IpAddress.parse("192.0.2.10"), Protocol.TCP, 80, 0));
+                pool, TestObjects.listener(0, "www", IpAddress.parse("192.0.2.10"), Protocol.TCP, 80, 0));
     }
 
     @Test
     void aListenerLeavesItsPoolOnlyForOneThatServes() {
         PoolFixture web = served(2);
-        web.apply(new Command.CreatePool(
-                Plain.pool(0, "green", HashAlgoVersion.V2, 1024, web.pool().monitor())));
+        web.apply(new Command.CreatePool(TestObjects.pool(
+                0, "green", HashAlgoVersion.V2, 1024, web.pool().monitor())));
         assertEquals(
                 "disruption-held: nobody in pool 'green' takes traffic, 2 members of the present pool do, and listener 'www'"
                         + " would lose them: have members of 'green' take traffic first; 'lbctl pool override green"
@@ -137,7 +137,7 @@ class GuardedDeletionTest {
     void beforeTheFirstLevelNobodyAsks() {
         PoolFixture web = PoolFixture.up(1);
         web.apply(new Command.CreateListener(
-                "web", Plain.listener(0, "www", IpAddress.parse("192.0.2.10"), Protocol.TCP, 80, 0)));
+                "web", TestObjects.listener(0, "www", IpAddress.parse("192.0.2.10"), Protocol.TCP, 80, 0)));
         web.apply(delete(1));
     }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Command.CommitGeneration.Footing;
+import io.quorumlb.consensus.machine.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.AdminState;
@@ -112,7 +112,7 @@ class GuardsTest {
     void anOverrideForAnotherGenerationIsRefused() {
         var late = new Command.OverrideGuards("web", new GuardOverride(new TreeSet<>(List.of(Guard.MASS_FAILURE)), 7));
         var refused = assertInstanceOf(
-                Outcome.Refused.class, StateMachine.apply(pool.state, late).outcome());
+                Outcome.Rejected.class, StateMachine.apply(pool.state, late).outcome());
         assertEquals(Outcome.Cause.STALE, refused.cause());
         assertEquals("override.base_generation", refused.field());
     }
@@ -129,13 +129,13 @@ class GuardsTest {
 
     @Test
     void settlingHoldsHealthAndNothingElse() {
-        pool.moment = PoolView.Moment.SETTLING;
+        pool.moment = PoolView.Phase.SETTLING;
         pool.see(PoolFixture.DOWN, 1);
         assertEquals(List.of("settling"), pool.held());
         pool.drain(2);
         assertEquals(List.of("settling"), PoolFixture.codes(pool.commit()));
         assertEquals(List.of(1, 3, 4), pool.eligible());
-        pool.moment = PoolView.Moment.FREE;
+        pool.moment = PoolView.Phase.FREE;
         pool.commit();
         assertEquals(List.of(3, 4), pool.eligible());
     }
@@ -145,13 +145,13 @@ class GuardsTest {
         pool.see(PoolFixture.DOWN, 1);
         pool.commit();
         pool.see(PoolFixture.UP, 1);
-        pool.moment = PoolView.Moment.SETTLING;
+        pool.moment = PoolView.Phase.SETTLING;
         assertEquals(List.of("settling"), pool.held());
     }
 
     @Test
     void tooSoonWaitsWithHealthButNotWithTheConfiguration() {
-        pool.moment = PoolView.Moment.TOO_SOON;
+        pool.moment = PoolView.Phase.TOO_SOON;
         pool.see(PoolFixture.DOWN, 1);
         assertEquals(List.of("generation-interval"), pool.held());
         pool.drain(2);
@@ -167,7 +167,7 @@ class GuardsTest {
         pool.commit();
         pool.see(PoolFixture.UP, 1);
         assertEquals(List.of("held-down-flapping"), pool.held());
-        assertTrue(assertInstanceOf(Plan.Held.class, pool.plan()).lasting());
+        assertTrue(assertInstanceOf(Plan.Held.class, pool.plan()).isPersistentHealthHold());
         pool.flapping.clear();
         pool.commit();
         assertEquals(List.of(1, 2, 3, 4), pool.eligible());
@@ -252,7 +252,7 @@ class GuardsTest {
         pool.see(PoolFixture.DOWN, 4);
         Plan.Commit commit = pool.commit();
         assertEquals(List.of("disruption-held"), PoolFixture.codes(commit));
-        assertEquals(Footing.PREVIOUS, commit.command().footing());
+        assertEquals(Basis.PREVIOUS, commit.command().basis());
         assertEquals(List.of(1, 2, 3), pool.eligible(), "the dead one is out, the drained ones still serve");
         pool.see(PoolFixture.DOWN, 1);
         pool.commit();
@@ -287,7 +287,7 @@ class GuardsTest {
         eight.apply(new Command.DeleteMember("web", "be2"));
         Plan.Commit commit = eight.commit();
         assertEquals(List.of("disruption-held"), PoolFixture.codes(commit));
-        assertEquals(Footing.PREVIOUS, commit.command().footing());
+        assertEquals(Basis.PREVIOUS, commit.command().basis());
         assertEquals(List.of(1, 3, 4, 5, 6, 7, 8), eight.eligible());
         eight.apply(new Command.SetMemberWeight("web", "be1", 1));
         assertEquals(List.of(), eight.plan().holds(), "what is no longer asked for is no longer held");

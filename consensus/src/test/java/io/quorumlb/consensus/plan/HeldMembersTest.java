@@ -26,9 +26,9 @@ class HeldMembersTest {
         pool.apply(new Command.ReleaseMember("web", "be" + member));
     }
 
-    private Ruling ruling(int id) {
+    private EligibilityReason ruling(int id) {
         Member member = pool.state.model().members().find(id).orElseThrow();
-        return Ruling.of(pool.state, pool.pool(), member, pool.view());
+        return EligibilityReason.of(pool.state, pool.pool(), member, pool.view());
     }
 
     @Test
@@ -39,7 +39,7 @@ class HeldMembersTest {
         assertEquals(GenerationCause.CONFIGURATION, commit.command().cause());
         assertEquals("be1 held down by an operator", commit.command().reason());
         assertTrue(commit.byHealth().isEmpty(), "nobody has seen anything");
-        assertEquals(Ruling.HELD_DOWN, ruling(1));
+        assertEquals(EligibilityReason.HELD_DOWN, ruling(1));
         assertInstanceOf(Plan.Keep.class, pool.plan());
         release(1);
         pool.letIn.add(1);
@@ -47,7 +47,7 @@ class HeldMembersTest {
         assertEquals(GenerationCause.CONFIGURATION, back.command().cause());
         assertEquals("be1 no longer held down", back.command().reason());
         assertEquals(List.of(1, 2, 3, 4), pool.eligible());
-        assertEquals(Ruling.MAJORITY_UP, ruling(1));
+        assertEquals(EligibilityReason.MAJORITY_UP, ruling(1));
     }
 
     @Test
@@ -58,7 +58,7 @@ class HeldMembersTest {
         assertInstanceOf(Plan.Keep.class, pool.plan());
         release(1);
         assertInstanceOf(Plan.Keep.class, pool.plan());
-        assertEquals(Ruling.MAJORITY_DOWN, ruling(1));
+        assertEquals(EligibilityReason.MAJORITY_DOWN, ruling(1));
     }
 
     @Test
@@ -79,7 +79,7 @@ class HeldMembersTest {
         hold(Health.UP, 1);
         pool.see(PoolFixture.DOWN, 1);
         assertInstanceOf(Plan.Keep.class, pool.plan());
-        assertEquals(Ruling.HELD_UP, ruling(1));
+        assertEquals(EligibilityReason.HELD_UP, ruling(1));
         release(1);
         pool.commit();
         assertEquals(List.of(2, 3, 4), pool.eligible());
@@ -90,7 +90,7 @@ class HeldMembersTest {
         pool.see(PoolFixture.DOWN, 1);
         pool.commit();
         pool.flapping.add(1);
-        pool.moment = PoolView.Moment.SETTLING;
+        pool.moment = PoolView.Phase.SETTLING;
         hold(Health.UP, 1);
         Plan.Commit commit = pool.commit();
         assertEquals(List.of(1, 2, 3, 4), pool.eligible());
@@ -103,35 +103,35 @@ class HeldMembersTest {
         pool.commit();
         hold(Health.UP, 1);
         assertInstanceOf(Plan.Keep.class, pool.plan());
-        assertEquals(Ruling.DRAINED, ruling(1));
+        assertEquals(EligibilityReason.DRAINED, ruling(1));
     }
 
     @Test
     void everyRulingHasItsReason() {
         pool.apply(new Command.SetMemberWeight("web", "be2", 0));
-        assertEquals(Ruling.WEIGHT_ZERO, ruling(2));
+        assertEquals(EligibilityReason.WEIGHT_ZERO, ruling(2));
         pool.apply(new Command.SetMemberCeiling("web", "be3", 0));
-        assertEquals(Ruling.CEILING_ZERO, ruling(3));
+        assertEquals(EligibilityReason.CEILING_ZERO, ruling(3));
         pool.see(PoolFixture.UNDECIDED, 1);
-        assertEquals(Ruling.NO_MAJORITY, ruling(1));
+        assertEquals(EligibilityReason.NO_MAJORITY, ruling(1));
         pool.dispute(1);
         pool.young.add(1);
-        assertEquals(Ruling.DISPUTED, ruling(1));
-        pool.moment = PoolView.Moment.SETTLING;
-        assertEquals(Ruling.SETTLING, ruling(1));
+        assertEquals(EligibilityReason.DISPUTED, ruling(1));
+        pool.moment = PoolView.Phase.SETTLING;
+        assertEquals(EligibilityReason.SETTLING, ruling(1));
     }
 
     @Test
     void aMassFailureAndAFlappingMemberAreNamed() {
         pool.dispute(1, 2, 3);
-        assertEquals(Ruling.MASS_FAILURE, ruling(1));
+        assertEquals(EligibilityReason.MASS_FAILURE, ruling(1));
         pool.disputed.clear();
         pool.see(PoolFixture.DOWN, 1, 2, 3);
         pool.commit();
         pool.see(PoolFixture.UP, 1);
         pool.flapping.add(1);
-        assertEquals(Ruling.FLAPPING, ruling(1));
-        assertEquals(Ruling.MAJORITY_UP, ruling(4));
+        assertEquals(EligibilityReason.FLAPPING, ruling(1));
+        assertEquals(EligibilityReason.MAJORITY_UP, ruling(4));
     }
 
     @Test
@@ -141,6 +141,6 @@ class HeldMembersTest {
                 .filter(member -> member.admin() == AdminState.RETIRED)
                 .findFirst()
                 .orElseThrow();
-        assertEquals(Ruling.GONE, Ruling.of(pool.state, pool.pool(), retired, pool.view()));
+        assertEquals(EligibilityReason.GONE, EligibilityReason.of(pool.state, pool.pool(), retired, pool.view()));
     }
 }

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Plain;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
@@ -38,8 +38,8 @@ class PlannerTest {
     PlannerTest() {
         apply(new Command.CreateSegment(new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())));
         apply(new Command.CreateSegment(new Segment(0, "p3", IpPrefix.parse("10.30.0.0/24"), new TreeMap<>())));
-        var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
-        apply(new Command.CreatePool(Plain.pool(0, "web", HashAlgoVersion.V1, 1024, monitor)));
+        var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+        apply(new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V1, 1024, monitor)));
     }
 
     private void fourMembers() {
@@ -71,7 +71,7 @@ class PlannerTest {
         for (int i = 0; i < verdicts.length; i++) {
             byMember.put(i + 1, verdicts[i]);
         }
-        return Planner.plan(state, state.model().pool("web").orElseThrow(), Plain.view(byMember));
+        return Planner.plan(state, state.model().pool("web").orElseThrow(), TestObjects.view(byMember));
     }
 
     private Plan.Commit commit(Plan plan) {
@@ -211,7 +211,7 @@ class PlannerTest {
         var outcome = StateMachine.apply(state, commit.command()).outcome();
         assertEquals(
                 Outcome.Cause.STALE,
-                assertInstanceOf(Outcome.Refused.class, outcome).cause());
+                assertInstanceOf(Outcome.Rejected.class, outcome).cause());
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Plain;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
@@ -44,14 +44,14 @@ final class PoolFixture {
     final SortedSet<Integer> flapping = new TreeSet<>();
     final SortedMap<Integer, Integer> recentlyDown = new TreeMap<>();
     final SortedSet<Integer> letIn = new TreeSet<>();
-    PoolView.Moment moment = PoolView.Moment.FREE;
+    PoolView.Phase moment = PoolView.Phase.FREE;
 
     /** Makes the pool with members of weight 1, all up. */
     static PoolFixture up(int members) {
         var fixture = new PoolFixture();
         fixture.apply(new Command.CreateSegment(new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())));
-        var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
-        fixture.apply(new Command.CreatePool(Plain.pool(0, "web", HashAlgoVersion.V2, 1024, monitor)));
+        var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+        fixture.apply(new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 1024, monitor)));
         for (int member = 1; member <= members; member++) {
             fixture.add(member);
         }

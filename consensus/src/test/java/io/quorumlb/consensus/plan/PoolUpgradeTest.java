@@ -4,17 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Applied;
+import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Plain;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.manifest.UndoPlan;
-import io.quorumlb.consensus.manifest.Undoing;
+import io.quorumlb.consensus.manifest.UndoPlanner;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.pool.Elders;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.PreviousOwners;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
 import java.util.List;
@@ -47,7 +47,7 @@ class PoolUpgradeTest {
     }
 
     private Outcome apply(Command command) {
-        Applied applied = StateMachine.apply(web.state, command);
+        ApplyResult applied = StateMachine.apply(web.state, command);
         web.state = applied.state();
         return applied.outcome();
     }
@@ -75,17 +75,17 @@ class PoolUpgradeTest {
         PoolGeneration last = last();
         SortedMap<Integer, Integer> weights = new TreeMap<>();
         last.members().forEach(member -> weights.put(member.id(), member.effectiveWeight()));
-        web.apply(Plain.generation(
+        web.apply(TestObjects.generation(
                 last.poolId(), last.number() + 1, state().revision(), weights, last.expected(), "over"));
     }
 
     /** Returns who has the connections of each slot that are older than the handover. */
     private List<Integer> keepers() {
         SlotTable table = last().build();
-        Optional<SlotTable> elders = Elders.of(generations()).table();
+        Optional<SlotTable> elders = PreviousOwners.of(generations()).table();
         return IntStream.range(0, table.definition().slots())
                 .mapToObj(slot -> elders.map(elder -> elder.owner(slot))
-                        .filter(elder -> elder != SlotTable.NOBODY)
+                        .filter(elder -> elder != SlotTable.NO_OWNER)
                         .orElse(table.owner(slot)))
                 .toList();
     }
@@ -106,7 +106,7 @@ class PoolUpgradeTest {
     void aLargerTableLeavesEveryConnectionWhereItIs() {
         SlotTable before = last().build();
         UpgradePlan plan = UpgradePlan.of(state(), generations(), HashAlgoVersion.V1, 4096);
-        assertEquals(0, plan.breaks());
+        assertEquals(0, plan.brokenSlots());
         assertEquals(
                 plan.movement().moved(),
                 plan.kept().values().stream().mapToInt(Integer::intValue).sum());
@@ -130,7 +130,7 @@ class PoolUpgradeTest {
             broken += before.owner(slot) == keepers.get(slot % 1024) ? 0 : 1;
         }
         assertTrue(broken > 1000, "most parts of a slot were others'");
-        assertEquals(broken, plan.breaks());
+        assertEquals(broken, plan.brokenSlots());
     }
 
     /** What began in between is remembered by the switches, if its slot leads to them. */
@@ -141,7 +141,7 @@ class PoolUpgradeTest {
         SlotTable larger = last().build();
         upgraded(HashAlgoVersion.V2, 1024);
         assertEquals(first, last().build());
-        SlotTable elders = Elders.of(generations()).table().orElseThrow();
+        SlotTable elders = PreviousOwners.of(generations()).table().orElseThrow();
         for (int slot = 0; slot < 4096; slot++) {
             if (larger.owner(slot) != first.owner(slot % 1024)) {
                 assertEquals(first.owner(slot % 1024), elders.owner(slot % 1024));
@@ -159,7 +159,7 @@ class PoolUpgradeTest {
         assertEquals(1024, last().slots());
         assertEquals(
                 Outcome.Cause.STALE,
-                assertInstanceOf(Outcome.Refused.class, apply(early)).cause());
+                assertInstanceOf(Outcome.Rejected.class, apply(early)).cause());
         assertEquals(2048, pool().upgrade().orElseThrow().slots());
     }
 
@@ -171,20 +171,20 @@ class PoolUpgradeTest {
         assertInstanceOf(Outcome.Done.class, apply(new Command.CancelPoolUpgrade("web")));
         assertEquals(
                 Outcome.Cause.STALE,
-                assertInstanceOf(Outcome.Refused.class, apply(late)).cause());
+                assertInstanceOf(Outcome.Rejected.class, apply(late)).cause());
         Outcome again = apply(new Command.CancelPoolUpgrade("web"));
         assertEquals(
                 "no upgrade of pool 'web' waits: it has algorithm V2 and 1024 slots",
-                assertInstanceOf(Outcome.Refused.class, again).message());
+                assertInstanceOf(Outcome.Rejected.class, again).message());
     }
 
     @Test
     void itIsGivenUpAfterTenMinutes() {
-        web.apply(new Command.PassTime(1_000));
+        web.apply(new Command.AdvanceClock(1_000));
         asked(HashAlgoVersion.V1, 2048);
-        web.apply(new Command.PassTime(1_000 + 10 * MINUTES - 1));
+        web.apply(new Command.AdvanceClock(1_000 + 10 * MINUTES - 1));
         assertTrue(pool().upgrade().isPresent());
-        web.apply(new Command.PassTime(1_000 + 10 * MINUTES));
+        web.apply(new Command.AdvanceClock(1_000 + 10 * MINUTES));
         assertEquals(Optional.empty(), pool().upgrade());
         assertEquals(1024, pool().slots());
     }
@@ -193,10 +193,10 @@ class PoolUpgradeTest {
     void whatCannotBeBuiltIsRefusedAtOnce() {
         assertEquals(
                 "slots 1000: a power of two in 256..65536 expected",
-                assertInstanceOf(Outcome.Refused.class, asked(HashAlgoVersion.V2, 1000))
+                assertInstanceOf(Outcome.Rejected.class, asked(HashAlgoVersion.V2, 1000))
                         .message());
         web.apply(new Command.SetMemberWeight("web", "be1", 300));
-        var starved = assertInstanceOf(Outcome.Refused.class, asked(HashAlgoVersion.V2, 256));
+        var starved = assertInstanceOf(Outcome.Rejected.class, asked(HashAlgoVersion.V2, 256));
         assertEquals("member.weight", starved.field());
     }
 
@@ -206,20 +206,20 @@ class PoolUpgradeTest {
         long revision = state().revision();
         web.apply(
                 UpgradePlan.of(state(), generations(), HashAlgoVersion.V1, 2048).command());
-        var undone = assertInstanceOf(UndoPlan.Possible.class, Undoing.of(state(), revision));
-        Applied applied = StateMachine.apply(state(), undone.command());
+        var undone = assertInstanceOf(UndoPlan.Possible.class, UndoPlanner.of(state(), revision));
+        ApplyResult applied = StateMachine.apply(state(), undone.command());
         Pool after = applied.state().model().pool("web").orElseThrow();
         assertEquals(2048, after.slots());
         assertEquals(1024, after.upgrade().orElseThrow().slots());
         assertEquals(HashAlgoVersion.V2, after.upgrade().orElseThrow().algorithm());
-        var nothing = assertInstanceOf(UndoPlan.Blocked.class, Undoing.of(state(), state().revision()));
-        assertTrue(nothing.obstacles().getFirst().reason().contains("take that one back"));
+        var nothing = assertInstanceOf(UndoPlan.Blocked.class, UndoPlanner.of(state(), state().revision()));
+        assertTrue(nothing.conflicts().getFirst().reason().contains("take that one back"));
     }
 
     @Test
     void takingItBackWhileItWaitsCancelsIt() {
         asked(HashAlgoVersion.V1, 2048);
-        var undone = assertInstanceOf(UndoPlan.Possible.class, Undoing.of(state(), state().revision()));
+        var undone = assertInstanceOf(UndoPlan.Possible.class, UndoPlanner.of(state(), state().revision()));
         assertEquals(
                 Optional.empty(),
                 StateMachine.apply(state(), undone.command())

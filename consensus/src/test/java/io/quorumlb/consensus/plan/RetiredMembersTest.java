@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Applied;
+import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Compaction;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.Outcome.Cause;
-import io.quorumlb.consensus.machine.Plain;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
@@ -44,12 +44,12 @@ class RetiredMembersTest {
     /** Pool web of five members be1 to be5, all up and in the table. */
     private void fiveUp(HashAlgoVersion version) {
         done(new Command.CreateSegment(new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())));
-        done(new Command.CreatePool(Plain.pool(
+        done(new Command.CreatePool(TestObjects.pool(
                 0,
                 "web",
                 version,
                 SLOTS,
-                Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3))));
+                TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3))));
         for (int i = 1; i <= MEMBERS; i++) {
             create("be" + i, i, 10);
         }
@@ -70,15 +70,15 @@ class RetiredMembersTest {
     }
 
     private void done(Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         assertInstanceOf(Outcome.Done.class, applied.outcome(), applied.outcome()::toString);
         state = applied.state();
     }
 
     private void refused(Cause cause, String words, Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         assertSame(state, applied.state());
-        var refused = assertInstanceOf(Outcome.Refused.class, applied.outcome());
+        var refused = assertInstanceOf(Outcome.Rejected.class, applied.outcome());
         assertEquals(cause, refused.cause(), refused::message);
         assertTrue(refused.message().contains(words), refused::message);
     }
@@ -87,7 +87,7 @@ class RetiredMembersTest {
     private Movement plan() {
         SortedMap<Integer, Verdict> up = new TreeMap<>();
         state.model().members().keySet().forEach(id -> up.put(id, new Verdict.Up(3)));
-        var commit = assertInstanceOf(Plan.Commit.class, Planner.plan(state, pool(), Plain.view(up)));
+        var commit = assertInstanceOf(Plan.Commit.class, Planner.plan(state, pool(), TestObjects.view(up)));
         done(commit.command());
         return commit.movement();
     }
@@ -95,7 +95,7 @@ class RetiredMembersTest {
     private void keeps() {
         SortedMap<Integer, Verdict> up = new TreeMap<>();
         state.model().members().keySet().forEach(id -> up.put(id, new Verdict.Up(3)));
-        assertInstanceOf(Plan.Keep.class, Planner.plan(state, pool(), Plain.view(up)));
+        assertInstanceOf(Plan.Keep.class, Planner.plan(state, pool(), TestObjects.view(up)));
     }
 
     private Pool pool() {
@@ -190,16 +190,16 @@ class RetiredMembersTest {
         done(new Command.SetFeatureLevel(1));
         fiveUp(HashAlgoVersion.V2);
         done(new Command.CreateListener(
-                "web", Plain.listener(0, "http", Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 0)));
-        done(new Command.PassTime(1_000));
+                "web", TestObjects.listener(0, "http", Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 0)));
+        done(new Command.AdvanceClock(1_000));
         for (String member : List.of("be1", "be2", "be3", "be4")) {
             done(new Command.DrainMember("web", member, OptionalLong.of(60_000)));
         }
-        done(new Command.PassTime(61_000));
+        done(new Command.AdvanceClock(61_000));
         assertEquals(3, state.model().presentMembersOf(pool().id()).size(), "the table still leads to all five");
         assertEquals(OptionalLong.of(661_000), state.timers().nextMillis());
         plan();
-        done(new Command.PassTime(661_000));
+        done(new Command.AdvanceClock(661_000));
         assertEquals(1, state.model().presentMembersOf(pool().id()).size());
         assertEquals(OptionalLong.empty(), state.timers().nextMillis());
     }

@@ -2,7 +2,7 @@ package io.quorumlb.consensus.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.MonitorCheck;
@@ -26,7 +26,7 @@ class VerdictsTest {
     private static final Verdict UNDECIDED = new Verdict.Undecided();
 
     private static HealthMonitor monitor(Duration interval) {
-        return Plain.monitor(new MonitorCheck.Tcp(), interval, Duration.ofMillis(50), 2, 3);
+        return TestObjects.monitor(new MonitorCheck.Tcp(), interval, Duration.ofMillis(50), 2, 3);
     }
 
     private static SortedSet<NodeId> nodes(int count) {

@@ -22,7 +22,7 @@ class YearsOfChangesTest {
     }
 
     /** Ids begin shortly before their end, so that a few days see it. */
-    private static void lives(long days, BusySite site) {
+    private static void lives(long days, BusyCluster site) {
         System.out.printf("a busy site of %d days: seed %d%n", days, site.seed);
         site.run(2 * MINUTES_A_DAY);
         int young = bytes(site.state());
@@ -33,20 +33,20 @@ class YearsOfChangesTest {
                 "%d entries, %d refused; snapshot of %d bytes, then %d%n", site.entries(), site.refused(), young, old);
         assertTrue(old < 2 * young, () -> "the snapshot has grown from %d to %d bytes".formatted(young, old));
         assertTrue(site.objects() < 2 * objects, "retired members pile up");
-        assertEquals(new TreeSet<>(), ObjectIds.scarce(site.state()));
+        assertEquals(new TreeSet<>(), ObjectIds.nearlyExhausted(site.state()));
         assertEquals(site.state(), SnapshotCodec.fromWire(SnapshotCodec.toWire(site.state())));
         assertTrue(site.refused() * 20 < site.entries(), "a site where one write of twenty is refused is not served");
     }
 
     @Test
     void days() {
-        lives(3, BusySite.withFewIdsLeft(1));
+        lives(3, BusyCluster.withFewIdsLeft(1));
     }
 
     @Test
     @Tag("long")
     @Timeout(3_600)
     void fiveYears() {
-        lives(5 * 365, BusySite.young(System.nanoTime()));
+        lives(5 * 365, BusyCluster.young(System.nanoTime()));
     }
 }

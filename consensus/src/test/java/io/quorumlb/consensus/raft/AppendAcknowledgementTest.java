@@ -55,7 +55,7 @@ class AppendAcknowledgementTest {
                 Map.of(LEADER, "127.0.0.1:" + FreePorts.next(), FOLLOWER, "127.0.0.1:" + FreePorts.next()));
         Duration election = Duration.ofMinutes(1);
         var settings = new RaftSettings(FOLLOWER, peers, "test", directory, "", election, election, LogStart.FOUND);
-        follower = new TestNode(settings, RaftTuning.PRODUCT, new Bell());
+        follower = new TestNode(settings, RaftTuning.DEFAULT, new ConditionSignal());
         follower.open();
         channel = NettyChannelBuilder.forAddress(settings.host(), settings.port())
                 .usePlaintext()

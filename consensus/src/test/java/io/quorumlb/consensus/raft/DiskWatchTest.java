@@ -2,7 +2,7 @@ package io.quorumlb.consensus.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.consensus.log.DiskPace;
+import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.LogEvent;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,16 +12,18 @@ import org.junit.jupiter.api.Test;
 
 class DiskWatchTest {
     private final List<LogEvent> heard = new ArrayList<>();
-    private final DiskWatch watch = new DiskWatch(Path.of("nowhere"), Path.of("nowhere"), new EventStream(heard::add));
+    private final DiskMonitor watch =
+            new DiskMonitor(Path.of("nowhere"), Path.of("nowhere"), new EventStream(heard::add));
     private long nanos = -7;
 
     private void look(Duration later, long stored, long last) {
         nanos += later.toNanos();
-        watch.look(nanos, stored, last);
+        watch.check(nanos, stored, last);
     }
 
-    private void assertHeard(DiskPace... paces) {
-        assertEquals(List.of(paces).stream().map(LogEvent.DiskPaced::new).toList(), heard);
+    private void assertHeard(DiskLatency... paces) {
+        assertEquals(
+                List.of(paces).stream().map(LogEvent.DiskLatencyChanged::new).toList(), heard);
         heard.clear();
     }
 
@@ -40,23 +42,23 @@ class DiskWatchTest {
             look(Duration.ofMillis(1500), entry - 1, entry);
             look(Duration.ofMillis(100), entry, entry);
         }
-        assertHeard(DiskPace.SLOW);
+        assertHeard(DiskLatency.SLOW);
         look(Duration.ofSeconds(59), 20, 20);
         assertHeard();
         look(Duration.ofSeconds(1), 20, 20);
-        assertHeard(DiskPace.WELL);
+        assertHeard(DiskLatency.WELL);
     }
 
     @Test
     void oneThatStoresNothingIsStuck() {
         look(Duration.ZERO, 4, 5);
-        look(DiskWatch.SLOW, 4, 6);
-        assertHeard(DiskPace.SLOW);
-        look(DiskWatch.STUCK.minus(DiskWatch.SLOW), 4, 7);
-        assertHeard(DiskPace.STUCK);
+        look(DiskMonitor.SLOW, 4, 6);
+        assertHeard(DiskLatency.SLOW);
+        look(DiskMonitor.STUCK.minus(DiskMonitor.SLOW), 4, 7);
+        assertHeard(DiskLatency.STUCK);
         look(Duration.ofMillis(100), 7, 7);
-        assertHeard(DiskPace.SLOW);
-        look(DiskWatch.CALM, 7, 7);
-        assertHeard(DiskPace.WELL);
+        assertHeard(DiskLatency.SLOW);
+        look(DiskMonitor.RECOVERY_PERIOD, 7, 7);
+        assertHeard(DiskLatency.WELL);
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.log.DiskPace;
+import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.log.ProposeOutcome;
@@ -76,7 +76,7 @@ class FailingDiskTest {
     @Test
     void whatIsLeftIsEnoughToStart() throws Exception {
         try (var disk = SmallDisk.inMemory(directory.resolve("disk"), 24);
-                var cluster = new TestCluster(disk.path(), RaftTuning.PRODUCT).open()) {
+                var cluster = new TestCluster(disk.path(), RaftTuning.DEFAULT).open()) {
             assertEquals(new Outcome.Done(1, 1), cluster.commit(TestCluster.segment(1)));
             cluster.stop();
             cluster.open();
@@ -108,9 +108,9 @@ class FailingDiskTest {
             assertTrue(String.valueOf(refused.getMessage()).contains("leave the log where it is"), refused::toString);
             assertEquals(
                     Optional.ofNullable(refused.getMessage()),
-                    LogDisk.trouble(full.settings().directory()));
+                    LogDisk.checkWritable(full.settings().directory()));
             Files.delete(disk.path().resolve("filler"));
-            assertEquals(Optional.empty(), LogDisk.trouble(full.settings().directory()));
+            assertEquals(Optional.empty(), LogDisk.checkWritable(full.settings().directory()));
             full.restart();
             full.awaitState(cluster.leader().state());
         }
@@ -121,7 +121,7 @@ class FailingDiskTest {
     @Tag("long")
     void aFileSystemThatHasBecomeReadOnlyIsFoundWithoutAWrite() throws Exception {
         try (var disk = SmallDisk.onLoop(directory.resolve("disk"), 32);
-                var cluster = cluster(disk.path(), RaftTuning.PRODUCT).open()) {
+                var cluster = cluster(disk.path(), RaftTuning.DEFAULT).open()) {
             TestNode node = cluster.nodes().getFirst();
             cluster.commit(TestCluster.segment(1));
             disk.makeReadOnly();
@@ -142,7 +142,7 @@ class FailingDiskTest {
     @Tag("long")
     void aLeaderWhoseDiskIsStuckCanStillGiveItsOfficeAway() throws Exception {
         try (var disk = SmallDisk.onLoop(directory.resolve("disk"), 32);
-                var cluster = cluster(disk.path(), RaftTuning.PRODUCT).open()) {
+                var cluster = cluster(disk.path(), RaftTuning.DEFAULT).open()) {
             TestNode stuck = cluster.nodes().getFirst();
             TestNode next = cluster.nodes().getLast();
             lead(cluster, stuck);
@@ -150,14 +150,15 @@ class FailingDiskTest {
             try (var _ = disk.freeze()) {
                 long begun = System.nanoTime();
                 var waiting = stuck.log().propose(TestCluster.segment(2));
-                stuck.await("stuck", node -> node.events().contains(new LogEvent.DiskPaced(DiskPace.STUCK)));
+                stuck.await(
+                        "stuck", node -> node.events().contains(new LogEvent.DiskLatencyChanged(DiskLatency.STUCK)));
                 assertFalse(waiting.isDone());
-                var _ = stuck.log().handOver(Optional.of(next.id()));
+                var _ = stuck.log().transferLeadership(Optional.of(next.id()));
                 next.await("leads", TestNode::leads);
                 assertInstanceOf(ProposeOutcome.Committed.class, next.propose(TestCluster.segment(3)));
                 LOG.warn("without commits for {} ms", (System.nanoTime() - begun) / 1_000_000);
             }
-            assertTrue(stuck.events().contains(new LogEvent.DiskPaced(DiskPace.SLOW)));
+            assertTrue(stuck.events().contains(new LogEvent.DiskLatencyChanged(DiskLatency.SLOW)));
             stuck.awaitState(next.state());
             assertEquals(Optional.empty(), failure(stuck));
         }

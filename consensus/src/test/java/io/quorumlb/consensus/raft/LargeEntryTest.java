@@ -30,9 +30,9 @@ class LargeEntryTest {
         int bytes = EntryCodec.toWire(batch).getSerializedSize();
         assertTrue(
                 bytes <= EntryCodec.ENTRY_BYTES_MAX && bytes > EntryCodec.ENTRY_BYTES_MAX * 9 / 10, () -> "" + bytes);
-        try (TestCluster cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (TestCluster cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             Outcome outcome = cluster.commit(batch);
-            assertTrue(outcome instanceof Outcome.Refused, outcome::toString);
+            assertTrue(outcome instanceof Outcome.Rejected, outcome::toString);
             assertTrue(cluster.commit(TestCluster.segment(1)) instanceof Outcome.Done);
             cluster.stop();
             assertEquals(3, cluster.open().nodes().size());

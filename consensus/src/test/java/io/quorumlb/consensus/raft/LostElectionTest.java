@@ -27,7 +27,7 @@ class LostElectionTest {
 
     @Test
     void aNodeWhoseFirstEntryNobodyHasIsBroughtUpToDate() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT)) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT)) {
             for (TestNode node : cluster.nodes()) {
                 node.open();
                 node.close();

@@ -45,7 +45,7 @@ final class MembershipCluster implements AutoCloseable {
     private final int level;
     private final int port = FreePorts.next();
     private final int subnet = SUBNETS.incrementAndGet();
-    private final Bell bell = new Bell();
+    private final ConditionSignal bell = new ConditionSignal();
     private final List<TestNode> all = new ArrayList<>();
     private final SortedMap<NodeId, TestNode> current = new TreeMap<>();
     private int requests;
@@ -68,7 +68,7 @@ final class MembershipCluster implements AutoCloseable {
         while (!(leader().propose(new Command.SetFeatureLevel(level)) instanceof ProposeOutcome.Committed)) {
             Thread.onSpinWait();
         }
-        commit(new Command.FoundCluster(founders));
+        commit(new Command.BootstrapCluster(founders));
     }
 
     /** Commits a node as {@code node add} or {@code node replace} does, then its data directory. Does not start it. */

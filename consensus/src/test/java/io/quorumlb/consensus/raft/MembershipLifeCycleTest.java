@@ -244,6 +244,9 @@ class MembershipLifeCycleTest {
 
     private static boolean handOver(MembershipCluster cluster, TestNode to) {
         return to.leads()
-                || cluster.leader().log().handOver(Optional.of(to.id())).join();
+                || cluster.leader()
+                        .log()
+                        .transferLeadership(Optional.of(to.id()))
+                        .join();
     }
 }

@@ -24,7 +24,7 @@ class PeersOnlyTest {
 
     @Test
     void strangersNeitherWriteNorDeleteTheLogAndAreCounted() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             cluster.commit(TestCluster.segment(1));
             TestNode leader = cluster.leader();
             RaftPeerId id = RaftPeerId.valueOf(leader.id().value());
@@ -41,7 +41,7 @@ class PeersOnlyTest {
                 refused(() -> client.getSnapshotManagementApi(id).create(1000));
                 refused(() -> client.getLeaderElectionManagementApi(id).pause());
             }
-            assertTrue(leader.log().figures().callsRefused() >= 5);
+            assertTrue(leader.log().figures().callsRejected() >= 5);
             cluster.commit(TestCluster.segment(2));
             ClusterState state = cluster.leader().state();
             assertEquals(2, state.revision());

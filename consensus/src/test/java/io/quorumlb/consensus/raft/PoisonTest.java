@@ -25,7 +25,7 @@ class PoisonTest {
     /** A third node may never hear that the entry is committed: then it has no leader and waits. */
     @Test
     void anEntryThatNobodyCanReadStopsAMajorityAndChangesNothing() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             cluster.commit(TestCluster.segment(1));
             TestNode leader = cluster.leader();
             ClusterState before = leader.state();
@@ -62,7 +62,7 @@ class PoisonTest {
         int next = FeatureLevel.known() + 1;
         Message raise = Message.valueOf(ByteString.copyFrom(
                 LogEntry.newBuilder().setSetFeatureLevel(next).build().toByteArray()));
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             TestNode leader = cluster.leader();
             var _ = leader.log().submit(100, raise, RaftClientRequest.writeRequestType());
             leader.await(

@@ -43,7 +43,7 @@ class RaftMembershipTest {
     @TempDir
     private Path directory;
 
-    private final Bell bell = new Bell();
+    private final ConditionSignal bell = new ConditionSignal();
     private final SortedMap<NodeId, TestNode> nodes = new TreeMap<>();
     private final SortedMap<NodeId, String> peers = new TreeMap<>();
     private int segments;
@@ -62,7 +62,7 @@ class RaftMembershipTest {
             open(id, founders, LogStart.FOUND);
         }
         commit(new Command.SetFeatureLevel(1));
-        commit(new Command.FoundCluster(founders.keySet().stream()
+        commit(new Command.BootstrapCluster(founders.keySet().stream()
                 .map(id -> node(id, VotingRole.VOTER, "first"))
                 .toList()));
     }

@@ -12,7 +12,7 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.Digest;
@@ -35,7 +35,7 @@ class RatisLogTest {
 
     @Test
     void aCommitIsSeenByAllBeforeItsProposerHears() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             TestNode leader = cluster.leader();
             assertEquals(new ProposeOutcome.Committed(new Outcome.Done(1, 1)), leader.propose(TestCluster.segment(1)));
             ClusterState state = leader.state();
@@ -46,20 +46,21 @@ class RatisLogTest {
             var again = assertInstanceOf(ProposeOutcome.Committed.class, leader.propose(TestCluster.segment(1)));
             assertEquals(
                     Outcome.Cause.ALREADY_EXISTS,
-                    assertInstanceOf(Outcome.Refused.class, again.outcome()).cause());
+                    assertInstanceOf(Outcome.Rejected.class, again.outcome()).cause());
         }
     }
 
     @Test
     void allNodesTellTheSameTimeOfAGeneration() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             cluster.commit(new Command.SetFeatureLevel(1));
-            var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
-            cluster.commit(new Command.CreatePool(Plain.pool(0, "web", HashAlgoVersion.V2, 256, monitor)));
+            var monitor =
+                    TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+            cluster.commit(new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, monitor)));
             Digest nobody = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, 1, 256, List.of()))
                     .digest();
             long before = System.currentTimeMillis();
-            cluster.commit(Plain.generation(1, 1, 1, new TreeMap<>(), nobody, "test"));
+            cluster.commit(TestObjects.generation(1, 1, 1, new TreeMap<>(), nobody, "test"));
             long committed =
                     cluster.leader().state().generation(1).orElseThrow().committedMillis();
             assertTrue(
@@ -73,7 +74,7 @@ class RatisLogTest {
 
     @Test
     void aFollowerNamesTheLeaderAndAnswersBarriers() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             TestNode leader = cluster.leader();
             TestNode follower = cluster.followers().getFirst();
             assertEquals(
@@ -89,7 +90,7 @@ class RatisLogTest {
 
     @Test
     void anotherLeadsWhenTheLeaderIsGone() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             TestNode first = cluster.leader();
             long term = first.leadership().term();
             cluster.commit(TestCluster.segment(1));
@@ -111,7 +112,7 @@ class RatisLogTest {
 
     @Test
     void leadershipIsHandedToTheNodeThatIsNamedOrToAnyOther() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             cluster.commit(TestCluster.segment(1));
             TestNode first = cluster.leader();
             for (TestNode follower : cluster.followers()) {
@@ -130,7 +131,7 @@ class RatisLogTest {
 
     @Test
     void leadershipIsNotHandedToANodeThatIsNotThere() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             TestNode first = cluster.leader();
             TestNode gone = cluster.followers().getFirst();
             gone.close();
@@ -142,7 +143,7 @@ class RatisLogTest {
 
     @Test
     void withoutMajorityNothingIsCommittedOrConfirmed() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             TestNode leader = cluster.leader();
             List<TestNode> followers = cluster.followers();
             cluster.commit(TestCluster.segment(1));
@@ -174,7 +175,7 @@ class RatisLogTest {
 
     @Test
     void aClosedLogWritesNothingAndSaysSo() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             TestNode leader = cluster.leader();
             RatisLog log = leader.log();
             leader.close();

@@ -9,7 +9,7 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.manifest.UndoPlan;
-import io.quorumlb.consensus.manifest.Undoing;
+import io.quorumlb.consensus.manifest.UndoPlanner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class RatisRecoveryTest {
     @Test
     void theWholeClusterRecoversFromItsLogs() throws Exception {
         ClusterState before;
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             for (int i = 1; i <= 30; i++) {
                 cluster.commit(TestCluster.segment(i));
             }
@@ -79,7 +79,7 @@ class RatisRecoveryTest {
             }
             var plan = assertInstanceOf(
                     UndoPlan.Possible.class,
-                    Undoing.of(cluster.nodes().getFirst().state(), 101));
+                    UndoPlanner.of(cluster.nodes().getFirst().state(), 101));
             assertEquals(new Outcome.Done(0, 102), cluster.commit(plan.command()));
             ClusterState after = cluster.leader().state();
             assertTrue(after.model().segment("s7").isPresent());

@@ -33,14 +33,16 @@ class ReleasedBackupTest {
     @MethodSource("formats")
     void encryptedBackupHasTheWholeState(ReleasedState released) throws Exception {
         BackupFile backup = read(released, "encrypted.backup", Optional.of(PASSPHRASE));
-        assertEquals(List.of(), ReleasedState.missing(released.state(), SnapshotCodec.toWire(Founding.state(backup))));
+        assertEquals(
+                List.of(),
+                ReleasedState.missing(released.state(), SnapshotCodec.toWire(ClusterBootstrap.state(backup))));
     }
 
     @ParameterizedTest
     @MethodSource("formats")
     void plainBackupLacksOnlySecrets(ReleasedState released) throws Exception {
         BackupFile backup = read(released, "plain.backup", Optional.empty());
-        ClusterSnapshot restored = SnapshotCodec.toWire(Founding.state(backup));
+        ClusterSnapshot restored = SnapshotCodec.toWire(ClusterBootstrap.state(backup));
         List<String> missing = ReleasedState.missing(released.state(), restored);
         assertFalse(missing.isEmpty());
         assertTrue(missing.stream().allMatch(line -> line.contains("/headers[Authorization]")), missing::toString);

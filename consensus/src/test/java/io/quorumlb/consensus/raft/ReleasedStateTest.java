@@ -52,7 +52,7 @@ class ReleasedStateTest {
     void itsNodesGoOn(ReleasedState released) throws Exception {
         released.unpack(directory);
         ClusterSnapshot last = released.state();
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT, ReleasedState.CLUSTER_ID).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT, ReleasedState.CLUSTER_ID).open()) {
             for (TestNode node : cluster.nodes()) {
                 node.await("at revision " + last.getRevision(), it -> it.state().revision() == last.getRevision());
             }

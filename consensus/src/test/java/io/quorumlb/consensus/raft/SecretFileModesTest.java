@@ -27,7 +27,7 @@ class SecretFileModesTest {
     void aRestoredStateIsOwnerOnly(@TempDir Path directory) throws IOException {
         Path log = directory.resolve("log");
         var header = new BackupHeader("test", "n1", Instant.EPOCH, 7, 0, 0, List.of());
-        Founding.restore(
+        ClusterBootstrap.restore(
                 log,
                 BackupFile.of(header, SnapshotCodec.toWire(ClusterState.empty()).toByteArray()));
         try (Stream<Path> files = Files.list(log)) {
@@ -42,7 +42,7 @@ class SecretFileModesTest {
     @Test
     void anExistingLogDirectoryIsRestrictedAtStart(@TempDir Path log) throws IOException {
         Files.setPosixFilePermissions(log, PosixFilePermissions.fromString("rwxr-xr-x"));
-        assertEquals(Optional.empty(), LogDisk.trouble(log));
+        assertEquals(Optional.empty(), LogDisk.checkWritable(log));
         assertEquals("rwx------", mode(log));
     }
 }

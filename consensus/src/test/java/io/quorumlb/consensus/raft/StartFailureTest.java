@@ -59,7 +59,7 @@ class StartFailureTest {
         RaftSettings settings = TestCluster.settings(N1, peers, at);
         var error = assertThrows(
                 RaftStartException.class,
-                () -> RatisLog.open(settings, RaftTuning.PRODUCT, Optional.empty(), _ -> {}, _ -> {}));
+                () -> RatisLog.open(settings, RaftTuning.DEFAULT, Optional.empty(), _ -> {}, _ -> {}));
         List<Thread> left =
                 keepingTheJvm().filter(Predicate.not(before::contains)).toList();
         for (Thread thread : left) {
@@ -133,7 +133,7 @@ class StartFailureTest {
     @Test
     void aDirectoryInUseIsNamed() throws Exception {
         try (var _ = RatisLog.open(
-                TestCluster.settings(N1, peers, directory), RaftTuning.PRODUCT, Optional.empty(), _ -> {}, _ -> {})) {
+                TestCluster.settings(N1, peers, directory), RaftTuning.DEFAULT, Optional.empty(), _ -> {}, _ -> {})) {
             SortedMap<NodeId, String> used = peers;
             peers = TestCluster.freePorts();
             assertFalse(used.equals(peers));
@@ -190,11 +190,11 @@ class StartFailureTest {
     @Test
     @Tag("long")
     void aSnapshotThatSaysNothingIsMadeAnew() throws Exception {
-        writeSomething(RaftTuning.PRODUCT, 5);
+        writeSomething(RaftTuning.DEFAULT, 5);
         for (Path snapshot : files(directory, "snapshot.*")) {
             Files.delete(snapshot);
         }
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             for (TestNode node : cluster.nodes()) {
                 node.await("has all of before", it -> it.state().revision() == 5);
             }

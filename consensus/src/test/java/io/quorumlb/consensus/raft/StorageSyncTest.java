@@ -59,7 +59,7 @@ class StorageSyncTest {
 
     @Test
     void aVoteIsForcedWithItsDirectory() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT);
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT);
                 var recording = new Recording()) {
             recording.enable("jdk.FileForce").withoutThreshold().withoutStackTrace();
             recording.start();

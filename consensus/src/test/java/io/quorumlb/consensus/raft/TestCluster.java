@@ -26,7 +26,7 @@ final class TestCluster implements AutoCloseable {
     private static final int NODES = 3;
     private static final String CLUSTER_ID = "test";
 
-    private final Bell bell = new Bell();
+    private final ConditionSignal bell = new ConditionSignal();
     private final List<TestNode> nodes = new ArrayList<>();
     private int writes;
 

@@ -6,7 +6,7 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.RejectedPeer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,18 +25,18 @@ final class TestNode {
 
     private final RaftSettings settings;
     private final RaftTuning tuning;
-    private final Bell bell;
-    private final Consumer<RefusedPeer> strangers;
+    private final ConditionSignal bell;
+    private final Consumer<RejectedPeer> strangers;
     private final List<LogEvent> events = new ArrayList<>();
     private Leadership leadership = new Leadership.Searching(0);
     private ClusterState state = ClusterState.empty();
     private volatile @Nullable RatisLog log;
 
-    TestNode(RaftSettings settings, RaftTuning tuning, Bell bell) {
+    TestNode(RaftSettings settings, RaftTuning tuning, ConditionSignal bell) {
         this(settings, tuning, bell, _ -> {});
     }
 
-    TestNode(RaftSettings settings, RaftTuning tuning, Bell bell, Consumer<RefusedPeer> strangers) {
+    TestNode(RaftSettings settings, RaftTuning tuning, ConditionSignal bell, Consumer<RejectedPeer> strangers) {
         this.strangers = strangers;
         this.settings = settings;
         this.tuning = tuning;
@@ -105,7 +105,7 @@ final class TestNode {
             switch (event) {
                 case LogEvent.LeadershipChanged(var now) -> leadership = now;
                 case LogEvent.Advanced(long _, var now) -> state = now;
-                case LogEvent.DiskPaced _, LogEvent.Failed _ -> {
+                case LogEvent.DiskLatencyChanged _, LogEvent.Failed _ -> {
                     // Kept among the events.
                 }
             }
@@ -159,7 +159,7 @@ final class TestNode {
     }
 
     boolean handOver(Optional<NodeId> to) throws Exception {
-        return get(log().handOver(to));
+        return get(log().transferLeadership(to));
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {

@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.raft;
 
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -15,7 +15,7 @@ public final class TunedLogs {
      * @param snapshotEntries entries after which a snapshot is taken
      * @param segmentBytes size of one file of the log
      */
-    public static GenerationLog open(
+    public static ReplicatedLog open(
             RaftSettings settings, long snapshotEntries, long segmentBytes, Consumer<LogEvent> events)
             throws RaftStartException {
         return RatisLog.open(

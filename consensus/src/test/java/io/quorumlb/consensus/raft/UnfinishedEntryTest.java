@@ -41,7 +41,7 @@ class UnfinishedEntryTest {
     /** Returns where an unfinished entry begins; empty if the file ends well, or is damaged in another way. */
     private static Optional<Integer> unfinished(byte[] log) {
         SegmentContent content = SegmentContent.read(ByteBuffer.wrap(log));
-        return content.rest() == SegmentContent.Rest.UNFINISHED ? Optional.of(content.end()) : Optional.empty();
+        return content.tail() == SegmentContent.Tail.UNFINISHED ? Optional.of(content.end()) : Optional.empty();
     }
 
     private static int written(byte[] log) {
@@ -110,7 +110,7 @@ class UnfinishedEntryTest {
 
     @Test
     void aSiteWithoutPowerStartsAgain() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             for (int i = 1; i <= COMMITS; i++) {
                 cluster.commit(TestCluster.segment(i));
             }
@@ -132,7 +132,7 @@ class UnfinishedEntryTest {
     }
 
     private void commitSome() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             for (int i = 1; i <= COMMITS; i++) {
                 cluster.commit(TestCluster.segment(i));
             }

@@ -34,7 +34,7 @@ class RevisionHistoryTest {
                             id,
                             "lb" + id,
                             new TreeSet<>(List.of(IpAddress.parse("192.0.2.1"))),
-                            LoadBalancer.Service.ENABLED,
+                            LoadBalancer.State.ENABLED,
                             description,
                             ObjectMeta.NONE));
         }

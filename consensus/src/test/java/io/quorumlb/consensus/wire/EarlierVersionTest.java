@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
 import io.quorumlb.consensus.machine.StateMachine;
-import io.quorumlb.consensus.manifest.Site;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.manifest.Manifest;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Labels;
@@ -46,10 +46,10 @@ class EarlierVersionTest {
     private static List<Command> commands() {
         var gateways = new TreeMap<NodeId, IpAddress>();
         gateways.put(new NodeId("n1"), IpAddress.parse("10.20.0.251"));
-        var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+        var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
         return List.of(
                 new Command.CreateSegment(new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), gateways)),
-                new Command.CreatePool(Plain.pool(0, "web", HashAlgoVersion.V2, 256, monitor)),
+                new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, monitor)),
                 new Command.CreateMember(
                         "web",
                         "p2",
@@ -59,7 +59,7 @@ class EarlierVersionTest {
                         "p2",
                         new Member(0, 0, 0, "be0", MemberKey.parse("10.20.0.3:80"), 0, AdminState.DRAINED)),
                 new Command.CreateListener(
-                        "web", Plain.listener(0, "www", IpAddress.parse("192.0.2.1"), Protocol.TCP, 80, 0)));
+                        "web", TestObjects.listener(0, "www", IpAddress.parse("192.0.2.1"), Protocol.TCP, 80, 0)));
     }
 
     @Test
@@ -80,7 +80,7 @@ class EarlierVersionTest {
         }
         ClusterState read =
                 SnapshotCodec.fromWire(ClusterSnapshot.parseFrom(HexFormat.of().parseHex(SNAPSHOT)));
-        assertEquals(Site.of(state.model()), Site.of(read.model()));
+        assertEquals(Manifest.of(state.model()), Manifest.of(read.model()));
         assertEquals(state.revision(), read.revision());
         assertEquals(state.lastIds(), read.lastIds());
         read.model().members().values().forEach(it -> assertEquals(new ObjectMeta(Labels.NONE, 0), it.meta()));

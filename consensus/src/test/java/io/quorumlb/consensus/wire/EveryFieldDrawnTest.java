@@ -6,7 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.RandomCommands;
-import io.quorumlb.consensus.model.Configured;
+import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancer;
@@ -76,8 +76,8 @@ class EveryFieldDrawnTest {
                 .flatMap(objects -> objects);
     }
 
-    private static String name(SortedMap<Integer, ? extends Configured> objects, int id) {
-        return Optional.ofNullable(objects.get(id)).map(Configured::name).orElseThrow();
+    private static String name(SortedMap<Integer, ? extends ConfigObject> objects, int id) {
+        return Optional.ofNullable(objects.get(id)).map(ConfigObject::name).orElseThrow();
     }
 
     private void note(String path, Message message) {

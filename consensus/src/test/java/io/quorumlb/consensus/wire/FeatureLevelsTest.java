@@ -69,7 +69,7 @@ class FeatureLevelsTest {
     void theHighestOfAllThatIsSetIsNeeded(int level, String text) throws Exception {
         var message = DynamicMessage.newBuilder(later());
         TextFormat.merge(text, message);
-        assertEquals(level, FeatureLevels.needed(message.build()));
+        assertEquals(level, FeatureLevels.required(message.build()));
     }
 
     @Test
@@ -78,9 +78,9 @@ class FeatureLevelsTest {
         var asked = new Command.Requested(
                 new Origin(new RequestId("r1"), "", 0, OptionalLong.empty(), OptionalLong.empty(), Optional.empty()),
                 raise);
-        assertEquals(OptionalInt.empty(), FeatureLevels.missing(raise, 0));
-        assertEquals(OptionalInt.of(1), FeatureLevels.missing(asked, 0));
-        assertEquals(OptionalInt.empty(), FeatureLevels.missing(asked, 1));
+        assertEquals(OptionalInt.empty(), FeatureLevels.unmetLevel(raise, 0));
+        assertEquals(OptionalInt.of(1), FeatureLevels.unmetLevel(asked, 0));
+        assertEquals(OptionalInt.empty(), FeatureLevels.unmetLevel(asked, 1));
     }
 
     @Test

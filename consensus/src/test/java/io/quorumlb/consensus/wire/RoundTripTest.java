@@ -7,9 +7,9 @@ import com.google.protobuf.TextFormat;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Plain;
 import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
@@ -60,8 +60,8 @@ class RoundTripTest {
     @Test
     void aMonitorWrittenBeforeThereWasAFastIntervalHasTheDefault() {
         for (int interval : new int[] {100, 200, 1000}) {
-            var monitor =
-                    Plain.monitor(new MonitorCheck.Tcp(), Duration.ofMillis(interval), Duration.ofMillis(50), 2, 3);
+            var monitor = TestObjects.monitor(
+                    new MonitorCheck.Tcp(), Duration.ofMillis(interval), Duration.ofMillis(50), 2, 3);
             assertEquals(Duration.ofMillis(Math.min(interval, 200)), monitor.fastInterval());
             var old = MonitorCodec.toWire(monitor).toBuilder()
                     .clearFastIntervalMillis()
@@ -82,7 +82,7 @@ class RoundTripTest {
                 "id: 7 name: 'www' vip: '192.0.2.10' protocol: PROTOCOL_TCP port: 80 pool: 'web'",
                 io.quorumlb.proto.v1.Listener.class);
         assertEquals(
-                Plain.listener(7, "www", IpAddress.parse("192.0.2.10"), Protocol.TCP, 80, 0),
+                TestObjects.listener(7, "www", IpAddress.parse("192.0.2.10"), Protocol.TCP, 80, 0),
                 ModelCodec.fromWire(listener));
     }
 
@@ -95,7 +95,7 @@ class RoundTripTest {
         assertEquals(state, back);
         assertEquals(SnapshotCodec.toWire(state), SnapshotCodec.toWire(back));
         assertTrue(
-                FeatureLevels.needed(SnapshotCodec.toWire(state)) <= state.featureLevel(),
+                FeatureLevels.required(SnapshotCodec.toWire(state)) <= state.featureLevel(),
                 "a node that is only as new as the cluster's level could not read the snapshot whole");
     }
 
@@ -136,7 +136,7 @@ class RoundTripTest {
             assertEquals(
                     Optional.of(message.getPool()),
                     model.pools().find(it.poolId()).map(Pool::name));
-            assertEquals(it.placed(it.id(), 0), ModelCodec.fromWire(message));
+            assertEquals(it.withIds(it.id(), 0), ModelCodec.fromWire(message));
         });
     }
 }

@@ -200,49 +200,49 @@ public sealed interface Action {
      * The {@code ct} action: passes the packet through conntrack.
      *
      * @param zone conntrack zone, 0..65535
-     * @param next table to recirculate to with the conntrack fields set; {@link #ON} continues with the next action and
+     * @param next table to recirculate to with the conntrack fields set; {@link #NO_RECIRCULATION} continues with the next action and
      *     leaves them unset
      * @param commit whether to commit the connection
-     * @param anew whether to first delete an existing entry that was created in the opposite direction
-     * @param marking actions that write the connection's mark; only allowed with {@code commit}
+     * @param force whether to first delete an existing entry that was created in the opposite direction
+     * @param onCommit actions that write the connection's mark; only allowed with {@code commit}
      */
-    record Track(int zone, int next, boolean commit, boolean anew, List<Action> marking) implements Action {
+    record Conntrack(int zone, int next, boolean commit, boolean force, List<Action> onCommit) implements Action {
         /** Table number that means no recirculation. */
-        public static final int ON = 0xff;
+        public static final int NO_RECIRCULATION = 0xff;
 
         /** Checks the ranges and copies the list. */
-        public Track {
-            marking = List.copyOf(marking);
-            if (zone < 0 || zone > 0xffff || next < 0 || next > ON) {
+        public Conntrack {
+            onCommit = List.copyOf(onCommit);
+            if (zone < 0 || zone > 0xffff || next < 0 || next > NO_RECIRCULATION) {
                 throw new IllegalArgumentException("ct: zone %d or table %d is out of range".formatted(zone, next));
             }
-            if (!commit && (anew || !marking.isEmpty())) {
+            if (!commit && (force || !onCommit.isEmpty())) {
                 throw new IllegalArgumentException("ct: force and exec require commit");
             }
         }
 
         /** Looks up the packet's connection without committing it. */
-        public Track(int zone, int next) {
+        public Conntrack(int zone, int next) {
             this(zone, next, false, List.of());
         }
 
         /** Creates the action without the {@code force} flag. */
-        public Track(int zone, int next, boolean commit, List<Action> marking) {
-            this(zone, next, commit, false, marking);
+        public Conntrack(int zone, int next, boolean commit, List<Action> onCommit) {
+            this(zone, next, commit, false, onCommit);
         }
 
         @Override
         public String toString() {
-            String exec = marking.isEmpty()
+            String exec = onCommit.isEmpty()
                     ? ""
-                    : marking.stream().map(Action::toString).collect(Collectors.joining(",", ",exec(", ")"));
-            return "ct(" + (commit ? "commit," : "") + (anew ? "force," : "")
-                    + (next == ON ? "" : "table=" + next + ",") + "zone=" + zone + exec + ")";
+                    : onCommit.stream().map(Action::toString).collect(Collectors.joining(",", ",exec(", ")"));
+            return "ct(" + (commit ? "commit," : "") + (force ? "force," : "")
+                    + (next == NO_RECIRCULATION ? "" : "table=" + next + ",") + "zone=" + zone + exec + ")";
         }
     }
 
     /** Clears the packet's conntrack state so that it can be looked up again. */
-    record ForgetTracked() implements Action {
+    record ConntrackClear() implements Action {
         @Override
         public String toString() {
             return "ct_clear";

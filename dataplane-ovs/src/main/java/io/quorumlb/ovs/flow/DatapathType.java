@@ -7,14 +7,14 @@ public enum DatapathType {
     /** The kernel datapath: the openvswitch module. */
     SYSTEM("system");
 
-    private final String word;
+    private final String ovsName;
 
-    DatapathType(String word) {
-        this.word = word;
+    DatapathType(String ovsName) {
+        this.ovsName = ovsName;
     }
 
     /** Returns the value of the bridge's {@code datapath_type} column. */
-    public String word() {
-        return word;
+    public String ovsName() {
+        return ovsName;
     }
 }

@@ -49,7 +49,7 @@ public enum Field {
     REG4("reg4", OxmClass.NXM_1, 4, 32, Format.HEX),
     REG5("reg5", OxmClass.NXM_1, 5, 32, Format.HEX),
     XXREG2("xxreg2", OxmClass.NXM_1, 113, 128, Format.HEX),
-    /** The packet's conntrack state: see {@link Action.Track}. */
+    /** The packet's conntrack state: see {@link Action.Conntrack}. */
     CT_STATE("ct_state", OxmClass.NXM_1, 105, 32, Format.HEX),
     /** The conntrack mark of the packet's connection. */
     CT_MARK("ct_mark", OxmClass.NXM_1, 107, 32, Format.HEX),
@@ -110,10 +110,10 @@ public enum Field {
     }
 
     /** Rejects a value with bits outside the field. */
-    void check(String what, long high, long value) {
+    void check(String role, long high, long value) {
         if ((value & ~fullMask) != 0 || (high & ~fullMaskHigh) != 0) {
             throw new IllegalArgumentException(
-                    ovsName + ": " + what + " must fit " + bits + " bits, got " + Format.HEX.exact(high, value));
+                    ovsName + ": " + role + " must fit " + bits + " bits, got " + Format.HEX.exact(high, value));
         }
     }
 

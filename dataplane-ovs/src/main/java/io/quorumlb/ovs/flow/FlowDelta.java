@@ -49,9 +49,9 @@ public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> del
                 put.add(group);
             }
         });
-        var gone = new ArrayList<Integer>(installed.keySet());
-        gone.removeAll(desired.keySet());
-        return new FlowDelta(put, add, delete, gone);
+        var obsolete = new ArrayList<Integer>(installed.keySet());
+        obsolete.removeAll(desired.keySet());
+        return new FlowDelta(put, add, delete, obsolete);
     }
 
     /**
@@ -62,15 +62,15 @@ public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> del
      * @throws IllegalArgumentException if two different desired flows have the same key
      */
     public static FlowDelta between(SortedMap<FlowKey, Flow> installed, Collection<Flow> desired) {
-        List<Flow> wanted = new ArrayList<>(desired);
-        wanted.sort(Comparator.comparing(Flow::key));
+        List<Flow> sorted = new ArrayList<>(desired);
+        sorted.sort(Comparator.comparing(Flow::key));
         List<Flow> add = new ArrayList<>();
         List<FlowKey> delete = new ArrayList<>();
-        Iterator<Flow> held = installed.values().iterator();
-        @Nullable Flow there = next(held);
+        Iterator<Flow> installedFlows = installed.values().iterator();
+        @Nullable Flow current = next(installedFlows);
         @Nullable Flow last = null;
         // Both sides are sorted by key, so one merge pass compares them.
-        for (Flow flow : wanted) {
+        for (Flow flow : sorted) {
             if (last != null && last.key().equals(flow.key())) {
                 if (!last.equals(flow)) {
                     throw new IllegalArgumentException("two desired flows have the same key: " + last + " and " + flow);
@@ -78,21 +78,21 @@ public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> del
                 continue;
             }
             last = flow;
-            while (there != null && there.key().compareTo(flow.key()) < 0) {
-                delete.add(there.key());
-                there = next(held);
+            while (current != null && current.key().compareTo(flow.key()) < 0) {
+                delete.add(current.key());
+                current = next(installedFlows);
             }
-            if (there != null && there.key().equals(flow.key())) {
-                if (!there.equals(flow)) {
+            if (current != null && current.key().equals(flow.key())) {
+                if (!current.equals(flow)) {
                     add.add(flow);
                 }
-                there = next(held);
+                current = next(installedFlows);
             } else {
                 add.add(flow);
             }
         }
-        for (; there != null; there = next(held)) {
-            delete.add(there.key());
+        for (; current != null; current = next(installedFlows)) {
+            delete.add(current.key());
         }
         add.sort(Comparator.comparing(Flow::key, LATER_TABLES_FIRST));
         return new FlowDelta(add, delete);

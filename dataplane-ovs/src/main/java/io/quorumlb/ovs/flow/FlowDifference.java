@@ -57,14 +57,14 @@ public sealed interface FlowDifference {
     static List<FlowDifference> of(Map<FlowKey, InstalledFlow> installed, FlowDelta delta) {
         List<FlowDifference> found = new ArrayList<>();
         for (FlowKey key : delta.delete()) {
-            InstalledFlow there = installed.get(key);
-            if (there != null) {
-                found.add(new Added(there.flow()));
+            InstalledFlow current = installed.get(key);
+            if (current != null) {
+                found.add(new Added(current.flow()));
             }
         }
         for (Flow flow : delta.add()) {
-            InstalledFlow there = installed.get(flow.key());
-            found.add(there == null ? new Deleted(flow) : new Altered(there.flow(), flow));
+            InstalledFlow current = installed.get(flow.key());
+            found.add(current == null ? new Deleted(flow) : new Altered(current.flow(), flow));
         }
         return found;
     }

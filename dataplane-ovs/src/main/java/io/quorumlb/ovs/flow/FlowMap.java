@@ -57,15 +57,15 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
         List<V> sorted = new ArrayList<>(values);
         sorted.sort(Comparator.comparing(key));
         FlowKey[] keys = new FlowKey[sorted.size()];
-        Object[] beside = new Object[keys.length];
+        Object[] newValues = new Object[keys.length];
         int count = 0;
         for (V value : sorted) {
             FlowKey own = key.apply(value);
             count -= count > 0 && keys[count - 1].equals(own) ? 1 : 0;
             keys[count] = own;
-            beside[count++] = value;
+            newValues[count++] = value;
         }
-        return new FlowMap<>(Arrays.copyOf(keys, count), Arrays.copyOf(beside, count));
+        return new FlowMap<>(Arrays.copyOf(keys, count), Arrays.copyOf(newValues, count));
     }
 
     @SuppressWarnings("unchecked")
@@ -83,69 +83,71 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
     }
 
     /** Returns the entries whose values match the predicate. */
-    public FlowMap<V> filtered(Predicate<V> passes) {
-        FlowKey[] left = new FlowKey[keys.length];
-        Object[] beside = new Object[keys.length];
+    public FlowMap<V> filtered(Predicate<V> predicate) {
+        FlowKey[] keptKeys = new FlowKey[keys.length];
+        Object[] newValues = new Object[keys.length];
         int count = 0;
         for (int i = 0; i < keys.length; i++) {
-            if (passes.test(value(i))) {
-                left[count] = keys[i];
-                beside[count++] = values[i];
+            if (predicate.test(value(i))) {
+                keptKeys[count] = keys[i];
+                newValues[count++] = values[i];
             }
         }
-        return count == keys.length ? this : new FlowMap<>(Arrays.copyOf(left, count), Arrays.copyOf(beside, count));
+        return count == keys.length
+                ? this
+                : new FlowMap<>(Arrays.copyOf(keptKeys, count), Arrays.copyOf(newValues, count));
     }
 
     /** Returns the union of both maps; the other map wins on equal keys. */
     public FlowMap<V> with(FlowMap<V> other) {
         FlowKey[] all = new FlowKey[keys.length + other.keys.length];
-        Object[] beside = new Object[all.length];
+        Object[] newValues = new Object[all.length];
         int count = 0;
         int mine = 0;
         for (int theirs = 0; theirs < other.keys.length; theirs++) {
-            int before = placeFrom(mine, other.keys[theirs]);
+            int before = searchFrom(mine, other.keys[theirs]);
             int end = before < 0 ? -before - 1 : before;
             System.arraycopy(keys, mine, all, count, end - mine);
-            System.arraycopy(values, mine, beside, count, end - mine);
+            System.arraycopy(values, mine, newValues, count, end - mine);
             count += end - mine;
             all[count] = other.keys[theirs];
-            beside[count++] = other.values[theirs];
+            newValues[count++] = other.values[theirs];
             mine = before < 0 ? end : end + 1;
         }
         System.arraycopy(keys, mine, all, count, keys.length - mine);
-        System.arraycopy(values, mine, beside, count, keys.length - mine);
+        System.arraycopy(values, mine, newValues, count, keys.length - mine);
         count += keys.length - mine;
-        return new FlowMap<>(Arrays.copyOf(all, count), Arrays.copyOf(beside, count));
+        return new FlowMap<>(Arrays.copyOf(all, count), Arrays.copyOf(newValues, count));
     }
 
     /**
      * Searches for a key at or after an index, with the result convention of {@link Arrays#binarySearch}. Gallops
      * ahead, which is fast both for a few keys among many and for many keys close together.
      */
-    private int placeFrom(int from, FlowKey key) {
+    private int searchFrom(int from, FlowKey key) {
         int low = from;
-        int leap = 1;
-        while (low + leap < keys.length && keys[low + leap].compareTo(key) < 0) {
-            low += leap;
-            leap *= 2;
+        int stride = 1;
+        while (low + stride < keys.length && keys[low + stride].compareTo(key) < 0) {
+            low += stride;
+            stride *= 2;
         }
-        return Arrays.binarySearch(keys, low, Math.min(low + leap + 1, keys.length), key);
+        return Arrays.binarySearch(keys, low, Math.min(low + stride + 1, keys.length), key);
     }
 
     /** Returns the index of a key, or {@code -(insertion point) - 1} if it is absent. */
-    private int place(FlowKey key) {
+    private int search(FlowKey key) {
         return Arrays.binarySearch(keys, key);
     }
 
     @Override
     public @Nullable V get(@Nullable Object key) {
-        int at = key instanceof FlowKey wanted ? place(wanted) : -1;
+        int at = key instanceof FlowKey flowKey ? search(flowKey) : -1;
         return at < 0 ? null : value(at);
     }
 
     @Override
     public boolean containsKey(@Nullable Object key) {
-        return key instanceof FlowKey wanted && place(wanted) >= 0;
+        return key instanceof FlowKey flowKey && search(flowKey) >= 0;
     }
 
     @Override
@@ -185,7 +187,7 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
         return new AbstractCollection<>() {
             @Override
             public Iterator<V> iterator() {
-                return new Places<>(FlowMap.this::value);
+                return new IndexIterator<>(FlowMap.this::value);
             }
 
             @Override
@@ -200,7 +202,7 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
         return new AbstractSet<>() {
             @Override
             public Iterator<Map.Entry<FlowKey, V>> iterator() {
-                return new Places<>(at -> Map.entry(keys[at], value(at)));
+                return new IndexIterator<>(at -> Map.entry(keys[at], value(at)));
             }
 
             @Override
@@ -211,11 +213,11 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
     }
 
     /** Iterates over the array indexes. */
-    private final class Places<E> implements Iterator<E> {
+    private final class IndexIterator<E> implements Iterator<E> {
         private final IntFunction<E> at;
         private int next;
 
-        private Places(IntFunction<E> at) {
+        private IndexIterator(IntFunction<E> at) {
             this.at = at;
         }
 
@@ -245,33 +247,33 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
 
     @Override
     public FlowMap<V> headMap(FlowKey to) {
-        int end = from(to);
+        int end = lowerBound(to);
         return new FlowMap<>(Arrays.copyOf(keys, end), Arrays.copyOf(values, end));
     }
 
     @Override
     public FlowMap<V> tailMap(FlowKey from) {
-        int begin = from(from);
+        int begin = lowerBound(from);
         return new FlowMap<>(
                 Arrays.copyOfRange(keys, begin, keys.length), Arrays.copyOfRange(values, begin, keys.length));
     }
 
-    private int from(FlowKey key) {
-        int at = place(key);
+    private int lowerBound(FlowKey key) {
+        int at = search(key);
         return at < 0 ? -1 - at : at;
     }
 
     @Override
     public FlowKey firstKey() {
-        return keys[present(0)];
+        return keys[checkedIndex(0)];
     }
 
     @Override
     public FlowKey lastKey() {
-        return keys[present(keys.length - 1)];
+        return keys[checkedIndex(keys.length - 1)];
     }
 
-    private int present(int at) {
+    private int checkedIndex(int at) {
         if (keys.length == 0) {
             throw new NoSuchElementException("the flow map is empty");
         }

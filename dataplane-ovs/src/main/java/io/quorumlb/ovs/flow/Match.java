@@ -216,12 +216,12 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
         public int compareTo(Term other) {
             int order = field.compareTo(other.field);
             if (order == 0) {
-                order = words(high, value, other.high, other.value);
+                order = compareUnsigned128(high, value, other.high, other.value);
             }
-            return order != 0 ? order : words(maskHigh, mask, other.maskHigh, other.mask);
+            return order != 0 ? order : compareUnsigned128(maskHigh, mask, other.maskHigh, other.mask);
         }
 
-        private static int words(long high, long low, long otherHigh, long otherLow) {
+        private static int compareUnsigned128(long high, long low, long otherHigh, long otherLow) {
             int order = Long.compareUnsigned(high, otherHigh);
             return order != 0 ? order : Long.compareUnsigned(low, otherLow);
         }

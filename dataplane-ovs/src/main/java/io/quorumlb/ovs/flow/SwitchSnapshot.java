@@ -29,7 +29,7 @@ public record SwitchSnapshot(
     }
 
     /** Returns our flows that are in only one of two snapshots, ignoring counters. A replaced flow appears twice. */
-    public List<Flow> differing(SwitchSnapshot other) {
+    public List<Flow> symmetricDifference(SwitchSnapshot other) {
         List<Flow> differing = new ArrayList<>();
         Iterator<InstalledFlow> mine = own.values().iterator();
         Iterator<InstalledFlow> theirs = other.own.values().iterator();

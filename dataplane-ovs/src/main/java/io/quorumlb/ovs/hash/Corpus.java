@@ -41,31 +41,31 @@ public final class Corpus {
     }
 
     private static Tuple tuple(int index) {
-        long source = mixed(4L * index);
-        long destination = mixed(4L * index + 1);
-        long ports = mixed(4L * index + 2);
-        long low = mixed(4L * index + 3);
-        boolean six = (index & 1) != 0;
+        long source = splitMix64(4L * index);
+        long destination = splitMix64(4L * index + 1);
+        long ports = splitMix64(4L * index + 2);
+        long low = splitMix64(4L * index + 3);
+        boolean isIpv6 = (index & 1) != 0;
         int protocol = (index & 2) != 0 ? Tuple.UDP : Tuple.TCP;
         return new Tuple(
-                six ? six(source, low) : four(source),
-                six ? six(destination, Long.rotateLeft(low, 17)) : four(destination),
+                isIpv6 ? ipv6(source, low) : ipv4(source),
+                isIpv6 ? ipv6(destination, Long.rotateLeft(low, 17)) : ipv4(destination),
                 protocol,
                 1 + (int) (ports >>> 48) % 65_535,
                 1 + (int) (ports >>> 16 & 0xffff) % 65_535);
     }
 
     /** Unicast addresses: 16.0.0.0 to 127.255.255.255. */
-    private static IpAddress four(long bits) {
+    private static IpAddress ipv4(long bits) {
         return new Ipv4Address((int) (0x1000_0000 + (bits >>> 33) % 0x7000_0000L));
     }
 
-    private static IpAddress six(long high, long low) {
+    private static IpAddress ipv6(long high, long low) {
         return new Ipv6Address(0x2000_0000_0000_0000L | high >>> 3, low);
     }
 
     /** Returns the n-th output of Steele, Lea and Flood's SplitMix64. */
-    private static long mixed(long n) {
+    private static long splitMix64(long n) {
         long z = (n + 1) * GOLDEN_GAMMA;
         z = (z ^ (z >>> 30)) * 0xbf58_476d_1ce4_e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d0_49bb_1331_11ebL;

@@ -16,9 +16,9 @@ import java.util.Optional;
  *
  * @param table digest of the flow table hashes, for every choice of hash fields
  * @param datapath digest of the datapath hash; empty if it could not be measured
- * @param trouble readable reason why {@code datapath} is empty; otherwise empty
+ * @param datapathError readable reason why {@code datapath} is empty; otherwise empty
  */
-public record Fingerprint(Digest table, Optional<Digest> datapath, String trouble) {
+public record Fingerprint(Digest table, Optional<Digest> datapath, String datapathError) {
     /** Creates a fingerprint with both digests. */
     public Fingerprint(Digest table, Digest datapath) {
         this(table, Optional.of(datapath), "");
@@ -49,7 +49,7 @@ public record Fingerprint(Digest table, Optional<Digest> datapath, String troubl
     }
 
     /** Returns true if this switch supports the slot function. */
-    public boolean has(SlotFunction function) {
+    public boolean supports(SlotFunction function) {
         return switch (function) {
             case MULTIPATH -> true;
             case DP_HASH -> datapath.isPresent();
@@ -58,7 +58,7 @@ public record Fingerprint(Digest table, Optional<Digest> datapath, String troubl
 
     /** Returns true if both switches support the slot function and map every connection to the same slot with it. */
     public boolean agrees(Fingerprint other, SlotFunction function) {
-        return has(function)
+        return supports(function)
                 && table.equals(other.table)
                 && (function == SlotFunction.MULTIPATH || datapath.equals(other.datapath));
     }
@@ -70,11 +70,11 @@ public record Fingerprint(Digest table, Optional<Digest> datapath, String troubl
     public Optional<Digest> of(SlotFunction function) {
         return switch (function) {
             case MULTIPATH -> Optional.of(table);
-            case DP_HASH -> datapath.map(other -> both(table, other));
+            case DP_HASH -> datapath.map(other -> combine(table, other));
         };
     }
 
-    private static Digest both(Digest table, Digest datapath) {
+    private static Digest combine(Digest table, Digest datapath) {
         MessageDigest sum = sha256();
         sum.update(HexFormat.of().parseHex(table.hex()));
         sum.update(HexFormat.of().parseHex(datapath.hex()));

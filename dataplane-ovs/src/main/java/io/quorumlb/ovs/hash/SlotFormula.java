@@ -35,7 +35,7 @@ public final class SlotFormula {
         if (slots < 1 || slots > SLOTS_MAX) {
             throw new IllegalArgumentException("slots must be 1..%d, got %d".formatted(SLOTS_MAX, slots));
         }
-        if (byDatapath(function, fields, tuple.protocol())) {
+        if (usesDatapathHash(function, fields, tuple.protocol())) {
             return datapathHash(tuple, basis) & (slots - 1);
         }
         int hash = switch (fields) {
@@ -54,7 +54,7 @@ public final class SlotFormula {
     }
 
     /** Returns true if the datapath hash selects the slot. It covers ports for TCP only, and cannot leave them out. */
-    public static boolean byDatapath(SlotFunction function, HashFields fields, int protocol) {
+    public static boolean usesDatapathHash(SlotFunction function, HashFields fields, int protocol) {
         return function == SlotFunction.DP_HASH && fields == HashFields.FIVE_TUPLE && protocol == Tuple.TCP;
     }
 
@@ -128,7 +128,7 @@ public final class SlotFormula {
         state[0] += word(tail, 0);
         state[1] += word(tail, 4);
         state[2] += word(tail, 8);
-        return last(state);
+        return finalMix(state);
     }
 
     private static void mix(int[] s) {
@@ -146,18 +146,18 @@ public final class SlotFormula {
         s[by] += s[grows];
     }
 
-    private static int last(int[] s) {
-        settle(s, 2, 1, 14);
-        settle(s, 0, 2, 11);
-        settle(s, 1, 0, 25);
-        settle(s, 2, 1, 16);
-        settle(s, 0, 2, 4);
-        settle(s, 1, 0, 14);
-        settle(s, 2, 1, 24);
+    private static int finalMix(int[] s) {
+        finalStep(s, 2, 1, 14);
+        finalStep(s, 0, 2, 11);
+        finalStep(s, 1, 0, 25);
+        finalStep(s, 2, 1, 16);
+        finalStep(s, 0, 2, 4);
+        finalStep(s, 1, 0, 14);
+        finalStep(s, 2, 1, 24);
         return s[2];
     }
 
-    private static void settle(int[] s, int to, int by, int bits) {
+    private static void finalStep(int[] s, int to, int by, int bits) {
         s[to] ^= s[by];
         s[to] -= Integer.rotateLeft(s[by], bits);
     }

@@ -33,8 +33,8 @@ public record Tuple(IpAddress source, IpAddress destination, int protocol, int s
         if (protocol < 0 || protocol > PROTOCOL_MAX) {
             throw new IllegalArgumentException("protocol must be 0..%d, got %d".formatted(PROTOCOL_MAX, protocol));
         }
-        check("source port", sourcePort);
-        check("destination port", destinationPort);
+        checkPort("source port", sourcePort);
+        checkPort("destination port", destinationPort);
     }
 
     /** Returns true if the switch parses ports for this IP protocol. */
@@ -42,9 +42,9 @@ public record Tuple(IpAddress source, IpAddress destination, int protocol, int s
         return protocol == TCP || protocol == UDP || protocol == SCTP;
     }
 
-    private static void check(String what, int port) {
+    private static void checkPort(String name, int port) {
         if (port < 0 || port > PORT_MAX) {
-            throw new IllegalArgumentException("%s must be 0..%d, got %d".formatted(what, PORT_MAX, port));
+            throw new IllegalArgumentException("%s must be 0..%d, got %d".formatted(name, PORT_MAX, port));
         }
     }
 
@@ -57,10 +57,11 @@ public record Tuple(IpAddress source, IpAddress destination, int protocol, int s
             case SCTP -> "sctp";
             default -> "protocol " + protocol;
         };
-        return "%s %s > %s".formatted(name, end(source, sourcePort), end(destination, destinationPort));
+        return "%s %s > %s"
+                .formatted(name, formatEndpoint(source, sourcePort), formatEndpoint(destination, destinationPort));
     }
 
-    private static String end(IpAddress address, int port) {
+    private static String formatEndpoint(IpAddress address, int port) {
         return address.toString().indexOf(':') < 0 ? address + ":" + port : "[" + address + "]:" + port;
     }
 }

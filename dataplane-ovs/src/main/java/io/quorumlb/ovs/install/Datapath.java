@@ -63,7 +63,7 @@ public interface Datapath extends AutoCloseable {
      *
      * @throws DatapathException if the switch rejected the request or did not respond
      */
-    void tellAgain() throws DatapathException;
+    void reannounceConnections() throws DatapathException;
 
     /** Returns whether the switch is connected and has responded recently. */
     boolean connected();

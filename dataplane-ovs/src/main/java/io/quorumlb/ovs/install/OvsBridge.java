@@ -10,24 +10,24 @@ import java.time.Duration;
  *
  * @param runDirectory directory of the ovs-vswitchd sockets, such as {@code /run/openvswitch}
  * @param name bridge name
- * @param limit timeout of one call
- * @param silenceMax time without an echo reply after which the switch counts as dead
+ * @param timeout timeout of one call
+ * @param echoTimeout time without an echo reply after which the switch counts as dead
  */
-public record OvsBridge(Path runDirectory, String name, Duration limit, Duration silenceMax) {
-    private static final Duration LIMIT = Duration.ofSeconds(5);
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
+public record OvsBridge(Path runDirectory, String name, Duration timeout, Duration echoTimeout) {
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_ECHO_TIMEOUT = Duration.ofSeconds(2);
 
     /** Checks that the timeouts are positive. */
     public OvsBridge {
-        if (!limit.isPositive() || !silenceMax.isPositive()) {
+        if (!timeout.isPositive() || !echoTimeout.isPositive()) {
             throw new IllegalArgumentException("bridge " + name + ": call and echo timeouts must be positive, got "
-                    + limit + " and " + silenceMax);
+                    + timeout + " and " + echoTimeout);
         }
     }
 
     /** Uses a call timeout of 5 s and an echo timeout of 2 s. */
     public OvsBridge(Path runDirectory, String name) {
-        this(runDirectory, name, LIMIT, SILENCE_MAX);
+        this(runDirectory, name, DEFAULT_TIMEOUT, DEFAULT_ECHO_TIMEOUT);
     }
 
     Path managementSocket() {

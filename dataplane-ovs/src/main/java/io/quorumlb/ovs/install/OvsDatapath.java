@@ -21,7 +21,7 @@ import io.quorumlb.ovs.openflow.OpenFlowClient;
 import io.quorumlb.ovs.openflow.OpenFlowConnection;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.openflow.PortDescription;
-import io.quorumlb.ovs.openflow.SwitchDescription;
+import io.quorumlb.ovs.openflow.SwitchDump;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.SlotSets;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
@@ -54,14 +54,14 @@ public final class OvsDatapath implements Datapath {
     private final CookieOwner owner;
     private final OpenFlowClient client;
     private final SwitchWatcher watcher;
-    private final AtomicBoolean touched = new AtomicBoolean();
-    private final PacketAnswers answers;
-    private final ConnectionTracker tracker;
-    private final ReentrantLock oneCaller = new ReentrantLock(true);
+    private final AtomicBoolean changeNotified = new AtomicBoolean();
+    private final PacketInHandler packetInHandler;
+    private final ConntrackZoneManager zoneManager;
+    private final ReentrantLock callLock = new ReentrantLock(true);
     private volatile @Nullable OpenFlowConnection connection;
     private volatile @Nullable UnixControl control;
-    /** The connection that the last full dump came from; guarded by {@link #oneCaller}. */
-    private @Nullable OpenFlowConnection readWhole;
+    /** The connection that the last full dump came from; guarded by {@link #callLock}. */
+    private @Nullable OpenFlowConnection fullDumpConnection;
     /** Our flows in the last full dump. */
     private FlowMap<InstalledFlow> lastOwn = FlowMap.empty();
 
@@ -92,19 +92,21 @@ public final class OvsDatapath implements Datapath {
             ConntrackZones zones,
             SwitchWatcher watcher,
             Supplier<Optional<SwitchIntent>> intent) {
-        this.answers = new PacketAnswers(owner, intent);
+        this.packetInHandler = new PacketInHandler(owner, intent);
         this.bridge = bridge;
-        this.tracker = new ConnectionTracker(bridge, zones);
+        this.zoneManager = new ConntrackZoneManager(bridge, zones);
         this.owner = owner;
         this.watcher = watcher;
         this.client = new OpenFlowClient(
-                bridge.limit(), bridge.silenceMax(), new SwitchWatcher(this::touched, watcher.lost()));
+                bridge.timeout(),
+                bridge.echoTimeout(),
+                new SwitchWatcher(this::onExternalChange, watcher.onDisconnect()));
     }
 
     /** Coalesces external changes into one notification until the next full dump. */
-    private void touched() {
-        if (touched.compareAndSet(false, true)) {
-            watcher.touched().run();
+    private void onExternalChange() {
+        if (changeNotified.compareAndSet(false, true)) {
+            watcher.onFlowsChanged().run();
         }
     }
 
@@ -114,16 +116,16 @@ public final class OvsDatapath implements Datapath {
         try {
             OpenFlowConnection open = connect();
             // Reset before the request, so that a change after the reply causes a new notification.
-            touched.set(false);
-            SwitchSnapshot whole = snapshot(open.read(List.of(CookieMatch.ANY)), lastOwn);
-            readWhole = open;
-            lastOwn = whole.own();
-            tracker.read(lastOwn);
-            return whole;
+            changeNotified.set(false);
+            SwitchSnapshot fullDump = snapshot(open.read(List.of(CookieMatch.ANY)), lastOwn);
+            fullDumpConnection = open;
+            lastOwn = fullDump.own();
+            zoneManager.onFlowDump(lastOwn);
+            return fullDump;
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
         } finally {
-            oneCaller.unlock();
+            callLock.unlock();
         }
     }
 
@@ -132,20 +134,20 @@ public final class OvsDatapath implements Datapath {
         lock();
         try {
             OpenFlowConnection open = connect();
-            if (open != readWhole) {
+            if (open != fullDumpConnection) {
                 throw new DatapathException(
                         DatapathException.Outcome.UNREACHABLE,
                         "bridge " + bridge.name() + ": reconnected; a full flow dump is required first");
             }
-            return snapshot(open.read(PoolFlows.of(pools)), FlowMap.empty());
+            return snapshot(open.read(PoolCookieFilters.of(pools)), FlowMap.empty());
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
         } finally {
-            oneCaller.unlock();
+            callLock.unlock();
         }
     }
 
-    private SwitchSnapshot snapshot(SwitchDescription description, FlowMap<InstalledFlow> last) {
+    private SwitchSnapshot snapshot(SwitchDump description, FlowMap<InstalledFlow> last) {
         var ours = new ArrayList<InstalledFlow>();
         var foreign = new ArrayList<InstalledFlow>();
         for (InstalledFlow installed : description.flows()) {
@@ -170,13 +172,13 @@ public final class OvsDatapath implements Datapath {
 
     /** Sorts flows. Those from the previous dump keep their order, because re-sorting 100,000 flows is slow. */
     private static FlowMap<InstalledFlow> sorted(List<InstalledFlow> found, FlowMap<InstalledFlow> last) {
-        var left = new IdentityHashMap<Flow, InstalledFlow>(found.size());
-        found.forEach(installed -> left.put(installed.flow(), installed));
-        FlowMap<InstalledFlow> again = last.filtered(known -> left.containsKey(known.flow()))
-                .mapped(known -> left.getOrDefault(known.flow(), known));
-        again.values().forEach(known -> left.remove(known.flow()));
-        return again.with(
-                FlowMap.of(left.values(), installed -> installed.flow().key()));
+        var remaining = new IdentityHashMap<Flow, InstalledFlow>(found.size());
+        found.forEach(installed -> remaining.put(installed.flow(), installed));
+        FlowMap<InstalledFlow> unchanged = last.filtered(known -> remaining.containsKey(known.flow()))
+                .mapped(known -> remaining.getOrDefault(known.flow(), known));
+        unchanged.values().forEach(known -> remaining.remove(known.flow()));
+        return unchanged.with(
+                FlowMap.of(remaining.values(), installed -> installed.flow().key()));
     }
 
     @Override
@@ -190,22 +192,22 @@ public final class OvsDatapath implements Datapath {
             // A bundle cannot carry meters, and the switch rejects a flow whose meter is missing. Meters need no audit:
             // deleting a meter deletes the flows that use it, and the audit detects those.
             for (Meter meter : SlotSets.meters()) {
-                if (delta.add().stream().anyMatch(flow -> names(flow, meter))) {
+                if (delta.add().stream().anyMatch(flow -> usesMeter(flow, meter))) {
                     open.putMeter(meter);
                 }
             }
-            ConnectionTracker.Change zones = tracker.begin(delta, this::control, open);
+            ConntrackZoneManager.Change zones = zoneManager.begin(delta, this::control, open);
             open.commit(delta, owner.value(), owner.mask());
             awaitRevalidation(open);
-            tracker.end(zones, open);
+            zoneManager.end(zones, open);
         } catch (OpenFlowException failed) {
             throw failure("change", failed);
         } finally {
-            oneCaller.unlock();
+            callLock.unlock();
         }
     }
 
-    private static boolean names(Flow flow, Meter meter) {
+    private static boolean usesMeter(Flow flow, Meter meter) {
         return flow.instructions().stream()
                 .anyMatch(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
                         && actions.contains(new Action.ToMeter(meter.id())));
@@ -219,25 +221,25 @@ public final class OvsDatapath implements Datapath {
         } catch (OpenFlowException failed) {
             throw failure("send a frame through", failed);
         } finally {
-            oneCaller.unlock();
+            callLock.unlock();
         }
     }
 
     @Override
-    public void tellAgain() throws DatapathException {
+    public void reannounceConnections() throws DatapathException {
         lock();
         try {
-            tracker.flushAnnounced(connect());
+            zoneManager.flushAnnounced(connect());
         } catch (OpenFlowException failed) {
             throw failure("change", failed);
         } finally {
-            oneCaller.unlock();
+            callLock.unlock();
         }
     }
 
     private void awaitRevalidation(OpenFlowConnection open) throws DatapathException {
         try {
-            Revalidation.await(control(), bridge, () -> open.touch(scratch()));
+            Revalidation.await(control(), bridge, () -> open.touch(scratchFlow()));
         } catch (UnixControlException | OpenFlowException failed) {
             closeControl();
             throw new DatapathException(
@@ -251,13 +253,13 @@ public final class OvsDatapath implements Datapath {
     private UnixControl control() throws UnixControlException {
         UnixControl open = control;
         if (open == null || !open.isOpen()) {
-            open = UnixControl.open(bridge.controlSocket(), bridge.limit());
+            open = UnixControl.open(bridge.controlSocket(), bridge.timeout());
             control = open;
         }
         return open;
     }
 
-    private Flow scratch() {
+    private Flow scratchFlow() {
         return new Flow(new FlowKey(SCRATCH_TABLE, 0, Match.of()), owner.value(), List.of());
     }
 
@@ -273,7 +275,7 @@ public final class OvsDatapath implements Datapath {
         connection = null;
         closeControl();
         open = client.connect(bridge.managementSocket());
-        open.answerPackets(answers::to);
+        open.setPacketInHandler(packetInHandler::handle);
         connection = open;
         LOG.info("bridge {}: connected to {} with OpenFlow 1.5", bridge.name(), bridge.managementSocket());
         if (closed) {
@@ -303,11 +305,11 @@ public final class OvsDatapath implements Datapath {
 
     private void lock() throws DatapathException {
         try {
-            if (!oneCaller.tryLock(bridge.limit().toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!callLock.tryLock(bridge.timeout().toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new DatapathException(
                         DatapathException.Outcome.UNREACHABLE,
                         "bridge " + bridge.name() + " was busy with another call for "
-                                + bridge.limit().toMillis() + " ms");
+                                + bridge.timeout().toMillis() + " ms");
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -315,7 +317,7 @@ public final class OvsDatapath implements Datapath {
                     DatapathException.Outcome.UNREACHABLE, "interrupted while waiting for another call", interrupted);
         }
         if (closed) {
-            oneCaller.unlock();
+            callLock.unlock();
             throw new DatapathException(
                     DatapathException.Outcome.UNREACHABLE, "bridge " + bridge.name() + ": the datapath is closed");
         }
@@ -354,17 +356,17 @@ public final class OvsDatapath implements Datapath {
 
     /** Returns the number of packets rejected with a TCP reset or ICMP error because their pool is empty. */
     public long rejections() {
-        return answers.rejections();
+        return packetInHandler.rejections();
     }
 
     /** Returns the number of ICMP errors forwarded to members and clients. */
     public long errorsForwarded() {
-        return answers.errorsForwarded();
+        return packetInHandler.errorsForwarded();
     }
 
     /** Queries the number of conntrack entries, with a timeout of half a second. */
     public TrackedConnections trackedConnections() {
-        return tracker.count();
+        return zoneManager.count();
     }
 
     /** Returns the number of connections closed because of malformed OpenFlow 1.5 messages. */

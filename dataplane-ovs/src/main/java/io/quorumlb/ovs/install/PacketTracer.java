@@ -45,18 +45,18 @@ public final class PacketTracer {
         MacAddress own = intent.uplink().mac();
         // Any source MAC address works: no hash reads it.
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(own);
-        try (var control = UnixControl.open(bridge.controlSocket(), bridge.limit())) {
-            String packet = "in_port=" + intent.uplink().number() + "," + packet(tuple, router, own);
-            String told = control.call("ofproto/trace", bridge.name(), packet);
-            PacketPath traced = TraceReader.read(told);
-            Matcher group = GROUP.matcher(told);
+        try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
+            String packet = "in_port=" + intent.uplink().number() + "," + flowSyntax(tuple, router, own);
+            String output = control.call("ofproto/trace", bridge.name(), packet);
+            PacketPath traced = TraceReader.read(output);
+            Matcher group = GROUP.matcher(output);
             if (!group.find()) {
                 return traced;
             }
             int id = Integer.parseUnsignedInt(group.group(1));
-            List<Integer> slots = new SlotProbe(bridge, router, own).sent(List.of(tuple), id);
+            List<Integer> slots = new SlotProbe(bridge, router, own).probeSlots(List.of(tuple), id);
             if (slots.isEmpty()) {
-                return traced.lost("a probe packet sent to group %s did not return".formatted(group.group(1)));
+                return traced.dropped("a probe packet sent to group %s did not return".formatted(group.group(1)));
             }
             int slot = slots.getFirst();
             // A packet-out that starts at the slot would not work: the switch does not trace it through conntrack.
@@ -80,29 +80,29 @@ public final class PacketTracer {
     }
 
     /** Formats a packet in {@code ovs-ofctl} syntax. */
-    private static String packet(Tuple tuple, MacAddress source, MacAddress destination) {
-        boolean four = tuple.source().family() == IpFamily.IPV4;
+    private static String flowSyntax(Tuple tuple, MacAddress source, MacAddress destination) {
+        boolean ipv4 = tuple.source().family() == IpFamily.IPV4;
         return "dl_src=%s,dl_dst=%s,%s,%s=%s,%s=%s,nw_proto=%d,nw_ttl=64%s"
                 .formatted(
                         source,
                         destination,
-                        four ? "ip" : "ipv6",
-                        four ? "nw_src" : "ipv6_src",
+                        ipv4 ? "ip" : "ipv6",
+                        ipv4 ? "nw_src" : "ipv6_src",
                         tuple.source(),
-                        four ? "nw_dst" : "ipv6_dst",
+                        ipv4 ? "nw_dst" : "ipv6_dst",
                         tuple.destination(),
                         tuple.protocol(),
                         ports(tuple).orElse(""));
     }
 
     private static Optional<String> ports(Tuple tuple) {
-        String form = ",%1$s_src=%2$d,%1$s_dst=%3$d";
+        String format = ",%1$s_src=%2$d,%1$s_dst=%3$d";
         return switch (tuple.protocol()) {
             // Trace a SYN: during a handover, an established connection may go to another member.
             case Tuple.TCP ->
-                Optional.of(form.formatted("tcp", tuple.sourcePort(), tuple.destinationPort()) + ",tcp_flags=syn");
-            case Tuple.UDP -> Optional.of(form.formatted("udp", tuple.sourcePort(), tuple.destinationPort()));
-            case Tuple.SCTP -> Optional.of(form.formatted("sctp", tuple.sourcePort(), tuple.destinationPort()));
+                Optional.of(format.formatted("tcp", tuple.sourcePort(), tuple.destinationPort()) + ",tcp_flags=syn");
+            case Tuple.UDP -> Optional.of(format.formatted("udp", tuple.sourcePort(), tuple.destinationPort()));
+            case Tuple.SCTP -> Optional.of(format.formatted("sctp", tuple.sourcePort(), tuple.destinationPort()));
             default -> Optional.empty();
         };
     }

@@ -7,14 +7,14 @@ public enum PortType {
     /** AF_XDP: a much higher packet rate, at the cost of one busy-polling CPU core. */
     AF_XDP("afxdp");
 
-    private final String word;
+    private final String ovsName;
 
-    PortType(String word) {
-        this.word = word;
+    PortType(String ovsName) {
+        this.ovsName = ovsName;
     }
 
     /** Returns the value of the interface's {@code type} column. */
-    public String word() {
-        return word;
+    public String ovsName() {
+        return ovsName;
     }
 }

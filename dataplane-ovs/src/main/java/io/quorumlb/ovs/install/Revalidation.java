@@ -18,8 +18,8 @@ final class Revalidation {
 
     /** Makes the switch start a round. */
     @FunctionalInterface
-    interface Touch {
-        void make() throws OpenFlowException;
+    interface Trigger {
+        void fire() throws OpenFlowException;
     }
 
     /**
@@ -27,33 +27,33 @@ final class Revalidation {
      *
      * @throws UnixControlException if the switch does not confirm them in time
      */
-    static void await(UnixControl control, OvsBridge bridge, Touch touch)
+    static void await(UnixControl control, OvsBridge bridge, Trigger trigger)
             throws UnixControlException, OpenFlowException {
         for (int round = 0; round < ROUNDS; round++) {
             UnixControl.PendingCall wait = control.begin("revalidator/wait");
-            touch.make();
+            trigger.fire();
             try {
                 var _ = wait.result();
             } catch (UnixControlException failed) {
-                if (!failed.refused()) {
+                if (!failed.rejected()) {
                     throw failed;
                 }
                 // The switch rejects the command if it has bridges of several datapath types.
-                awaitByMark(control, bridge, touch);
+                awaitWithSentinel(control, bridge, trigger);
                 return;
             }
         }
     }
 
-    private static void awaitByMark(UnixControl control, OvsBridge bridge, Touch touch)
+    private static void awaitWithSentinel(UnixControl control, OvsBridge bridge, Trigger trigger)
             throws UnixControlException, OpenFlowException {
         String type =
-                DatapathForm.parse(control.call("dpif/show"), bridge.name()).datapath();
-        try (var mark = new FlowLimitMark(control, type)) {
+                BridgeTypes.parse(control.call("dpif/show"), bridge.name()).datapath();
+        try (var sentinel = new FlowLimitSentinel(control, type)) {
             for (int round = 0; round < ROUNDS; round++) {
-                mark.set();
-                touch.make();
-                mark.awaitGone(bridge.limit());
+                sentinel.set();
+                trigger.fire();
+                sentinel.awaitReset(bridge.timeout());
             }
         }
     }

@@ -34,9 +34,9 @@ import java.util.regex.Pattern;
  * so it never delays an install.
  */
 final class SlotProbe {
-    private static final Pattern WRITTEN = Pattern.compile("NXM_NX_REG([123])\\[\\] is now (0x[0-9a-f]+|0)");
+    private static final Pattern REGISTER_WRITE = Pattern.compile("NXM_NX_REG([123])\\[\\] is now (0x[0-9a-f]+|0)");
     /** Enough pipelining to keep the switch busy, without delaying other clients' calls for long. */
-    private static final int TRACES_UNDER_WAY = 20;
+    private static final int MAX_TRACES_IN_FLIGHT = 20;
 
     private static final List<HashFields> FIELDS = List.of(HashFields.values());
     private static final List<Field> REGISTERS = List.of(Field.REG1, Field.REG2, Field.REG3);
@@ -60,12 +60,12 @@ final class SlotProbe {
      */
     Fingerprint fingerprint(int count) throws DatapathException {
         List<Tuple> corpus = Corpus.tuples(count);
-        Digest table = Fingerprint.digest(traced(corpus));
+        Digest table = Fingerprint.digest(traceSlots(corpus));
         try {
             List<Tuple> tcp = corpus.stream()
                     .filter(tuple -> tuple.protocol() == Tuple.TCP)
                     .toList();
-            return new Fingerprint(table, Fingerprint.digest(sent(tcp, SlotFunctions.FINGERPRINT_GROUP)));
+            return new Fingerprint(table, Fingerprint.digest(probeSlots(tcp, SlotFunctions.FINGERPRINT_GROUP)));
         } catch (OpenFlowException failed) {
             if (failed.kind() == OpenFlowException.Kind.UNREACHABLE) {
                 throw new DatapathException(
@@ -81,22 +81,22 @@ final class SlotProbe {
      * Returns the slots from the flow table hashes: one per tuple and choice of hash fields. The salt varies with the
      * tuple.
      */
-    List<Integer> traced(List<Tuple> tuples) throws DatapathException {
+    List<Integer> traceSlots(List<Tuple> tuples) throws DatapathException {
         List<Integer> slots = new ArrayList<>(tuples.size() * FIELDS.size());
-        try (var control = UnixControl.open(bridge.controlSocket(), bridge.limit())) {
-            Deque<UnixControl.PendingCall> underWay = new ArrayDeque<>(TRACES_UNDER_WAY);
+        try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
+            Deque<UnixControl.PendingCall> inFlight = new ArrayDeque<>(MAX_TRACES_IN_FLIGHT);
             for (int index = 0; index < tuples.size(); index++) {
-                if (underWay.size() == TRACES_UNDER_WAY) {
-                    slots.addAll(written(underWay.removeFirst().result()));
+                if (inFlight.size() == MAX_TRACES_IN_FLIGHT) {
+                    slots.addAll(parseSlots(inFlight.removeFirst().result()));
                 }
-                underWay.addLast(control.begin(
+                inFlight.addLast(control.begin(
                         "ofproto/trace-packet-out",
                         bridge.name(),
-                        flow(tuples.get(index)),
+                        flowSyntax(tuples.get(index)),
                         actions(Corpus.tableBasis(index))));
             }
-            for (UnixControl.PendingCall trace : underWay) {
-                slots.addAll(written(trace.result()));
+            for (UnixControl.PendingCall trace : inFlight) {
+                slots.addAll(parseSlots(trace.result()));
             }
         } catch (UnixControlException failed) {
             throw new DatapathException(
@@ -120,9 +120,9 @@ final class SlotProbe {
         return String.join(",", actions);
     }
 
-    private static List<Integer> written(String trace) throws DatapathException {
+    private static List<Integer> parseSlots(String trace) throws DatapathException {
         List<Integer> slots = new ArrayList<>(FIELDS.size());
-        Matcher matcher = WRITTEN.matcher(trace);
+        Matcher matcher = REGISTER_WRITE.matcher(trace);
         while (matcher.find()) {
             slots.add(Integer.decode(matcher.group(2)));
         }
@@ -135,18 +135,18 @@ final class SlotProbe {
     }
 
     /** Formats a packet in {@code ovs-ofctl} syntax. */
-    String flow(Tuple tuple) {
+    String flowSyntax(Tuple tuple) {
         String protocol = tuple.protocol() == Tuple.TCP ? "tcp" : "udp";
-        boolean four = tuple.source().family() == IpFamily.IPV4;
+        boolean ipv4 = tuple.source().family() == IpFamily.IPV4;
         return "in_port=CONTROLLER,dl_src=%s,dl_dst=%s,%s%s,%s=%s,%s=%s,nw_ttl=64,%s_src=%d,%s_dst=%d"
                 .formatted(
                         source,
                         destination,
                         protocol,
-                        four ? "" : "6",
-                        four ? "nw_src" : "ipv6_src",
+                        ipv4 ? "" : "6",
+                        ipv4 ? "nw_src" : "ipv6_src",
                         tuple.source(),
-                        four ? "nw_dst" : "ipv6_dst",
+                        ipv4 ? "nw_dst" : "ipv6_dst",
                         tuple.destination(),
                         protocol,
                         tuple.sourcePort(),
@@ -160,8 +160,9 @@ final class SlotProbe {
      * @param tuples TCP tuples
      * @param group the fingerprint group or a pool's group
      */
-    List<Integer> sent(List<Tuple> tuples, int group) throws OpenFlowException {
-        List<Action> actions = List.of(new Action.SetField(Field.REG4, SlotFunctions.MARK), new Action.ToGroup(group));
+    List<Integer> probeSlots(List<Tuple> tuples, int group) throws OpenFlowException {
+        List<Action> actions =
+                List.of(new Action.SetField(Field.REG4, SlotFunctions.PROBE_MARK), new Action.ToGroup(group));
         List<OutgoingFrame> frames = tuples.stream()
                 .map(tuple -> new OutgoingFrame(
                         new TransportFrame(
@@ -175,7 +176,7 @@ final class SlotProbe {
                                 .bytes(),
                         actions))
                 .toList();
-        try (var client = new OpenFlowClient(bridge.limit(), bridge.silenceMax(), SwitchWatcher.none());
+        try (var client = new OpenFlowClient(bridge.timeout(), bridge.echoTimeout(), SwitchWatcher.none());
                 OpenFlowConnection connection = client.connect(bridge.managementSocket())) {
             return connection.send(frames, PipelineTable.FINGERPRINT.id()).stream()
                     .map(SlotProbe::slot)

@@ -28,7 +28,7 @@ public final class Neighbours {
         var found = new TreeMap<IpAddress, MacAddress>();
         for (KernelNeighbour neighbour : NeighbourTable.read()) {
             var mac = new MacAddress(neighbour.mac());
-            if (neighbour.interfaceIndex() == index && neighbour.state().isUsable() && mac.isStation()) {
+            if (neighbour.interfaceIndex() == index && neighbour.state().isUsable() && mac.isUnicast()) {
                 found.put(neighbour.address(), mac);
             }
         }
@@ -52,9 +52,9 @@ public final class Neighbours {
      * @throws LinuxException if there is no such interface or the kernel rejects the request
      */
     public static void write(NeighbourEntry entry) throws LinuxException {
-        NeighbourState state = switch (entry.hold()) {
-            case UNTIL_LEARNED -> NeighbourState.REACHABLE;
-            case UNTIL_TOLD -> NeighbourState.PERMANENT;
+        NeighbourState state = switch (entry.lifetime()) {
+            case DYNAMIC -> NeighbourState.REACHABLE;
+            case PERMANENT -> NeighbourState.PERMANENT;
         };
         int index = NetworkInterfaces.index(entry.interfaceName());
         NeighbourTable.replace(

@@ -28,7 +28,7 @@ final class ActionCodec {
     private static final int NXAST_CT_CLEAR = 43;
     private static final int NX_CT_F_COMMIT = 1;
     private static final int NX_CT_F_FORCE = 2;
-    private static final int FORGET_LENGTH = 16;
+    private static final int CT_CLEAR_LENGTH = 16;
     private static final int OFPP_IN_PORT_16 = 0xfff8;
     private static final int OFPTT_CURRENT = 0xff;
     private static final int RESUBMIT_LENGTH = 16;
@@ -53,9 +53,9 @@ final class ActionCodec {
                 out.writeInt(Wire.NX_VENDOR_ID).writeShort(NXAST_RESUBMIT_TABLE);
                 out.writeShort(OFPP_IN_PORT_16).writeByte(table).writeZero(3);
             }
-            case Action.Track track -> encode(track, out);
-            case Action.ForgetTracked() -> {
-                out.writeShort(OFPAT_EXPERIMENTER).writeShort(FORGET_LENGTH);
+            case Action.Conntrack conntrack -> encode(conntrack, out);
+            case Action.ConntrackClear() -> {
+                out.writeShort(OFPAT_EXPERIMENTER).writeShort(CT_CLEAR_LENGTH);
                 out.writeInt(Wire.NX_VENDOR_ID).writeShort(NXAST_CT_CLEAR).writeZero(6);
             }
             case Action.DecTtl() ->
@@ -87,18 +87,18 @@ final class ActionCodec {
         }
     }
 
-    private static void encode(Action.Track track, ByteBuf out) {
+    private static void encode(Action.Conntrack conntrack, ByteBuf out) {
         int start = begin(OFPAT_EXPERIMENTER, out);
         out.writeInt(Wire.NX_VENDOR_ID)
                 .writeShort(NXAST_CT)
-                .writeShort((track.commit() ? NX_CT_F_COMMIT : 0) | (track.anew() ? NX_CT_F_FORCE : 0));
+                .writeShort((conntrack.commit() ? NX_CT_F_COMMIT : 0) | (conntrack.force() ? NX_CT_F_FORCE : 0));
         // The zone is an immediate value, and there is no ALG.
         out.writeInt(0)
-                .writeShort(track.zone())
-                .writeByte(track.next())
+                .writeShort(conntrack.zone())
+                .writeByte(conntrack.next())
                 .writeZero(3)
                 .writeShort(0);
-        track.marking().forEach(action -> encode(action, out));
+        conntrack.onCommit().forEach(action -> encode(action, out));
         finish(start, out);
     }
 
@@ -126,7 +126,7 @@ final class ActionCodec {
     static List<Action> decodeAll(ByteBuf in) {
         var actions = new ArrayList<Action>();
         while (in.isReadable()) {
-            ByteBuf action = Wire.typed(in, LENGTH_MIN, "action");
+            ByteBuf action = Wire.sliceTlv(in, LENGTH_MIN, "action");
             int start = action.readerIndex();
             int length = action.readableBytes();
             Optional<Action> known = decode(action);
@@ -185,13 +185,13 @@ final class ActionCodec {
         return switch (in.readUnsignedShort()) {
             case NXAST_MULTIPATH -> decodeMultipath(in);
             case NXAST_RESUBMIT_TABLE -> decodeResubmit(in);
-            case NXAST_CT -> decodeTrack(in);
-            case NXAST_CT_CLEAR -> Optional.of(new Action.ForgetTracked());
+            case NXAST_CT -> decodeConntrack(in);
+            case NXAST_CT_CLEAR -> Optional.of(new Action.ConntrackClear());
             default -> Optional.empty();
         };
     }
 
-    private static Optional<Action> decodeTrack(ByteBuf in) {
+    private static Optional<Action> decodeConntrack(ByteBuf in) {
         if (in.readableBytes() < 14) {
             return Optional.empty();
         }
@@ -202,13 +202,13 @@ final class ActionCodec {
         in.skipBytes(3);
         int helper = in.readUnsignedShort();
         boolean commit = (flags & NX_CT_F_COMMIT) != 0;
-        boolean anew = (flags & NX_CT_F_FORCE) != 0;
+        boolean force = (flags & NX_CT_F_FORCE) != 0;
         if ((flags & ~(NX_CT_F_COMMIT | NX_CT_F_FORCE)) != 0 || zoneField != 0 || helper != 0) {
             return Optional.empty();
         }
-        List<Action> marking = decodeAll(in);
-        return commit || (!anew && marking.isEmpty())
-                ? Optional.of(new Action.Track(zone, next, commit, anew, marking))
+        List<Action> onCommit = decodeAll(in);
+        return commit || (!force && onCommit.isEmpty())
+                ? Optional.of(new Action.Conntrack(zone, next, commit, force, onCommit))
                 : Optional.empty();
     }
 

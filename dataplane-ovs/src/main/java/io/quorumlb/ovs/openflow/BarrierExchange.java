@@ -8,30 +8,30 @@ import org.jspecify.annotations.Nullable;
 final class BarrierExchange implements Exchange {
     private final int firstXid;
     private final int requests;
-    private final String what;
-    private final IntPredicate dispensable;
-    private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
-    private @Nullable OpenFlowException dispensed;
+    private final String description;
+    private final IntPredicate mayFail;
+    private final CompletableFuture<Boolean> completion = new CompletableFuture<>();
+    private @Nullable OpenFlowException toleratedError;
 
     /**
      * Creates the exchange.
      *
      * @param firstXid xid of the first request
      * @param requests number of requests before the barrier
-     * @param what describes the requests in error messages
-     * @param dispensable selects, by index from 0, the requests whose rejection is ignored unless another request is
+     * @param description describes the requests in error messages
+     * @param mayFail selects, by index from 0, the requests whose rejection is ignored unless another request is
      *     rejected too
      */
-    BarrierExchange(int firstXid, int requests, String what, IntPredicate dispensable) {
+    BarrierExchange(int firstXid, int requests, String description, IntPredicate mayFail) {
         this.firstXid = firstXid;
         this.requests = requests;
-        this.what = what;
-        this.dispensable = dispensable;
+        this.description = description;
+        this.mayFail = mayFail;
     }
 
     /** Creates an exchange in which every request must succeed. */
-    BarrierExchange(int firstXid, int requests, String what) {
-        this(firstXid, requests, what, _ -> false);
+    BarrierExchange(int firstXid, int requests, String description) {
+        this(firstXid, requests, description, _ -> false);
     }
 
     static int xids(int requests) {
@@ -43,8 +43,8 @@ final class BarrierExchange implements Exchange {
     }
 
     /** Completes on the barrier reply; fails if a request is rejected. */
-    CompletableFuture<Boolean> settled() {
-        return settled;
+    CompletableFuture<Boolean> completion() {
+        return completion;
     }
 
     @Override
@@ -55,13 +55,13 @@ final class BarrierExchange implements Exchange {
     @Override
     public void receive(Message message) {
         switch (message) {
-            case Message.BarrierReply(int xid) when xid == barrierXid() -> settled.complete(true);
+            case Message.BarrierReply(int xid) when xid == barrierXid() -> completion.complete(true);
             case Message.Failure failure
-            when dispensable.test(failure.xid() - firstXid) -> dispensed = Exchange.refused(what, failure);
+            when mayFail.test(failure.xid() - firstXid) -> toleratedError = Exchange.rejected(description, failure);
             case Message.Failure failure -> {
                 // The first error explains the one that followed.
-                OpenFlowException first = dispensed;
-                settled.completeExceptionally(first == null ? Exchange.refused(what, failure) : first);
+                OpenFlowException first = toleratedError;
+                completion.completeExceptionally(first == null ? Exchange.rejected(description, failure) : first);
             }
             default -> throw Exchange.unexpected(message);
         }
@@ -69,6 +69,6 @@ final class BarrierExchange implements Exchange {
 
     @Override
     public void fail(OpenFlowException cause) {
-        settled.completeExceptionally(cause);
+        completion.completeExceptionally(cause);
     }
 }

@@ -11,8 +11,8 @@ final class BundleExchange implements Exchange {
     private final int mods;
     private final IntFunction<String> modName;
     private final CompletableFuture<Boolean> filled = new CompletableFuture<>();
-    private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
-    private volatile @Nullable OpenFlowException refusal;
+    private final CompletableFuture<Boolean> completion = new CompletableFuture<>();
+    private volatile @Nullable OpenFlowException rejection;
     private boolean committed;
 
     /**
@@ -60,14 +60,14 @@ final class BundleExchange implements Exchange {
     }
 
     /** Completes on the barrier reply, with whether the bundle was committed. */
-    CompletableFuture<Boolean> settled() {
-        return settled;
+    CompletableFuture<Boolean> completion() {
+        return completion;
     }
 
     /** Returns the first rejection, or null if there was none. */
     @Nullable
-    OpenFlowException refusal() {
-        return refusal;
+    OpenFlowException rejection() {
+        return rejection;
     }
 
     @Override
@@ -79,8 +79,8 @@ final class BundleExchange implements Exchange {
     public void receive(Message message) {
         switch (message) {
             case Message.BundleControl(int xid, int id, BundleStep step) when id == bundle -> step(xid, step, message);
-            case Message.BarrierReply(int xid) when xid == barrierXid() -> settled.complete(committed);
-            case Message.Failure failure -> refuse(failure);
+            case Message.BarrierReply(int xid) when xid == barrierXid() -> completion.complete(committed);
+            case Message.Failure failure -> onError(failure);
             default -> throw Exchange.unexpected(message);
         }
     }
@@ -96,13 +96,13 @@ final class BundleExchange implements Exchange {
         }
     }
 
-    private void refuse(Message.Failure failure) {
+    private void onError(Message.Failure failure) {
         // The first error is the cause. Later ones, such as the failed commit, are its consequences.
-        if (refusal == null) {
+        if (rejection == null) {
             int index = failure.xid() - firstXid - 1;
-            String what = index >= 0 && index < mods ? modName.apply(index) : "the bundle";
-            OpenFlowException first = Exchange.refused(what, failure);
-            refusal = first;
+            String description = index >= 0 && index < mods ? modName.apply(index) : "the bundle";
+            OpenFlowException first = Exchange.rejected(description, failure);
+            rejection = first;
             filled.completeExceptionally(first);
         }
     }
@@ -110,6 +110,6 @@ final class BundleExchange implements Exchange {
     @Override
     public void fail(OpenFlowException cause) {
         filled.completeExceptionally(cause);
-        settled.completeExceptionally(cause);
+        completion.completeExceptionally(cause);
     }
 }

@@ -48,7 +48,7 @@ final class ChunkWriter implements AutoCloseable {
      */
     void flush() throws OpenFlowException, InterruptedException {
         if (!free.tryAcquire(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
-            throw deadline.missedBy("sending to the switch");
+            throw deadline.timeoutOf("sending to the switch");
         }
         ByteBuf full = chunk;
         chunk = channel.alloc().buffer(CHUNK_BYTES);

@@ -9,16 +9,16 @@ import java.util.function.IntSupplier;
 
 /** The deadline of a call, on the monotonic clock. Used by one thread. */
 final class Deadline {
-    private final Duration limit;
+    private final Duration timeout;
     private long end;
 
-    private Deadline(Duration limit, long end) {
-        this.limit = limit;
+    private Deadline(Duration timeout, long end) {
+        this.timeout = timeout;
         this.end = end;
     }
 
-    static Deadline in(Duration limit) {
-        return new Deadline(limit, System.nanoTime() + limit.toNanos());
+    static Deadline in(Duration timeout) {
+        return new Deadline(timeout, System.nanoTime() + timeout.toNanos());
     }
 
     /** Returns the nanoseconds left, zero if it has passed. */
@@ -26,24 +26,24 @@ final class Deadline {
         return Math.max(0, end - System.nanoTime());
     }
 
-    OpenFlowException missedBy(String what) {
+    OpenFlowException timeoutOf(String operation) {
         return new OpenFlowException(
-                OpenFlowException.Kind.TIMEOUT, what + " timed out after " + limit.toMillis() + " ms");
+                OpenFlowException.Kind.TIMEOUT, operation + " timed out after " + timeout.toMillis() + " ms");
     }
 
     /**
      * Waits for a response. A timeout closes the connection.
      *
-     * @param what describes the operation in error messages
+     * @param operation describes the operation in error messages
      * @throws OpenFlowException if the operation failed, or the deadline passed
      */
-    <T> T await(Future<T> answer, String what, SwitchHandler handler) throws OpenFlowException {
+    <T> T await(Future<T> response, String operation, SwitchHandler handler) throws OpenFlowException {
         try {
-            return answer.get(remainingNanos(), TimeUnit.NANOSECONDS);
+            return response.get(remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
-            OpenFlowException missed = missedBy(what);
-            handler.fail(missed);
-            throw missed;
+            OpenFlowException timedOut = timeoutOf(operation);
+            handler.fail(timedOut);
+            throw timedOut;
         } catch (InterruptedException interrupted) {
             throw interrupted(interrupted, handler);
         } catch (ExecutionException failed) {
@@ -52,7 +52,7 @@ final class Deadline {
             }
             Throwable cause = failed.getCause() == null ? failed : failed.getCause();
             var unreachable =
-                    new OpenFlowException(OpenFlowException.Kind.UNREACHABLE, what + " failed: " + cause, cause);
+                    new OpenFlowException(OpenFlowException.Kind.UNREACHABLE, operation + " failed: " + cause, cause);
             handler.fail(unreachable);
             throw unreachable;
         }
@@ -63,13 +63,14 @@ final class Deadline {
      *
      * @param parts supplies the number of parts received
      */
-    <T> T await(Future<T> answer, IntSupplier parts, String what, SwitchHandler handler) throws OpenFlowException {
+    <T> T await(Future<T> response, IntSupplier parts, String operation, SwitchHandler handler)
+            throws OpenFlowException {
         int known = -1;
-        while (!answer.isDone() && known != parts.getAsInt()) {
+        while (!response.isDone() && known != parts.getAsInt()) {
             known = parts.getAsInt();
-            end = System.nanoTime() + limit.toNanos();
+            end = System.nanoTime() + timeout.toNanos();
             try {
-                return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+                return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException _) {
                 // Unless a part has arrived meanwhile, the final wait reports the timeout.
             } catch (InterruptedException interrupted) {
@@ -78,7 +79,7 @@ final class Deadline {
                 break;
             }
         }
-        return await(answer, what, handler);
+        return await(response, operation, handler);
     }
 
     /** Closes the connection, whose state is now unknown, and returns the exception to throw. */

@@ -20,8 +20,8 @@ sealed interface Exchange permits ReadExchange, BarrierExchange, BundleExchange,
                 + message.getClass().getSimpleName());
     }
 
-    static OpenFlowException refused(String what, Message.Failure failure) {
+    static OpenFlowException rejected(String description, Message.Failure failure) {
         return new OpenFlowException(
-                OpenFlowException.Kind.REFUSED, "the switch rejected " + what + ": " + ErrorNames.of(failure));
+                OpenFlowException.Kind.REFUSED, "the switch rejected " + description + ": " + ErrorNames.of(failure));
     }
 }

@@ -26,7 +26,7 @@ final class FlowDescriptionDecoder {
      *
      * @param known cache of flows from earlier messages
      */
-    static List<InstalledFlow> decodeAll(ByteBuf in, KnownFlows known) {
+    static List<InstalledFlow> decodeAll(ByteBuf in, DecodedFlowCache known) {
         var flows = new ArrayList<InstalledFlow>();
         while (in.isReadable()) {
             int length = in.readableBytes() < 2 ? 0 : in.getUnsignedShort(in.readerIndex());
@@ -34,12 +34,12 @@ final class FlowDescriptionDecoder {
                 throw new MalformedMessageException(
                         "flow description length must be at least " + FIXED_LENGTH + ", got " + length);
             }
-            flows.add(decode(Wire.part(in, length, "flow description"), known));
+            flows.add(decode(Wire.slice(in, length, "flow description"), known));
         }
         return flows;
     }
 
-    private static InstalledFlow decode(ByteBuf in, KnownFlows known) {
+    private static InstalledFlow decode(ByteBuf in, DecodedFlowCache known) {
         int matchAt = in.readerIndex() + FIXED_LENGTH;
         int statsAt = matchAt + paddedLength(in, matchAt);
         int restAt = statsAt + paddedLength(in, statsAt);
@@ -82,8 +82,8 @@ final class FlowDescriptionDecoder {
 
     private record Stats(long packets, long bytes) {
         static Stats decode(ByteBuf in) {
-            ByteBuf stats = Wire.typed(in, STATS_HEADER_LENGTH, "flow statistics");
-            Wire.part(in, Wire.padded(stats.readableBytes()) - stats.readableBytes(), "padding of statistics");
+            ByteBuf stats = Wire.sliceTlv(in, STATS_HEADER_LENGTH, "flow statistics");
+            Wire.slice(in, Wire.padded(stats.readableBytes()) - stats.readableBytes(), "padding of statistics");
             stats.skipBytes(STATS_HEADER_LENGTH);
             long packets = 0;
             long bytes = 0;
@@ -92,7 +92,7 @@ final class FlowDescriptionDecoder {
                 int number = stats.readUnsignedByte() >>> 1;
                 int length = stats.readUnsignedByte();
                 if (oxsClass != OFPXSC_OPENFLOW_BASIC || length != COUNTER_LENGTH || length > stats.readableBytes()) {
-                    Wire.part(stats, length, "statistics field");
+                    Wire.slice(stats, length, "statistics field");
                     continue;
                 }
                 switch (number) {

@@ -27,7 +27,7 @@ final class FlowUpdateDecoder {
                 throw new MalformedMessageException(
                         "flow update length must be at least " + SHORT_LENGTH + ", got " + length);
             }
-            ByteBuf update = Wire.part(in, length, "flow update");
+            ByteBuf update = Wire.slice(in, length, "flow update");
             int event = update.skipBytes(2).readUnsignedShort();
             switch (event) {
                 case OFPFME_ADDED, OFPFME_REMOVED, OFPFME_MODIFIED -> changes.add(full(event, length, update));

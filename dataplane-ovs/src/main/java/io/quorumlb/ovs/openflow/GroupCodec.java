@@ -75,7 +75,7 @@ final class GroupCodec {
                 throw new MalformedMessageException(
                         "group description length must be at least " + FIXED_LENGTH + ", got " + length);
             }
-            ByteBuf entry = Wire.part(in, length, "group description");
+            ByteBuf entry = Wire.slice(in, length, "group description");
             int id = entry.getInt(entry.readerIndex() + 4);
             String bytes = ByteBufUtil.hexDump(entry);
             groups.add(decode(entry, id).orElseGet(() -> new Group(id, new Selection.Unrecognised(bytes), List.of())));
@@ -90,7 +90,7 @@ final class GroupCodec {
         in.skipBytes(5);
         int bucketsLength = in.readUnsignedShort();
         in.skipBytes(6);
-        ByteBuf buckets = Wire.part(in, bucketsLength, "buckets");
+        ByteBuf buckets = Wire.slice(in, bucketsLength, "buckets");
         if (type != OFPGT_SELECT || buckets.readableBytes() < BUCKET_FIXED_LENGTH) {
             return Optional.empty();
         }
@@ -100,7 +100,7 @@ final class GroupCodec {
         if (length != bucketsLength) {
             return Optional.empty();
         }
-        var actions = ActionCodec.decodeAll(Wire.part(buckets, actionsLength, "bucket actions"));
+        var actions = ActionCodec.decodeAll(Wire.slice(buckets, actionsLength, "bucket actions"));
         return method(in).map(hash -> new Group(id, hash, actions));
     }
 

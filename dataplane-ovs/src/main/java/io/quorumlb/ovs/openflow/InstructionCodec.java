@@ -39,7 +39,7 @@ final class InstructionCodec {
     static List<Instruction> decodeAll(ByteBuf in) {
         var instructions = new ArrayList<Instruction>(2);
         while (in.isReadable()) {
-            ByteBuf instruction = Wire.typed(in, LENGTH_MIN, "instruction");
+            ByteBuf instruction = Wire.sliceTlv(in, LENGTH_MIN, "instruction");
             instructions.add(
                     switch (instruction.getUnsignedShort(instruction.readerIndex())) {
                         case OFPIT_GOTO_TABLE ->

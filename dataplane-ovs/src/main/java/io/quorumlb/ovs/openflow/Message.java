@@ -103,5 +103,5 @@ sealed interface Message {
      *
      * @param type message type
      */
-    record Notice(int xid, int type) implements Message {}
+    record Ignored(int xid, int type) implements Message {}
 }

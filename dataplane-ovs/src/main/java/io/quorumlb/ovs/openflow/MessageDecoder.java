@@ -20,7 +20,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
     private static final int PORT_NAME_LENGTH = 16;
     private static final int OFPET_HELLO_FAILED = 0;
 
-    private final KnownFlows flows = new KnownFlows();
+    private final DecodedFlowCache flows = new DecodedFlowCache();
     private boolean broken;
 
     @Override
@@ -104,7 +104,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
      * @param flows cache of flows from earlier messages
      * @throws MalformedMessageException if the body is malformed
      */
-    static Message decodeMessage(ByteBuf in, KnownFlows flows) {
+    static Message decodeMessage(ByteBuf in, DecodedFlowCache flows) {
         int version = in.readUnsignedByte();
         int type = in.readUnsignedByte();
         in.skipBytes(2);
@@ -121,7 +121,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
                 case Wire.OFPT_BARRIER_REPLY -> new Message.BarrierReply(xid);
                 case Wire.OFPT_BUNDLE_CONTROL ->
                     new Message.BundleControl(xid, in.readInt(), BundleStep.of(in.readUnsignedShort()));
-                default -> new Message.Notice(xid, type);
+                default -> new Message.Ignored(xid, type);
             };
         } catch (IndexOutOfBoundsException | IllegalArgumentException wrongBody) {
             throw new MalformedMessageException(
@@ -131,8 +131,8 @@ final class MessageDecoder extends ByteToMessageDecoder {
 
     private static int versionBitmap(ByteBuf in) {
         while (in.readableBytes() >= 4) {
-            ByteBuf element = Wire.typed(in, 4, "hello element");
-            Wire.part(
+            ByteBuf element = Wire.sliceTlv(in, 4, "hello element");
+            Wire.slice(
                     in,
                     Math.min(in.readableBytes(), Wire.padded(element.readableBytes()) - element.readableBytes()),
                     "padding");
@@ -164,7 +164,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
         return new Message.PacketIn(xid, table, cookie, fields, ByteBufUtil.hexDump(in.skipBytes(2)));
     }
 
-    private static Message multipart(int xid, ByteBuf in, KnownFlows flows) {
+    private static Message multipart(int xid, ByteBuf in, DecodedFlowCache flows) {
         int type = in.readUnsignedShort();
         boolean more = (in.readUnsignedShort() & Wire.OFPMPF_REPLY_MORE) != 0;
         in.skipBytes(4);
@@ -184,7 +184,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
             if (length < PORT_FIXED_LENGTH) {
                 throw new MalformedMessageException("port length must be at least 40, got " + length);
             }
-            ByteBuf port = Wire.part(in, length, "port");
+            ByteBuf port = Wire.slice(in, length, "port");
             int number = port.readInt();
             port.skipBytes(4);
             var mac = new MacAddress(Wire.readUnsigned(port, 6));

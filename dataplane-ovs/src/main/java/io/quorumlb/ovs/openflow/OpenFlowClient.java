@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Opens successive connections to one switch and keeps counters across them. */
 public final class OpenFlowClient implements AutoCloseable {
-    private final Duration limit;
-    private final Duration silenceMax;
+    private final Duration timeout;
+    private final Duration echoTimeout;
     private final SwitchWatcher watcher;
     private final OpenFlowCounters counters = new OpenFlowCounters();
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
@@ -25,13 +25,13 @@ public final class OpenFlowClient implements AutoCloseable {
     /**
      * Creates a client without connecting.
      *
-     * @param limit timeout of one call
-     * @param silenceMax time without an echo reply after which a connection is closed
+     * @param timeout timeout of one call
+     * @param echoTimeout time without an echo reply after which a connection is closed
      * @param watcher receives asynchronous notifications from every connection
      */
-    public OpenFlowClient(Duration limit, Duration silenceMax, SwitchWatcher watcher) {
-        this.limit = limit;
-        this.silenceMax = silenceMax;
+    public OpenFlowClient(Duration timeout, Duration echoTimeout, SwitchWatcher watcher) {
+        this.timeout = timeout;
+        this.echoTimeout = echoTimeout;
         this.watcher = watcher;
     }
 
@@ -42,8 +42,8 @@ public final class OpenFlowClient implements AutoCloseable {
      * @throws OpenFlowException if the connection fails, or the peer does not support OpenFlow 1.5
      */
     public OpenFlowConnection connect(Path socket) throws OpenFlowException {
-        var deadline = Deadline.in(limit);
-        var handler = new SwitchHandler(silenceMax, counters, watcher);
+        var deadline = Deadline.in(timeout);
+        var handler = new SwitchHandler(echoTimeout, counters, watcher);
         var connect = new Bootstrap()
                 .group(loop)
                 .channelFactory(NioDomainSocketChannel::new)
@@ -51,18 +51,18 @@ public final class OpenFlowClient implements AutoCloseable {
                 .connect(UnixDomainSocketAddress.of(socket));
         deadline.await(connect, "connecting to " + socket, handler);
         var _ = deadline.await(handler.ready(), "the OpenFlow handshake on " + socket, handler);
-        return new OpenFlowConnection(connect.channel(), handler, limit, counters);
+        return new OpenFlowConnection(connect.channel(), handler, timeout, counters);
     }
 
     private ChannelInitializer<Channel> pipeline(SwitchHandler handler) {
         return new ChannelInitializer<>() {
             @Override
-            protected void initChannel(Channel fresh) {
+            protected void initChannel(Channel channel) {
                 // Four echo requests are sent before a switch counts as dead.
-                long askMillis = Math.max(1, silenceMax.toMillis() / 4);
-                var _ = fresh.pipeline()
+                long echoIntervalMillis = Math.max(1, echoTimeout.toMillis() / 4);
+                var _ = channel.pipeline()
                         .addLast(new MessageDecoder())
-                        .addLast(new IdleStateHandler(askMillis, 0, 0, TimeUnit.MILLISECONDS))
+                        .addLast(new IdleStateHandler(echoIntervalMillis, 0, 0, TimeUnit.MILLISECONDS))
                         .addLast(handler);
             }
         };

@@ -21,47 +21,47 @@ import java.util.function.IntConsumer;
  */
 public final class OpenFlowConnection implements AutoCloseable {
     /** Small enough not to delay forwarding. */
-    private static final int FRAMES_AT_ONCE = 32;
+    private static final int FRAME_BATCH_SIZE = 32;
 
     private final Channel channel;
     private final SwitchHandler handler;
-    private final Duration limit;
+    private final Duration timeout;
     private final OpenFlowCounters counters;
     /** A bundle gets one additional timeout period for each of this many flow-mods. */
-    private static final int FLOW_MODS_A_LIMIT = 16_384;
+    private static final int FLOW_MODS_PER_TIMEOUT = 16_384;
 
     private int lastBundle;
 
-    OpenFlowConnection(Channel channel, SwitchHandler handler, Duration limit, OpenFlowCounters counters) {
+    OpenFlowConnection(Channel channel, SwitchHandler handler, Duration timeout, OpenFlowCounters counters) {
         this.channel = channel;
         this.handler = handler;
-        this.limit = limit;
+        this.timeout = timeout;
         this.counters = counters;
     }
 
     /**
      * Dumps all ports and groups, and the selected flows.
      *
-     * @param which cookie filters; a flow is listed once for each filter that it matches
+     * @param filters cookie filters; a flow is listed once for each filter that it matches
      * @throws OpenFlowException if the dump is incomplete
      */
-    public SwitchDescription read(List<CookieMatch> which) throws OpenFlowException {
-        var deadline = Deadline.in(limit);
-        int xid = handler.takeXids(ReadExchange.xids(which.size()));
-        var read = new ReadExchange(xid, which.size());
+    public SwitchDump read(List<CookieMatch> filters) throws OpenFlowException {
+        var deadline = Deadline.in(timeout);
+        int xid = handler.reserveXids(ReadExchange.xids(filters.size()));
+        var read = new ReadExchange(xid, filters.size());
         handler.begin(read);
         try (var writer = new ChunkWriter(channel, deadline)) {
             RequestEncoder.portsRequest(xid, writer.buffer());
-            for (int choice = 0; choice < which.size(); choice++) {
-                RequestEncoder.flowsRequest(read.flowsXid(choice), which.get(choice), writer.buffer());
+            for (int choice = 0; choice < filters.size(); choice++) {
+                RequestEncoder.flowsRequest(read.flowsXid(choice), filters.get(choice), writer.buffer());
             }
             RequestEncoder.groupsRequest(read.groupsXid(), writer.buffer());
             writer.flush();
-            return deadline.await(read.answer(), read::parts, "dumping ports, flows and groups", handler);
+            return deadline.await(read.result(), read::parts, "dumping ports, flows and groups", handler);
         } catch (InterruptedException interrupted) {
             throw Deadline.interrupted(interrupted, handler);
         } catch (OpenFlowException failed) {
-            throw broken(failed);
+            throw closeUnlessRejected(failed);
         } finally {
             handler.end();
         }
@@ -77,10 +77,10 @@ public final class OpenFlowConnection implements AutoCloseable {
      * @throws OpenFlowException if the switch rejected the bundle or did not respond
      */
     public void commit(FlowDelta delta, long ownerCookie, long ownerMask) throws OpenFlowException {
-        var deadline = Deadline.in(limit.multipliedBy(1 + delta.size() / FLOW_MODS_A_LIMIT));
+        var deadline = Deadline.in(timeout.multipliedBy(1 + delta.size() / FLOW_MODS_PER_TIMEOUT));
         int bundle = ++lastBundle;
-        int firstXid = handler.takeXids(BundleExchange.xids(delta.size()));
-        var exchange = new BundleExchange(firstXid, bundle, delta.size(), index -> nameOf(delta, index));
+        int firstXid = handler.reserveXids(BundleExchange.xids(delta.size()));
+        var exchange = new BundleExchange(firstXid, bundle, delta.size(), index -> describeMod(delta, index));
         handler.begin(exchange);
         boolean commitSent = false;
         try (var writer = new ChunkWriter(channel, deadline)) {
@@ -104,10 +104,10 @@ public final class OpenFlowConnection implements AutoCloseable {
             commitSent = true;
             writer.flush();
             boolean committed =
-                    deadline.await(exchange.settled(), "committing " + delta.size() + " flow-mods", handler);
-            OpenFlowException refusal = exchange.refusal();
-            if (refusal != null) {
-                throw refusal;
+                    deadline.await(exchange.completion(), "committing " + delta.size() + " flow-mods", handler);
+            OpenFlowException rejection = exchange.rejection();
+            if (rejection != null) {
+                throw rejection;
             }
             if (!committed) {
                 throw new OpenFlowException(
@@ -117,7 +117,7 @@ public final class OpenFlowConnection implements AutoCloseable {
             OpenFlowException failed = Deadline.interrupted(interrupted, handler);
             throw commitSent ? failed.afterCommit() : failed;
         } catch (OpenFlowException failed) {
-            throw commitSent ? broken(failed).afterCommit() : broken(failed);
+            throw commitSent ? closeUnlessRejected(failed).afterCommit() : closeUnlessRejected(failed);
         } finally {
             handler.end();
         }
@@ -129,12 +129,13 @@ public final class OpenFlowConnection implements AutoCloseable {
      * @throws OpenFlowException if the switch rejected the request or did not respond
      */
     public void putMeter(Meter meter) throws OpenFlowException {
-        int firstXid = handler.takeXids(BarrierExchange.xids(2));
+        int firstXid = handler.reserveXids(BarrierExchange.xids(2));
         // The add fails if the meter exists, which is harmless.
-        settle("writing a meter", new BarrierExchange(firstXid, 2, meter.toString(), index -> index == 0), writer -> {
-            RequestEncoder.addMeter(meter, firstXid, writer.buffer());
-            RequestEncoder.changeMeter(meter, firstXid + 1, writer.buffer());
-        });
+        sendWithBarrier(
+                "writing a meter", new BarrierExchange(firstXid, 2, meter.toString(), index -> index == 0), writer -> {
+                    RequestEncoder.addMeter(meter, firstXid, writer.buffer());
+                    RequestEncoder.modifyMeter(meter, firstXid + 1, writer.buffer());
+                });
     }
 
     /**
@@ -142,22 +143,22 @@ public final class OpenFlowConnection implements AutoCloseable {
      *
      * @throws OpenFlowException if the switch rejected the request or did not respond
      */
-    public void forgetZone(int zone) throws OpenFlowException {
-        int firstXid = handler.takeXids(BarrierExchange.xids(1));
-        settle(
+    public void flushZone(int zone) throws OpenFlowException {
+        int firstXid = handler.reserveXids(BarrierExchange.xids(1));
+        sendWithBarrier(
                 "flushing conntrack",
                 new BarrierExchange(firstXid, 1, "zone " + zone),
-                writer -> RequestEncoder.forgetZone(zone, firstXid, writer.buffer()));
+                writer -> RequestEncoder.flushZone(zone, firstXid, writer.buffer()));
     }
 
     /**
      * Subscribes the connection to packet-ins.
      *
-     * @param how receives the flow's cookie and the start of the frame, and returns the frames to send in response. It
+     * @param packetInHandler receives the flow's cookie and the start of the frame, and returns the frames to send in response. It
      *     runs on the event loop, so it must not block or throw for any input
      */
-    public void answerPackets(Function<IncomingFrame, List<OutgoingFrame>> how) {
-        handler.answerPackets(how);
+    public void setPacketInHandler(Function<IncomingFrame, List<OutgoingFrame>> packetInHandler) {
+        handler.setPacketInHandler(packetInHandler);
     }
 
     /**
@@ -167,11 +168,12 @@ public final class OpenFlowConnection implements AutoCloseable {
      * @throws OpenFlowException if the switch rejected the request or did not respond
      */
     public void touch(Flow scratch) throws OpenFlowException {
-        int firstXid = handler.takeXids(BarrierExchange.xids(2));
-        settle("touching the flow tables", new BarrierExchange(firstXid, 2, "scratch flow " + scratch), writer -> {
-            FlowModEncoder.add(scratch, firstXid, writer.buffer());
-            FlowModEncoder.deleteStrict(scratch.key(), scratch.cookie(), -1, firstXid + 1, writer.buffer());
-        });
+        int firstXid = handler.reserveXids(BarrierExchange.xids(2));
+        sendWithBarrier(
+                "touching the flow tables", new BarrierExchange(firstXid, 2, "scratch flow " + scratch), writer -> {
+                    FlowModEncoder.add(scratch, firstXid, writer.buffer());
+                    FlowModEncoder.deleteStrict(scratch.key(), scratch.cookie(), -1, firstXid + 1, writer.buffer());
+                });
     }
 
     /**
@@ -183,27 +185,28 @@ public final class OpenFlowConnection implements AutoCloseable {
      * @throws OpenFlowException if the switch rejected a frame, or not all frames returned in time
      */
     public List<Match> send(List<OutgoingFrame> frames, int table) throws OpenFlowException {
-        var deadline = Deadline.in(limit);
-        var exchange = new PacketExchange(handler.takeXids(frames.size() + 1), frames.size(), table);
+        var deadline = Deadline.in(timeout);
+        var exchange = new PacketExchange(handler.reserveXids(frames.size() + 1), frames.size(), table);
         handler.begin(exchange);
         try (var writer = new ChunkWriter(channel, deadline)) {
-            RequestEncoder.wantPackets(exchange.firstXid(), writer.buffer());
-            for (int first = 0; first < frames.size(); first += FRAMES_AT_ONCE) {
-                int end = Math.min(frames.size(), first + FRAMES_AT_ONCE);
+            RequestEncoder.subscribePacketIns(exchange.firstXid(), writer.buffer());
+            for (int first = 0; first < frames.size(); first += FRAME_BATCH_SIZE) {
+                int end = Math.min(frames.size(), first + FRAME_BATCH_SIZE);
                 for (int index = first; index < end; index++) {
                     OutgoingFrame frame = frames.get(index);
                     List<Action> actions = new ArrayList<>(frame.actions());
-                    actions.addFirst(new Action.SetField(PacketExchange.NUMBER, index + 1L));
+                    actions.addFirst(new Action.SetField(PacketExchange.SEQUENCE_REGISTER, index + 1L));
                     RequestEncoder.packetOut(frame.bytes(), actions, exchange.firstXid() + 1 + index, writer.buffer());
                 }
                 writer.flush();
-                var _ = deadline.await(exchange.after(end), "waiting for " + frames.size() + " probe packets", handler);
+                var _ = deadline.await(
+                        exchange.whenReturned(end), "waiting for " + frames.size() + " probe packets", handler);
             }
             return exchange.fields();
         } catch (InterruptedException interrupted) {
             throw Deadline.interrupted(interrupted, handler);
         } catch (OpenFlowException failed) {
-            throw broken(failed);
+            throw closeUnlessRejected(failed);
         } finally {
             handler.end();
         }
@@ -217,8 +220,8 @@ public final class OpenFlowConnection implements AutoCloseable {
      * @throws OpenFlowException if the switch rejected the request or did not respond
      */
     public void packetOut(int port, byte[] frame) throws OpenFlowException {
-        int firstXid = handler.takeXids(BarrierExchange.xids(1));
-        settle(
+        int firstXid = handler.reserveXids(BarrierExchange.xids(1));
+        sendWithBarrier(
                 "sending a frame",
                 new BarrierExchange(firstXid, 1, "a packet-out on port " + port),
                 writer -> RequestEncoder.packetOut(port, frame, firstXid, writer.buffer()));
@@ -231,18 +234,19 @@ public final class OpenFlowConnection implements AutoCloseable {
     }
 
     /** Sends requests followed by a barrier, and waits for the barrier reply. */
-    private void settle(String doing, BarrierExchange exchange, Requests requests) throws OpenFlowException {
-        var deadline = Deadline.in(limit);
+    private void sendWithBarrier(String operation, BarrierExchange exchange, Requests requests)
+            throws OpenFlowException {
+        var deadline = Deadline.in(timeout);
         handler.begin(exchange);
         try (var writer = new ChunkWriter(channel, deadline)) {
             requests.write(writer);
             RequestEncoder.barrierRequest(exchange.barrierXid(), writer.buffer());
             writer.flush();
-            var _ = deadline.await(exchange.settled(), doing, handler);
+            var _ = deadline.await(exchange.completion(), operation, handler);
         } catch (InterruptedException interrupted) {
             throw Deadline.interrupted(interrupted, handler);
         } catch (OpenFlowException failed) {
-            throw broken(failed);
+            throw closeUnlessRejected(failed);
         } finally {
             handler.end();
         }
@@ -261,13 +265,13 @@ public final class OpenFlowConnection implements AutoCloseable {
                     bundle,
                     exchange.modXid(index++),
                     xid -> FlowModEncoder.deleteStrict(key, ownerCookie, ownerMask, xid, writer.buffer()));
-            if (exchange.refusal() != null) {
+            if (exchange.rejection() != null) {
                 return;
             }
         }
         for (Flow flow : delta.add()) {
             add(writer, bundle, exchange.modXid(index++), xid -> FlowModEncoder.add(flow, xid, writer.buffer()));
-            if (exchange.refusal() != null) {
+            if (exchange.rejection() != null) {
                 return;
             }
         }
@@ -291,10 +295,10 @@ public final class OpenFlowConnection implements AutoCloseable {
         RequestEncoder.bundleControl(bundle, BundleStep.DISCARD_REQUEST, exchange.discardXid(), writer.buffer());
         RequestEncoder.barrierRequest(exchange.barrierXid(), writer.buffer());
         writer.flush();
-        var _ = deadline.await(exchange.settled(), "discarding a bundle", handler);
+        var _ = deadline.await(exchange.completion(), "discarding a bundle", handler);
     }
 
-    private static String nameOf(FlowDelta delta, int index) {
+    private static String describeMod(FlowDelta delta, int index) {
         int at = index;
         if (at < delta.putGroups().size()) {
             return "group " + delta.putGroups().get(at);
@@ -321,7 +325,7 @@ public final class OpenFlowConnection implements AutoCloseable {
      * #isOpen} does.
      */
     public boolean isAlive() {
-        return isOpen() && handler.hearsSwitch();
+        return isOpen() && handler.isResponsive();
     }
 
     /** Closes the connection; a waiting call fails. */
@@ -330,7 +334,7 @@ public final class OpenFlowConnection implements AutoCloseable {
         handler.fail(new OpenFlowException(OpenFlowException.Kind.UNREACHABLE, "the connection was closed locally"));
     }
 
-    private OpenFlowException broken(OpenFlowException failed) {
+    private OpenFlowException closeUnlessRejected(OpenFlowException failed) {
         if (failed.kind() != OpenFlowException.Kind.REFUSED) {
             handler.fail(failed);
         }

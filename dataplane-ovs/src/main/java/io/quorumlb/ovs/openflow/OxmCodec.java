@@ -82,8 +82,8 @@ final class OxmCodec {
         if (type != Wire.OFPMT_OXM) {
             throw new MalformedMessageException("match type must be 1 (OXM), got " + type);
         }
-        ByteBuf oxms = Wire.typed(in, MATCH_HEADER_LENGTH, "match");
-        Wire.part(in, Wire.padded(oxms.readableBytes()) - oxms.readableBytes(), "match padding");
+        ByteBuf oxms = Wire.sliceTlv(in, MATCH_HEADER_LENGTH, "match");
+        Wire.slice(in, Wire.padded(oxms.readableBytes()) - oxms.readableBytes(), "match padding");
         oxms.skipBytes(MATCH_HEADER_LENGTH);
         var terms = new ArrayList<Match.Term>();
         var unrecognised = new StringBuilder();
@@ -165,6 +165,6 @@ final class OxmCodec {
             throw new MalformedMessageException("a match field needs 4 bytes, only " + in.readableBytes() + " left");
         }
         int payload = in.getUnsignedByte(in.readerIndex() + 3);
-        return Wire.part(in, OXM_HEADER_LENGTH + payload, "match field");
+        return Wire.slice(in, OXM_HEADER_LENGTH + payload, "match field");
     }
 }

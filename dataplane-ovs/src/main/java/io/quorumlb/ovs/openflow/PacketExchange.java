@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends packets to the switch and waits for them to return as packet-ins. A register identifies each packet. */
 final class PacketExchange implements Exchange {
     /** Holds the packet's sequence number, starting at 1. */
-    static final Field NUMBER = Field.REG2;
+    static final Field SEQUENCE_REGISTER = Field.REG2;
 
     private final int firstXid;
     private final int table;
@@ -31,7 +31,7 @@ final class PacketExchange implements Exchange {
     }
 
     /** Completes when the first {@code end} packets have returned. */
-    synchronized CompletableFuture<Boolean> after(int end) {
+    synchronized CompletableFuture<Boolean> whenReturned(int end) {
         awaited = end;
         complete();
         return arrived;
@@ -50,9 +50,11 @@ final class PacketExchange implements Exchange {
     }
 
     /** Records a packet-in. Ignores duplicates and packets from other tables. */
-    synchronized void returned(Message.PacketIn packet) {
-        int index =
-                packet.fields().term(NUMBER).map(term -> (int) term.value() - 1).orElse(-1);
+    synchronized void onPacketIn(Message.PacketIn packet) {
+        int index = packet.fields()
+                .term(SEQUENCE_REGISTER)
+                .map(term -> (int) term.value() - 1)
+                .orElse(-1);
         if (packet.table() == table && index >= 0 && index < returned.length && returned[index] == null) {
             returned[index] = packet.fields();
             arrivedCount++;
@@ -72,7 +74,7 @@ final class PacketExchange implements Exchange {
         if (!(message instanceof Message.Failure failure)) {
             throw Exchange.unexpected(message);
         }
-        fail(Exchange.refused("a packet", failure));
+        fail(Exchange.rejected("a packet", failure));
     }
 
     @Override

@@ -19,38 +19,38 @@ final class ReadExchange implements Exchange {
     private final List<PortDescription> ports = new ArrayList<>();
     private final List<InstalledFlow> flows = new ArrayList<>();
     private final List<Group> groups = new ArrayList<>();
-    private final CompletableFuture<SwitchDescription> answer = new CompletableFuture<>();
+    private final CompletableFuture<SwitchDump> result = new CompletableFuture<>();
     private boolean portsComplete;
-    private final int choices;
-    private int choicesComplete;
+    private final int filters;
+    private int filtersComplete;
     private volatile int parts;
 
     /**
      * Creates the exchange.
      *
      * @param firstXid xid of the port dump
-     * @param choices number of cookie filters
+     * @param filters number of cookie filters
      */
-    ReadExchange(int firstXid, int choices) {
+    ReadExchange(int firstXid, int filters) {
         this.firstXid = firstXid;
-        this.choices = choices;
+        this.filters = filters;
     }
 
     /** Returns the number of xids that the exchange needs. */
-    static int xids(int choices) {
-        return choices + 2;
+    static int xids(int filters) {
+        return filters + 2;
     }
 
-    int flowsXid(int choice) {
-        return firstXid + 1 + choice;
+    int flowsXid(int filter) {
+        return firstXid + 1 + filter;
     }
 
     int groupsXid() {
-        return firstXid + 1 + choices;
+        return firstXid + 1 + filters;
     }
 
-    CompletableFuture<SwitchDescription> answer() {
-        return answer;
+    CompletableFuture<SwitchDump> result() {
+        return result;
     }
 
     /** Returns the number of reply parts received. */
@@ -60,7 +60,7 @@ final class ReadExchange implements Exchange {
 
     @Override
     public boolean owns(int xid) {
-        return Integer.compareUnsigned(xid - firstXid, xids(choices)) < 0;
+        return Integer.compareUnsigned(xid - firstXid, xids(filters)) < 0;
     }
 
     @Override
@@ -81,32 +81,33 @@ final class ReadExchange implements Exchange {
                 portsComplete = !more;
             }
             case Message.Flows(int xid, var part, boolean more)
-            when portsComplete && choicesComplete < choices && xid == flowsXid(choicesComplete) -> {
+            when portsComplete && filtersComplete < filters && xid == flowsXid(filtersComplete) -> {
                 flows.addAll(part);
                 if (flows.size() > FLOWS_MAX) {
                     throw new MalformedMessageException("the switch lists more than " + FLOWS_MAX + " flows");
                 }
-                choicesComplete += more ? 0 : 1;
+                filtersComplete += more ? 0 : 1;
             }
             case Message.Groups(int xid, var part, boolean more)
-            when choicesComplete == choices && xid == groupsXid() -> {
+            when filtersComplete == filters && xid == groupsXid() -> {
                 groups.addAll(part);
                 if (groups.size() > GROUPS_MAX) {
                     throw new MalformedMessageException("the switch lists more than " + GROUPS_MAX + " groups");
                 }
                 if (!more) {
-                    answer.complete(new SwitchDescription(
+                    result.complete(new SwitchDump(
                             Collections.unmodifiableList(ports),
                             Collections.unmodifiableList(flows),
                             Collections.unmodifiableList(groups)));
                 }
             }
-            case Message.Failure failure -> answer.completeExceptionally(Exchange.refused(listOf(failure), failure));
+            case Message.Failure failure ->
+                result.completeExceptionally(Exchange.rejected(describeRequest(failure), failure));
             default -> throw Exchange.unexpected(message);
         }
     }
 
-    private String listOf(Message.Failure failure) {
+    private String describeRequest(Message.Failure failure) {
         if (failure.xid() == firstXid) {
             return "the port dump";
         }
@@ -115,6 +116,6 @@ final class ReadExchange implements Exchange {
 
     @Override
     public void fail(OpenFlowException cause) {
-        answer.completeExceptionally(cause);
+        result.completeExceptionally(cause);
     }
 }

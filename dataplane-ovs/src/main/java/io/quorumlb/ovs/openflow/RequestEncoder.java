@@ -73,12 +73,12 @@ final class RequestEncoder {
     }
 
     /** Requests the flows of all tables, with their counters. */
-    static void flowsRequest(int xid, CookieMatch which, ByteBuf out) {
+    static void flowsRequest(int xid, CookieMatch filter, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_MULTIPART_REQUEST, xid);
         out.writeShort(Wire.OFPMP_FLOW_DESC).writeShort(0).writeZero(4);
         out.writeByte(Wire.OFPTT_ALL).writeZero(3);
         out.writeInt(Wire.OFPP_ANY).writeInt(Wire.OFPG_ANY).writeZero(4);
-        out.writeLong(which.value()).writeLong(which.mask());
+        out.writeLong(filter.value()).writeLong(filter.mask());
         out.writeShort(Wire.OFPMT_OXM).writeShort(4).writeZero(4);
         Wire.finish(out, start);
     }
@@ -103,7 +103,7 @@ final class RequestEncoder {
     }
 
     /** Subscribes this connection to untruncated packet-ins. */
-    static void wantPackets(int xid, ByteBuf out) {
+    static void subscribePacketIns(int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_SET_CONFIG, xid);
         out.writeShort(0).writeShort(0xffff);
         Wire.finish(out, start);
@@ -115,7 +115,7 @@ final class RequestEncoder {
     }
 
     /** Modifies a meter. The switch rejects the request if the ID does not exist. */
-    static void changeMeter(Meter meter, int xid, ByteBuf out) {
+    static void modifyMeter(Meter meter, int xid, ByteBuf out) {
         meter(OFPMC_MODIFY, meter, xid, out);
     }
 
@@ -128,7 +128,7 @@ final class RequestEncoder {
     }
 
     /** Flushes a conntrack zone in the bridge's datapath. */
-    static void forgetZone(int zone, int xid, ByteBuf out) {
+    static void flushZone(int zone, int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_EXPERIMENTER, xid);
         out.writeInt(Wire.NX_VENDOR_ID).writeInt(NXT_CT_FLUSH_ZONE);
         out.writeZero(6).writeShort(zone);

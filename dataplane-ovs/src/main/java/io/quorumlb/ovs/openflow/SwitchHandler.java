@@ -27,7 +27,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
      */
     private static final long UNSENT_BYTES_MAX = 4 << 20;
 
-    private final Duration silenceMax;
+    private final Duration echoTimeout;
     private final OpenFlowCounters counters;
     private final SwitchWatcher watcher;
     private final AtomicInteger nextXid = new AtomicInteger(1);
@@ -35,21 +35,21 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     private volatile @Nullable ChannelHandlerContext context;
     private volatile @Nullable Exchange exchange;
     private volatile @Nullable OpenFlowException failure;
-    private volatile @Nullable Function<IncomingFrame, List<OutgoingFrame>> answers;
-    private volatile long lastHeardNanos = System.nanoTime();
-    private boolean greeted;
+    private volatile @Nullable Function<IncomingFrame, List<OutgoingFrame>> packetInHandler;
+    private volatile long lastReceivedNanos = System.nanoTime();
+    private boolean helloReceived;
     private int monitorXid;
 
     /**
      * Creates the handler for one connection.
      *
-     * @param silenceMax time without any message, despite echo requests, after which the switch counts as dead
+     * @param echoTimeout time without any message, despite echo requests, after which the switch counts as dead
      * @param counters counters to update
      * @param watcher notified of external flow changes and of the disconnect, on the event loop or on the thread that
      *     closes the connection
      */
-    SwitchHandler(Duration silenceMax, OpenFlowCounters counters, SwitchWatcher watcher) {
-        this.silenceMax = silenceMax;
+    SwitchHandler(Duration echoTimeout, OpenFlowCounters counters, SwitchWatcher watcher) {
+        this.echoTimeout = echoTimeout;
         this.counters = counters;
         this.watcher = watcher;
     }
@@ -60,8 +60,8 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     }
 
     /** Returns whether a message has arrived within the echo timeout. */
-    boolean hearsSwitch() {
-        return failure == null && silenceNanos() < silenceMax.toNanos();
+    boolean isResponsive() {
+        return failure == null && silenceNanos() < echoTimeout.toNanos();
     }
 
     /** Returns the reason why the connection ended, or null while it is open. */
@@ -71,7 +71,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     }
 
     /** Reserves consecutive xids and returns the first. */
-    int takeXids(int count) {
+    int reserveXids(int count) {
         return nextXid.getAndAdd(count);
     }
 
@@ -99,7 +99,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
             counters.countProtocolError();
         }
         if (!ready.completeExceptionally(cause)) {
-            watcher.lost().accept(cause.getMessage());
+            watcher.onDisconnect().accept(cause.getMessage());
         }
         Exchange waiting = exchange;
         if (waiting != null) {
@@ -123,100 +123,100 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext from, Message message) {
-        lastHeardNanos = System.nanoTime();
-        if (!greeted) {
-            greet(from, message);
+        lastReceivedNanos = System.nanoTime();
+        if (!helloReceived) {
+            onHello(from, message);
             return;
         }
         switch (message) {
             case Message.EchoRequest request -> send(from, (_, out) -> RequestEncoder.echoReply(request, out));
-            case Message.EchoReply _, Message.Notice _ -> {
+            case Message.EchoReply _, Message.Ignored _ -> {
                 // Only the time of receipt matters.
             }
             case Message.Features features
             when !ready.isDone() -> {
                 // Subscribe before the first dump, so that no change falls between the dump and the first update.
-                send(from, this::monitor);
+                send(from, this::requestMonitor);
                 ready.complete(features);
             }
-            case Message.FlowUpdates(int xid, var changes) when xid == 0 || xid == monitorXid -> changed(changes);
-            case Message.PacketIn packet -> arrived(from, packet);
-            default -> answer(message);
+            case Message.FlowUpdates(int xid, var changes) when xid == 0 || xid == monitorXid -> onFlowChanges(changes);
+            case Message.PacketIn packet -> onPacketIn(from, packet);
+            default -> onReply(message);
         }
     }
 
     /** Subscribes to packet-ins and sets their handler. Thread-safe. */
-    void answerPackets(Function<IncomingFrame, List<OutgoingFrame>> how) {
-        answers = how;
+    void setPacketInHandler(Function<IncomingFrame, List<OutgoingFrame>> handler) {
+        packetInHandler = handler;
         ChannelHandlerContext open = context;
         if (open != null) {
-            send(open, RequestEncoder::wantPackets);
+            send(open, RequestEncoder::subscribePacketIns);
         }
     }
 
-    private void arrived(ChannelHandlerContext from, Message.PacketIn packet) {
+    private void onPacketIn(ChannelHandlerContext from, Message.PacketIn packet) {
         if (exchange instanceof PacketExchange waiting) {
-            waiting.returned(packet);
+            waiting.onPacketIn(packet);
             return;
         }
-        Function<IncomingFrame, List<OutgoingFrame>> how = answers;
+        Function<IncomingFrame, List<OutgoingFrame>> handler = packetInHandler;
         Optional<Match.Term> port = packet.fields().term(Field.IN_PORT);
         // Drop the packet while the channel is busy with flow changes. The sender will retransmit.
-        if (how == null || port.isEmpty() || !from.channel().isWritable()) {
+        if (handler == null || port.isEmpty() || !from.channel().isWritable()) {
             return;
         }
-        how.apply(new IncomingFrame(
+        handler.apply(new IncomingFrame(
                         packet.cookie(), (int) port.get().value(), ByteBufUtil.decodeHexDump(packet.frame())))
-                .forEach(answer ->
-                        send(from, (xid, out) -> RequestEncoder.packetOut(answer.bytes(), answer.actions(), xid, out)));
+                .forEach(response -> send(
+                        from, (xid, out) -> RequestEncoder.packetOut(response.bytes(), response.actions(), xid, out)));
     }
 
-    private void greet(ChannelHandlerContext from, Message message) {
+    private void onHello(ChannelHandlerContext from, Message message) {
         switch (message) {
             case Message.Hello hello
-            when speaks(hello) -> {
-                greeted = true;
+            when supportsOurVersion(hello) -> {
+                helloReceived = true;
                 send(from, RequestEncoder::featuresRequest);
             }
             case Message.Hello hello ->
-                fail(protocol("the switch does not support OpenFlow 1.5 (highest wire version "
+                fail(protocolError("the switch does not support OpenFlow 1.5 (highest wire version "
                         + hello.headerVersion() + ", bitmap 0x" + Integer.toHexString(hello.versionBitmap())
                         + "); allow OpenFlow15 in the bridge's protocols"));
-            case Message.Failure refusal ->
-                fail(protocol("the switch rejected the hello: " + ErrorNames.of(refusal) + " " + refusal.data()));
+            case Message.Failure error ->
+                fail(protocolError("the switch rejected the hello: " + ErrorNames.of(error) + " " + error.data()));
             default ->
-                fail(protocol("expected a hello from the switch, got "
+                fail(protocolError("expected a hello from the switch, got "
                         + message.getClass().getSimpleName()));
         }
     }
 
-    private static boolean speaks(Message.Hello hello) {
+    private static boolean supportsOurVersion(Message.Hello hello) {
         return hello.versionBitmap() == 0
                 ? hello.headerVersion() >= Wire.VERSION
                 : (hello.versionBitmap() & (1 << Wire.VERSION)) != 0;
     }
 
-    private void monitor(int xid, ByteBuf out) {
+    private void requestMonitor(int xid, ByteBuf out) {
         monitorXid = xid;
         RequestEncoder.flowMonitorRequest(xid, out);
     }
 
-    private void changed(List<FlowChange> changes) {
+    private void onFlowChanges(List<FlowChange> changes) {
         if (!changes.isEmpty()) {
             counters.countForeignChanges(changes.size());
             LOG.debug("another client changed {} flows, first {}", changes.size(), changes.getFirst());
-            watcher.touched().run();
+            watcher.onFlowsChanged().run();
         }
     }
 
-    private void answer(Message message) {
+    private void onReply(Message message) {
         Exchange waiting = exchange;
         if (waiting != null && waiting.owns(message.xid())) {
             waiting.receive(message);
-        } else if (message instanceof Message.Failure refusal && refusal.xid() == monitorXid) {
+        } else if (message instanceof Message.Failure error && error.xid() == monitorXid) {
             LOG.warn(
                     "the switch rejected the flow monitor; only the audit will detect external flow changes: {}",
-                    ErrorNames.of(refusal));
+                    ErrorNames.of(error));
         } else if (message instanceof Message.Failure) {
             counters.countStrayError();
         } else {
@@ -230,10 +230,10 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     public void userEventTriggered(ChannelHandlerContext idle, Object event) {
         if (event instanceof IdleStateEvent) {
             // While a call is waiting, its deadline applies instead: a large commit keeps the switch busy.
-            if (exchange == null && silenceNanos() >= silenceMax.toNanos()) {
+            if (exchange == null && silenceNanos() >= echoTimeout.toNanos()) {
                 fail(new OpenFlowException(
                         OpenFlowException.Kind.TIMEOUT,
-                        "no echo reply from the switch for " + silenceMax.toMillis() + " ms"));
+                        "no echo reply from the switch for " + echoTimeout.toMillis() + " ms"));
             } else {
                 send(idle, RequestEncoder::echoRequest);
             }
@@ -260,21 +260,21 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     }
 
     private long silenceNanos() {
-        return System.nanoTime() - lastHeardNanos;
+        return System.nanoTime() - lastReceivedNanos;
     }
 
     private void send(ChannelHandlerContext to, BiConsumer<Integer, ByteBuf> request) {
         if (to.channel().bytesBeforeWritable() > UNSENT_BYTES_MAX) {
-            fail(protocol("the switch keeps sending requests but does not read the replies: " + UNSENT_BYTES_MAX
+            fail(protocolError("the switch keeps sending requests but does not read the replies: " + UNSENT_BYTES_MAX
                     + " bytes are queued"));
             return;
         }
         ByteBuf out = to.alloc().buffer();
-        request.accept(takeXids(1), out);
+        request.accept(reserveXids(1), out);
         var _ = to.writeAndFlush(out);
     }
 
-    private static OpenFlowException protocol(String message) {
+    private static OpenFlowException protocolError(String message) {
         return new OpenFlowException(OpenFlowException.Kind.PROTOCOL, message);
     }
 }

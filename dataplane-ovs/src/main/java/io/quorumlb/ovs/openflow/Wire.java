@@ -109,10 +109,10 @@ final class Wire {
      *
      * @throws MalformedMessageException if fewer are left
      */
-    static ByteBuf part(ByteBuf in, int length, String what) {
+    static ByteBuf slice(ByteBuf in, int length, String name) {
         if (length < 0 || length > in.readableBytes()) {
             throw new MalformedMessageException(
-                    what + " needs " + length + " bytes, the message has " + in.readableBytes() + " left");
+                    name + " needs " + length + " bytes, the message has " + in.readableBytes() + " left");
         }
         return in.readSlice(length);
     }
@@ -122,15 +122,15 @@ final class Wire {
      *
      * @throws MalformedMessageException if the length is below the minimum or exceeds the message
      */
-    static ByteBuf typed(ByteBuf in, int lengthMin, String what) {
+    static ByteBuf sliceTlv(ByteBuf in, int lengthMin, String name) {
         if (in.readableBytes() < 4) {
             throw new MalformedMessageException(
-                    what + " needs 4 bytes, the message has " + in.readableBytes() + " left");
+                    name + " needs 4 bytes, the message has " + in.readableBytes() + " left");
         }
         int length = in.getUnsignedShort(in.readerIndex() + 2);
         if (length < lengthMin) {
-            throw new MalformedMessageException(what + " length must be at least " + lengthMin + ", got " + length);
+            throw new MalformedMessageException(name + " length must be at least " + lengthMin + ", got " + length);
         }
-        return part(in, length, what);
+        return slice(in, length, name);
     }
 }

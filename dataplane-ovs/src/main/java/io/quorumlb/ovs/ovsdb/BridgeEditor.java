@@ -16,16 +16,16 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads and changes the OVSDB configuration of a switch and one of its bridges. Calls block. Not thread-safe. */
 public final class BridgeEditor implements AutoCloseable {
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private final DatabaseCalls calls;
+    private final OvsdbTransactor client;
     private final String bridge;
-    private final Duration limit;
+    private final Duration timeout;
 
-    private BridgeEditor(DatabaseCalls calls, String bridge, Duration limit) {
-        this.calls = calls;
+    private BridgeEditor(OvsdbTransactor client, String bridge, Duration timeout) {
+        this.client = client;
         this.bridge = bridge;
-        this.limit = limit;
+        this.timeout = timeout;
     }
 
     /**
@@ -33,27 +33,27 @@ public final class BridgeEditor implements AutoCloseable {
      *
      * @param socket the OVSDB socket, such as {@code /run/openvswitch/db.sock}
      * @param bridge name of the bridge, which need not exist
-     * @param limit timeout of each call
+     * @param timeout timeout of each call
      * @throws IOException if the connection fails
      */
-    public static BridgeEditor open(Path socket, String bridge, Duration limit) throws IOException {
-        return new BridgeEditor(DatabaseCalls.open(socket, limit), bridge, limit);
+    public static BridgeEditor open(Path socket, String bridge, Duration timeout) throws IOException {
+        return new BridgeEditor(OvsdbTransactor.open(socket, timeout), bridge, timeout);
     }
 
     /** Returns the current configuration. */
     public SwitchLayout read() throws IOException {
-        JsonNode answers = rows();
-        JsonNode whole = answers.path(0).path("rows").path(0);
-        Map<String, JsonNode> ports = byId(answers.path(2));
-        Map<String, JsonNode> interfaces = byId(answers.path(3));
+        JsonNode results = rows();
+        JsonNode root = results.path(0).path("rows").path(0);
+        Map<String, JsonNode> ports = byId(results.path(2));
+        Map<String, JsonNode> interfaces = byId(results.path(3));
         Optional<SwitchLayout.Bridge> found = Optional.of(
-                        answers.path(1).path("rows").path(0))
+                        results.path(1).path("rows").path(0))
                 .filter(JsonNode::isObject)
                 .map(row -> bridge(row, ports, interfaces));
         return new SwitchLayout(
-                Values.text(whole, "ovs_version"),
-                Values.map(whole, "other_config"),
-                Values.map(whole, "external_ids"),
+                OvsdbValues.text(root, "ovs_version"),
+                OvsdbValues.map(root, "other_config"),
+                OvsdbValues.map(root, "external_ids"),
                 found);
     }
 
@@ -63,12 +63,14 @@ public final class BridgeEditor implements AutoCloseable {
      */
     public SortedMap<String, SortedSet<Integer>> zonesOfOtherBridges(DatapathType datapath) throws IOException {
         SortedMap<String, SortedSet<Integer>> zones = new TreeMap<>();
-        JsonNode answers = calls.transact(new DatabaseOrders().select("Bridge").operations());
-        for (JsonNode row : answers.path(0).path("rows")) {
-            String name = Values.text(row, "name");
-            String type = Values.text(row, "datapath_type");
-            if (!name.equals(bridge) && datapath.word().equals(type.isEmpty() ? DatapathType.SYSTEM.word() : type)) {
-                Values.map(row, "external_ids").forEach((key, value) -> {
+        JsonNode results =
+                client.transact(new OvsdbTransaction().select("Bridge").operations());
+        for (JsonNode row : results.path(0).path("rows")) {
+            String name = OvsdbValues.text(row, "name");
+            String type = OvsdbValues.text(row, "datapath_type");
+            if (!name.equals(bridge)
+                    && datapath.ovsName().equals(type.isEmpty() ? DatapathType.SYSTEM.ovsName() : type)) {
+                OvsdbValues.map(row, "external_ids").forEach((key, value) -> {
                     if (key.startsWith("ct-zone-") && value.matches("[0-9]{1,5}")) {
                         zones.computeIfAbsent(name, _ -> new TreeSet<>()).add(Integer.valueOf(value));
                     }
@@ -79,45 +81,45 @@ public final class BridgeEditor implements AutoCloseable {
     }
 
     private JsonNode rows() throws IOException {
-        return calls.transact(new DatabaseOrders()
-                .select(DatabaseOrders.SWITCH)
+        return client.transact(new OvsdbTransaction()
+                .select(OvsdbTransaction.SWITCH)
                 .select("Bridge", bridge)
                 .select("Port")
                 .select("Interface")
                 .operations());
     }
 
-    private static Map<String, JsonNode> byId(JsonNode answer) {
+    private static Map<String, JsonNode> byId(JsonNode result) {
         Map<String, JsonNode> rows = new TreeMap<>();
-        answer.path("rows").forEach(row -> rows.put(row.path("_uuid").path(1).asString(""), row));
+        result.path("rows").forEach(row -> rows.put(row.path("_uuid").path(1).asString(""), row));
         return rows;
     }
 
     private static SwitchLayout.Bridge bridge(
             JsonNode row, Map<String, JsonNode> ports, Map<String, JsonNode> interfaces) {
         SortedMap<String, SwitchLayout.Port> found = new TreeMap<>();
-        for (String id : Values.references(row, "ports")) {
+        for (String id : OvsdbValues.references(row, "ports")) {
             Optional.ofNullable(ports.get(id))
-                    .ifPresent(port -> found.put(Values.text(port, "name"), port(port, interfaces)));
+                    .ifPresent(port -> found.put(OvsdbValues.text(port, "name"), port(port, interfaces)));
         }
         return new SwitchLayout.Bridge(
-                Values.text(row, "datapath_type"),
-                Values.text(row, "fail_mode"),
-                Values.map(row, "external_ids"),
+                OvsdbValues.text(row, "datapath_type"),
+                OvsdbValues.text(row, "fail_mode"),
+                OvsdbValues.map(row, "external_ids"),
                 found);
     }
 
     private static SwitchLayout.Port port(JsonNode port, Map<String, JsonNode> interfaces) {
-        Optional<JsonNode> first = Values.references(port, "interfaces").stream()
+        Optional<JsonNode> first = OvsdbValues.references(port, "interfaces").stream()
                 .findFirst()
                 .flatMap(id -> Optional.ofNullable(interfaces.get(id)));
         return new SwitchLayout.Port(
-                first.map(found -> Values.text(found, "error")).orElse(""),
-                first.flatMap(found -> Values.number(found, "ofport"))
+                first.map(found -> OvsdbValues.text(found, "error")).orElse(""),
+                first.flatMap(found -> OvsdbValues.number(found, "ofport"))
                         .filter(number -> number > 0)
                         .isPresent(),
-                first.map(found -> Values.text(found, "mac")).orElse(""),
-                Values.map(port, "external_ids"));
+                first.map(found -> OvsdbValues.text(found, "mac")).orElse(""),
+                OvsdbValues.map(port, "external_ids"));
     }
 
     /**
@@ -127,36 +129,37 @@ public final class BridgeEditor implements AutoCloseable {
      */
     public void change(List<DatabaseChange> changes) throws IOException {
         SortedMap<String, String> ids = ids();
-        var orders = new DatabaseOrders();
-        changes.forEach(change -> orders.add(bridge, ids, change));
-        JsonNode answers = calls.transact(orders.bump().operations());
-        long wanted = answers.path(answers.size() - 1)
+        var transaction = new OvsdbTransaction();
+        changes.forEach(change -> transaction.add(bridge, ids, change));
+        JsonNode results = client.transact(transaction.incrementNextConfig().operations());
+        long nextConfig = results.path(results.size() - 1)
                 .path("rows")
                 .path(0)
                 .path("next_cfg")
                 .asLong(0);
         long start = System.nanoTime();
-        while (carriedOut() < wanted) {
-            if (System.nanoTime() - start > limit.toNanos()) {
+        while (currentConfig() < nextConfig) {
+            if (System.nanoTime() - start > timeout.toNanos()) {
                 throw new IOException(
                         "the switch did not apply its new configuration within %d s; is ovs-vswitchd running?"
-                                .formatted(limit.toSeconds()));
+                                .formatted(timeout.toSeconds()));
             }
-            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 
     /** Returns the UUIDs of all ports by name, and the bridge's UUID under the empty name. */
     private SortedMap<String, String> ids() throws IOException {
-        JsonNode answers = rows();
+        JsonNode results = rows();
         SortedMap<String, String> ids = new TreeMap<>();
-        byId(answers.path(2)).forEach((id, port) -> ids.put(Values.text(port, "name"), id));
-        byId(answers.path(1)).keySet().forEach(id -> ids.put("", id));
+        byId(results.path(2)).forEach((id, port) -> ids.put(OvsdbValues.text(port, "name"), id));
+        byId(results.path(1)).keySet().forEach(id -> ids.put("", id));
         return ids;
     }
 
-    private long carriedOut() throws IOException {
-        return calls.transact(new DatabaseOrders().select(DatabaseOrders.SWITCH).operations())
+    private long currentConfig() throws IOException {
+        return client.transact(
+                        new OvsdbTransaction().select(OvsdbTransaction.SWITCH).operations())
                 .path(0)
                 .path("rows")
                 .path(0)
@@ -166,6 +169,6 @@ public final class BridgeEditor implements AutoCloseable {
 
     @Override
     public void close() {
-        calls.close();
+        client.close();
     }
 }

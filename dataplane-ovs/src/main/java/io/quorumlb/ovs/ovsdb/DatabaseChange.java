@@ -14,12 +14,12 @@ public sealed interface DatabaseChange {
      * Creates the bridge with fail mode secure, OpenFlow 1.5 only and in-band control disabled.
      *
      * @param datapathType such as {@code netdev}
-     * @param notes the bridge's {@code external_ids}
+     * @param externalIds the bridge's {@code external_ids}
      */
-    record AddBridge(String datapathType, SortedMap<String, String> notes) implements DatabaseChange {
+    record AddBridge(String datapathType, SortedMap<String, String> externalIds) implements DatabaseChange {
         /** Copies the map. */
         public AddBridge {
-            notes = Collections.unmodifiableSortedMap(new TreeMap<>(notes));
+            externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
         }
     }
 
@@ -33,19 +33,19 @@ public sealed interface DatabaseChange {
      * @param type interface type, such as {@code internal}; empty for a host interface
      * @param mac MAC address of an internal interface
      * @param options interface options
-     * @param notes the port's {@code external_ids}
+     * @param externalIds the port's {@code external_ids}
      */
     record AddPort(
             String name,
             String type,
             Optional<MacAddress> mac,
             SortedMap<String, String> options,
-            SortedMap<String, String> notes)
+            SortedMap<String, String> externalIds)
             implements DatabaseChange {
         /** Copies the maps. */
         public AddPort {
             options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
-            notes = Collections.unmodifiableSortedMap(new TreeMap<>(notes));
+            externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
         }
     }
 
@@ -53,36 +53,36 @@ public sealed interface DatabaseChange {
     record RemovePort(String name) implements DatabaseChange {}
 
     /** Sets the MAC address of a port's interface. */
-    record Readdress(String name, MacAddress mac) implements DatabaseChange {}
+    record SetPortMac(String name, MacAddress mac) implements DatabaseChange {}
 
     /** Sets entries of a port's {@code external_ids} and keeps the others. */
-    record NotePort(String name, SortedMap<String, String> notes) implements DatabaseChange {
+    record SetPortExternalIds(String name, SortedMap<String, String> externalIds) implements DatabaseChange {
         /** Copies the map. */
-        public NotePort {
-            notes = Collections.unmodifiableSortedMap(new TreeMap<>(notes));
+        public SetPortExternalIds {
+            externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
         }
     }
 
     /** Removes entries from a port's {@code external_ids}. */
-    record ForgetPort(String name, SortedSet<String> notes) implements DatabaseChange {
+    record RemovePortExternalIds(String name, SortedSet<String> externalIds) implements DatabaseChange {
         /** Copies the set. */
-        public ForgetPort {
-            notes = Collections.unmodifiableSortedSet(new TreeSet<>(notes));
+        public RemovePortExternalIds {
+            externalIds = Collections.unmodifiableSortedSet(new TreeSet<>(externalIds));
         }
     }
 
     /** Sets an entry of the global {@code other_config}. */
-    record Configure(String name, String value) implements DatabaseChange {}
+    record SetOtherConfig(String name, String value) implements DatabaseChange {}
 
     /** Removes an entry from the global {@code other_config}. */
-    record Unconfigure(String name) implements DatabaseChange {}
+    record RemoveOtherConfig(String name) implements DatabaseChange {}
 
     /** Sets an entry of the global {@code external_ids}. */
-    record NoteSwitch(String name, String value) implements DatabaseChange {}
+    record SetSwitchExternalId(String name, String value) implements DatabaseChange {}
 
     /** Removes an entry from the global {@code external_ids}. */
-    record ForgetSwitch(String name) implements DatabaseChange {}
+    record RemoveSwitchExternalId(String name) implements DatabaseChange {}
 
     /** Records the running Open vSwitch version. */
-    record Version(String version) implements DatabaseChange {}
+    record SetVersion(String version) implements DatabaseChange {}
 }

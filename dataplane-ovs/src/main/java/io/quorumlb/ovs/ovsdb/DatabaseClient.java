@@ -17,25 +17,25 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Monitors one bridge in OVSDB until it is closed. Reconnects after each failure, with exponential backoff up to {@link
- * #PAUSE_MAX}.
+ * #BACKOFF_MAX}.
  */
 public final class DatabaseClient implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 4 << 20;
-    private static final Duration PAUSE_MIN = Duration.ofMillis(100);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
+    private static final Duration BACKOFF_MIN = Duration.ofMillis(100);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
 
     private final Path socket;
     private final String bridge;
-    private final Duration silenceMax;
+    private final Duration echoTimeout;
     private final DatabaseWatcher watcher;
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, Thread.ofPlatform().daemon().name("ovsdb").factory(), NioIoHandler.newFactory());
     private volatile boolean closed;
 
-    private DatabaseClient(Path socket, String bridge, Duration silenceMax, DatabaseWatcher watcher) {
+    private DatabaseClient(Path socket, String bridge, Duration echoTimeout, DatabaseWatcher watcher) {
         this.socket = socket;
         this.bridge = bridge;
-        this.silenceMax = silenceMax;
+        this.echoTimeout = echoTimeout;
         this.watcher = watcher;
     }
 
@@ -44,20 +44,20 @@ public final class DatabaseClient implements AutoCloseable {
      *
      * @param socket the OVSDB socket, such as {@code /run/openvswitch/db.sock}
      * @param bridge name of the bridge
-     * @param silenceMax time without an echo reply after which the connection is closed
+     * @param echoTimeout time without an echo reply after which the connection is closed
      * @param watcher receives updates and errors, on one thread
      */
-    public static DatabaseClient open(Path socket, String bridge, Duration silenceMax, DatabaseWatcher watcher) {
-        var client = new DatabaseClient(socket, bridge, silenceMax, watcher);
-        client.connect(PAUSE_MIN);
+    public static DatabaseClient open(Path socket, String bridge, Duration echoTimeout, DatabaseWatcher watcher) {
+        var client = new DatabaseClient(socket, bridge, echoTimeout, watcher);
+        client.connect(BACKOFF_MIN);
         return client;
     }
 
-    private void connect(Duration pause) {
+    private void connect(Duration backoff) {
         if (closed) {
             return;
         }
-        var handler = new DatabaseHandler(bridge, silenceMax, watcher);
+        var handler = new DatabaseHandler(bridge, echoTimeout, watcher);
         var _ = new Bootstrap()
                 .group(loop)
                 .channelFactory(NioDomainSocketChannel::new)
@@ -66,13 +66,13 @@ public final class DatabaseClient implements AutoCloseable {
                 .addListener((ChannelFuture connected) -> {
                     if (connected.isSuccess()) {
                         var _ = connected.channel().closeFuture().addListener(_ -> {
-                            String why = handler.failure().isEmpty()
+                            String reason = handler.failure().isEmpty()
                                     ? "the database closed the connection"
                                     : handler.failure();
-                            again(why, handler.watching() ? PAUSE_MIN : pause);
+                            reconnect(reason, handler.monitoring() ? BACKOFF_MIN : backoff);
                         });
                     } else {
-                        again("cannot connect: " + connected.cause().getMessage(), pause);
+                        reconnect("cannot connect: " + connected.cause().getMessage(), backoff);
                     }
                 });
     }
@@ -80,25 +80,25 @@ public final class DatabaseClient implements AutoCloseable {
     private ChannelInitializer<Channel> pipeline(DatabaseHandler handler) {
         return new ChannelInitializer<>() {
             @Override
-            protected void initChannel(Channel fresh) {
+            protected void initChannel(Channel channel) {
                 // Four echo requests are sent before the database counts as dead.
-                long askMillis = Math.max(1, silenceMax.toMillis() / 4);
-                var _ = fresh.pipeline()
-                        .addLast(new IdleStateHandler(askMillis, 0, 0, TimeUnit.MILLISECONDS))
+                long echoIntervalMillis = Math.max(1, echoTimeout.toMillis() / 4);
+                var _ = channel.pipeline()
+                        .addLast(new IdleStateHandler(echoIntervalMillis, 0, 0, TimeUnit.MILLISECONDS))
                         .addLast(new JsonObjectDecoder(MESSAGE_BYTES_MAX))
                         .addLast(handler);
             }
         };
     }
 
-    private void again(String reason, Duration pause) {
+    private void reconnect(String reason, Duration backoff) {
         if (closed) {
             return;
         }
-        watcher.failed().accept(socket + ": " + reason);
-        Duration doubled = pause.multipliedBy(2);
-        Duration next = doubled.compareTo(PAUSE_MAX) < 0 ? doubled : PAUSE_MAX;
-        var _ = loop.schedule(() -> connect(next), pause.toNanos(), TimeUnit.NANOSECONDS);
+        watcher.onFailure().accept(socket + ": " + reason);
+        Duration doubled = backoff.multipliedBy(2);
+        Duration next = doubled.compareTo(BACKOFF_MAX) < 0 ? doubled : BACKOFF_MAX;
+        var _ = loop.schedule(() -> connect(next), backoff.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Stops monitoring; the watcher gets no further calls. */

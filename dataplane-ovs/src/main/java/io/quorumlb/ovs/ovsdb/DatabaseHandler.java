@@ -18,35 +18,35 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Handles one OVSDB connection: requests a monitor, caches the rows and exchanges echoes (RFC 7047, 4.1). Notifies the
- * watcher at most once per {@link #GATHER}, however often the rows change.
+ * watcher at most once per {@link #DEBOUNCE}, however often the rows change.
  */
 final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private static final JsonMapper JSON = JsonMapper.shared();
-    private static final Duration GATHER = Duration.ofMillis(20);
+    private static final Duration DEBOUNCE = Duration.ofMillis(20);
     private static final String DATABASE = "Open_vSwitch";
     private static final String MONITOR = "monitor";
     private static final String ECHO = "echo";
 
     private final String bridge;
-    private final Duration silenceMax;
+    private final Duration echoTimeout;
     private final DatabaseWatcher watcher;
-    private final Rows rows = new Rows();
-    private Optional<SwitchDatabase> told = Optional.empty();
+    private final RowCache rows = new RowCache();
+    private Optional<SwitchDatabase> lastPublished = Optional.empty();
     private String failure = "";
-    private long lastHeardNanos = System.nanoTime();
-    private boolean watching;
-    private boolean telling;
+    private long lastReceivedNanos = System.nanoTime();
+    private boolean monitoring;
+    private boolean publishScheduled;
 
     /**
      * Creates the handler for one connection.
      *
      * @param bridge name of the bridge to monitor
-     * @param silenceMax time without any message, despite echo requests, after which the connection is closed
+     * @param echoTimeout time without any message, despite echo requests, after which the connection is closed
      * @param watcher receives the updates
      */
-    DatabaseHandler(String bridge, Duration silenceMax, DatabaseWatcher watcher) {
+    DatabaseHandler(String bridge, Duration echoTimeout, DatabaseWatcher watcher) {
         this.bridge = bridge;
-        this.silenceMax = silenceMax;
+        this.echoTimeout = echoTimeout;
         this.watcher = watcher;
     }
 
@@ -56,21 +56,21 @@ final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     /** Returns whether the initial rows have arrived. */
-    boolean watching() {
-        return watching;
+    boolean monitoring() {
+        return monitoring;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext active) {
         ObjectNode request = JSON.createObjectNode();
         request.put("id", MONITOR).put("method", MONITOR);
-        request.putArray("params").add(DATABASE).addNull().add(Rows.wanted());
+        request.putArray("params").add(DATABASE).addNull().add(RowCache.monitorRequest());
         send(active, request);
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext from, ByteBuf json) throws IOException {
-        lastHeardNanos = System.nanoTime();
+        lastReceivedNanos = System.nanoTime();
         JsonNode message;
         try (var in = new ByteBufInputStream(json)) {
             message = JSON.readTree(in);
@@ -82,43 +82,43 @@ final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
             reply.set("result", message.path("params"));
             reply.putNull("error");
             send(from, reply);
-        } else if (method.equals("update") && watching) {
+        } else if (method.equals("update") && monitoring) {
             rows.update(message.path("params").path(1));
-            tell(from);
-        } else if (method.isEmpty() && message.path("id").asString("").equals(MONITOR) && !watching) {
-            begin(from, message);
+            schedulePublish(from);
+        } else if (method.isEmpty() && message.path("id").asString("").equals(MONITOR) && !monitoring) {
+            onMonitorReply(from, message);
         } else if (method.isEmpty() && !message.path("id").asString("").equals(ECHO)) {
             throw new MalformedDatabaseException("unexpected response from the database");
         }
     }
 
-    private void begin(ChannelHandlerContext from, JsonNode reply) {
+    private void onMonitorReply(ChannelHandlerContext from, JsonNode reply) {
         JsonNode error = reply.path("error");
         if (!error.isNull() && !error.isMissingNode()) {
             throw new MalformedDatabaseException("the database rejected the monitor request: " + error);
         }
         rows.update(reply.path("result"));
-        watching = true;
-        tell(from);
+        monitoring = true;
+        schedulePublish(from);
     }
 
-    private void tell(ChannelHandlerContext from) {
-        if (!telling) {
-            telling = true;
-            var _ = from.executor().schedule(() -> say(from), GATHER.toNanos(), TimeUnit.NANOSECONDS);
+    private void schedulePublish(ChannelHandlerContext from) {
+        if (!publishScheduled) {
+            publishScheduled = true;
+            var _ = from.executor().schedule(() -> publish(from), DEBOUNCE.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
-    private void say(ChannelHandlerContext from) {
-        telling = false;
+    private void publish(ChannelHandlerContext from) {
+        publishScheduled = false;
         if (!failure.isEmpty()) {
             return;
         }
         try {
             SwitchDatabase now = rows.view(bridge);
-            if (!told.equals(Optional.of(now))) {
-                told = Optional.of(now);
-                watcher.read().accept(now);
+            if (!lastPublished.equals(Optional.of(now))) {
+                lastPublished = Optional.of(now);
+                watcher.onUpdate().accept(now);
             }
         } catch (MalformedDatabaseException malformed) {
             end(from, String.valueOf(malformed.getMessage()));
@@ -128,8 +128,8 @@ final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void userEventTriggered(ChannelHandlerContext idle, Object event) {
         if (event instanceof IdleStateEvent) {
-            if (System.nanoTime() - lastHeardNanos >= silenceMax.toNanos()) {
-                end(idle, "no response from the database for " + silenceMax.toMillis() + " ms");
+            if (System.nanoTime() - lastReceivedNanos >= echoTimeout.toNanos()) {
+                end(idle, "no response from the database for " + echoTimeout.toMillis() + " ms");
             } else {
                 ObjectNode request = JSON.createObjectNode();
                 request.put("id", ECHO).put("method", ECHO);

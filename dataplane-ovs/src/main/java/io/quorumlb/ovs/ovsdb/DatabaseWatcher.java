@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /**
  * Callbacks for an OVSDB monitor. Neither may block.
  *
- * @param read receives the current configuration after each change and each connect
- * @param failed receives the reason for each failed attempt to read the database
+ * @param onUpdate receives the current configuration after each change and each connect
+ * @param onFailure receives the reason for each failed attempt to read the database
  */
-public record DatabaseWatcher(Consumer<SwitchDatabase> read, Consumer<String> failed) {}
+public record DatabaseWatcher(Consumer<SwitchDatabase> onUpdate, Consumer<String> onFailure) {}

@@ -11,15 +11,18 @@ import java.util.TreeMap;
  *
  * @param version Open vSwitch version as recorded at startup; empty if it is not set
  * @param settings global {@code other_config}
- * @param notes global {@code external_ids}
+ * @param externalIds global {@code external_ids}
  * @param bridge empty if the bridge does not exist
  */
 public record SwitchLayout(
-        String version, SortedMap<String, String> settings, SortedMap<String, String> notes, Optional<Bridge> bridge) {
+        String version,
+        SortedMap<String, String> settings,
+        SortedMap<String, String> externalIds,
+        Optional<Bridge> bridge) {
     /** Copies the maps. */
     public SwitchLayout {
         settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
-        notes = Collections.unmodifiableSortedMap(new TreeMap<>(notes));
+        externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
     }
 
     /**
@@ -27,14 +30,17 @@ public record SwitchLayout(
      *
      * @param datapathType such as {@code netdev}
      * @param failMode such as {@code secure}; empty if it is not set
-     * @param notes the bridge's {@code external_ids}
+     * @param externalIds the bridge's {@code external_ids}
      * @param ports ports by name, including the bridge's local port
      */
     public record Bridge(
-            String datapathType, String failMode, SortedMap<String, String> notes, SortedMap<String, Port> ports) {
+            String datapathType,
+            String failMode,
+            SortedMap<String, String> externalIds,
+            SortedMap<String, Port> ports) {
         /** Copies the maps. */
         public Bridge {
-            notes = Collections.unmodifiableSortedMap(new TreeMap<>(notes));
+            externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
             ports = Collections.unmodifiableSortedMap(new TreeMap<>(ports));
         }
     }
@@ -43,14 +49,14 @@ public record SwitchLayout(
      * A port with one interface.
      *
      * @param error the reason why the switch could not attach the interface; empty if it succeeded or has not tried yet
-     * @param taken true if the interface has an OpenFlow port
+     * @param attached true if the interface has an OpenFlow port
      * @param mac the configured MAC address; empty if it is not set
-     * @param notes the port's {@code external_ids}
+     * @param externalIds the port's {@code external_ids}
      */
-    public record Port(String error, boolean taken, String mac, SortedMap<String, String> notes) {
+    public record Port(String error, boolean attached, String mac, SortedMap<String, String> externalIds) {
         /** Copies the map. */
         public Port {
-            notes = Collections.unmodifiableSortedMap(new TreeMap<>(notes));
+            externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
         }
     }
 

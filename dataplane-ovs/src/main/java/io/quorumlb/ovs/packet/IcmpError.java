@@ -45,8 +45,9 @@ public final class IcmpError {
     public static Optional<IcmpError> parse(byte[] frame) {
         return ReceivedPacket.parse(frame)
                 .filter(packet -> packet.end() <= frame.length && isError(packet))
-                .flatMap(packet -> quoting(packet, frame))
-                .filter(error -> Arrays.equals(error.quotedSource(), error.packet.destination()) && error.isSound());
+                .flatMap(packet -> parseQuoted(packet, frame))
+                .filter(error ->
+                        Arrays.equals(error.quotedSource(), error.packet.destination()) && error.hasValidChecksum());
     }
 
     private static boolean isError(ReceivedPacket packet) {
@@ -63,7 +64,7 @@ public final class IcmpError {
         };
     }
 
-    private static Optional<IcmpError> quoting(ReceivedPacket packet, byte[] frame) {
+    private static Optional<IcmpError> parseQuoted(ReceivedPacket packet, byte[] frame) {
         int at = packet.transportAt() + ICMP_BYTES;
         int header = packet.family() == IpFamily.IPV4 ? IPV4_BYTES : IPV6_BYTES;
         if (at + header + PORT_BYTES > packet.end()) {
@@ -83,7 +84,7 @@ public final class IcmpError {
     }
 
     /** A corrupted packet must not get a valid checksum from the translation. */
-    private boolean isSound() {
+    private boolean hasValidChecksum() {
         return checksum(
                         Arrays.copyOfRange(frame, packet.transportAt(), packet.end()),
                         packet.source(),
@@ -93,7 +94,9 @@ public final class IcmpError {
 
     private int checksum(byte[] message, byte[] from, byte[] to) {
         return InternetChecksum.of(
-                packet.family() == IpFamily.IPV4 ? message : InternetChecksum.pseudo(from, to, ICMPV6, message));
+                packet.family() == IpFamily.IPV4
+                        ? message
+                        : InternetChecksum.withPseudoHeader(from, to, ICMPV6, message));
     }
 
     private byte[] quotedSource() {
@@ -141,7 +144,7 @@ public final class IcmpError {
      */
     public Optional<byte[]> toSender(MacAddress from, MacAddress to, IpAddress sender, int port) {
         int ip = ReceivedPacket.ETHERNET_BYTES;
-        return translated(from, to, ip + (isFour() ? 16 : 24), sourceAt(), transportAt, sender, port);
+        return translated(from, to, ip + (isIpv4() ? 16 : 24), sourceAt(), transportAt, sender, port);
     }
 
     /**
@@ -153,19 +156,19 @@ public final class IcmpError {
      * @param receiver the original destination address, of the same family
      * @param port the original destination port
      */
-    public Optional<byte[]> inNameOf(MacAddress from, MacAddress to, IpAddress receiver, int port) {
+    public Optional<byte[]> onBehalfOf(MacAddress from, MacAddress to, IpAddress receiver, int port) {
         int ip = ReceivedPacket.ETHERNET_BYTES;
         return translated(
                 from,
                 to,
-                ip + (isFour() ? 12 : 8),
+                ip + (isIpv4() ? 12 : 8),
                 sourceAt() + packet.source().length,
                 transportAt + 2,
                 receiver,
                 port);
     }
 
-    private boolean isFour() {
+    private boolean isIpv4() {
         return packet.family() == IpFamily.IPV4;
     }
 
@@ -174,27 +177,27 @@ public final class IcmpError {
      * header.
      */
     private Optional<byte[]> translated(
-            MacAddress from, MacAddress to, int outerAt, int addressAt, int portAt, IpAddress wanted, int port) {
+            MacAddress from, MacAddress to, int outerAt, int addressAt, int portAt, IpAddress replacement, int port) {
         byte[] out = Arrays.copyOf(frame, packet.end());
         int ip = ReceivedPacket.ETHERNET_BYTES;
-        int ttlAt = ip + (isFour() ? 8 : 7);
+        int ttlAt = ip + (isIpv4() ? 8 : 7);
         if (packet.octet(ttlAt) <= 1) {
             return Optional.empty();
         }
         out[ttlAt]--;
         put(out, 0, to);
         put(out, 6, from);
-        byte[] address = wanted.bytes();
+        byte[] address = replacement.bytes();
         int change = difference(Arrays.copyOfRange(frame, addressAt, addressAt + address.length), address);
         System.arraycopy(address, 0, out, outerAt, address.length);
         System.arraycopy(address, 0, out, addressAt, address.length);
-        quotePort(out, portAt, port, change);
-        if (isFour()) {
+        rewriteQuotedPort(out, portAt, port, change);
+        if (isIpv4()) {
             adjust(out, quotedAt + 10, change);
             rewrite(out, ip + 10, ip, packet.transportAt());
         }
         int checksumAt = packet.transportAt() + 2;
-        int source = ip + (isFour() ? 12 : 8);
+        int source = ip + (isIpv4() ? 12 : 8);
         int length = address.length;
         set(out, checksumAt, 0);
         set(
@@ -207,7 +210,7 @@ public final class IcmpError {
         return Optional.of(out);
     }
 
-    private void quotePort(byte[] out, int portAt, int port, int change) {
+    private void rewriteQuotedPort(byte[] out, int portAt, int port, int change) {
         if (protocol == TCP || protocol == UDP) {
             set(out, portAt, port);
             int checksumAt = transportAt + (protocol == TCP ? 16 : 6);

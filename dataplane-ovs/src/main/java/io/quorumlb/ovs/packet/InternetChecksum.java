@@ -22,7 +22,7 @@ final class InternetChecksum {
      * @param to destination address, of the same length
      * @param protocol IP protocol number
      */
-    static byte[] pseudo(byte[] from, byte[] to, int protocol, byte[] message) {
+    static byte[] withPseudoHeader(byte[] from, byte[] to, int protocol, byte[] message) {
         return new FrameWriter(from.length + to.length + 8 + message.length)
                 .octets(from)
                 .octets(to)

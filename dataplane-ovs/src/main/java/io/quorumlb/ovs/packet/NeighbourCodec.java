@@ -97,7 +97,7 @@ final class NeighbourCodec {
             in.uint16();
             int flags = in.uint32();
             Ipv6Address target = in.ipv6();
-            if (code != 0 || target.high() >>> 56 == MULTICAST_OCTET || brokenOptions(frame, payload)) {
+            if (code != 0 || target.high() >>> 56 == MULTICAST_OCTET || hasMalformedOptions(frame, payload)) {
                 return Optional.empty();
             }
             return switch (type) {
@@ -130,7 +130,7 @@ final class NeighbourCodec {
     }
 
     /** An option has a length of at least one unit and ends within the message. */
-    private static boolean brokenOptions(byte[] frame, int payload) {
+    private static boolean hasMalformedOptions(byte[] frame, int payload) {
         int end = ICMP_AT + payload;
         int at = ICMP_AT + MESSAGE_BYTES;
         while (at + 1 < end) {

@@ -9,14 +9,14 @@ import io.quorumlb.net.MacAddress;
  * @param interfaceName the node's internal port in the network
  * @param address IP address
  * @param mac MAC address
- * @param hold lifetime of the entry
+ * @param lifetime lifetime of the entry
  */
-public record NeighbourEntry(String interfaceName, IpAddress address, MacAddress mac, Hold hold) {
+public record NeighbourEntry(String interfaceName, IpAddress address, MacAddress mac, Lifetime lifetime) {
     /** The lifetime of an entry. */
-    public enum Hold {
+    public enum Lifetime {
         /** The kernel may replace the entry with one that it learns. */
-        UNTIL_LEARNED,
+        DYNAMIC,
         /** The entry stays until it is overwritten. */
-        UNTIL_TOLD
+        PERMANENT
     }
 }

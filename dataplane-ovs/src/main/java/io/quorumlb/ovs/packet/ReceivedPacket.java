@@ -43,7 +43,7 @@ final class ReceivedPacket {
 
     /** Parses a frame; empty if it holds no such packet. */
     static Optional<ReceivedPacket> parse(byte[] frame) {
-        if (frame.length < ETHERNET_BYTES || isGroup(frame, 0) || isGroup(frame, 6)) {
+        if (frame.length < ETHERNET_BYTES || isMulticast(frame, 0) || isMulticast(frame, 6)) {
             return Optional.empty();
         }
         Optional<ReceivedPacket> packet = switch (uint16(frame, ETHERTYPE_AT)) {
@@ -51,12 +51,12 @@ final class ReceivedPacket {
             case ETHERTYPE_IPV6 -> ipv6(frame);
             default -> Optional.empty();
         };
-        return packet.filter(found -> isHost(found.source())
-                && isHost(found.destination())
+        return packet.filter(found -> isUnicastHost(found.source())
+                && isUnicastHost(found.destination())
                 && !Arrays.equals(found.source(), found.destination()));
     }
 
-    private static boolean isGroup(byte[] frame, int macAt) {
+    private static boolean isMulticast(byte[] frame, int macAt) {
         return (frame[macAt] & 1) != 0;
     }
 
@@ -66,9 +66,9 @@ final class ReceivedPacket {
         }
         int header = (octet(frame, ETHERNET_BYTES) & 0xf) * 4;
         int length = uint16(frame, ETHERNET_BYTES + 2);
-        boolean whole = (uint16(frame, ETHERNET_BYTES + 6) & FRAGMENT_BITS) == 0;
+        boolean unfragmented = (uint16(frame, ETHERNET_BYTES + 6) & FRAGMENT_BITS) == 0;
         int at = ETHERNET_BYTES + header;
-        if (header < IPV4_BYTES || length < header || frame.length < at || !whole) {
+        if (header < IPV4_BYTES || length < header || frame.length < at || !unfragmented) {
             return Optional.empty();
         }
         if (InternetChecksum.of(Arrays.copyOfRange(frame, ETHERNET_BYTES, at)) != 0) {
@@ -86,13 +86,13 @@ final class ReceivedPacket {
         int end = at + uint16(frame, ETHERNET_BYTES + 4);
         int protocol = octet(frame, ETHERNET_BYTES + 6);
         for (int passed = 0; isExtension(protocol); passed++) {
-            int there = Math.min(end, frame.length);
-            if (passed == EXTENSIONS_MAX || at + EXTENSION_UNIT_BYTES > there) {
+            int available = Math.min(end, frame.length);
+            if (passed == EXTENSIONS_MAX || at + EXTENSION_UNIT_BYTES > available) {
                 return Optional.empty();
             }
             protocol = octet(frame, at);
             at += (octet(frame, at + 1) + 1) * EXTENSION_UNIT_BYTES;
-            if (at > there) {
+            if (at > available) {
                 return Optional.empty();
             }
         }
@@ -103,7 +103,7 @@ final class ReceivedPacket {
         return protocol == HOP_BY_HOP || protocol == ROUTING || protocol == DESTINATION_OPTIONS;
     }
 
-    private static boolean isHost(byte[] address) {
+    private static boolean isUnicastHost(byte[] address) {
         int first = Byte.toUnsignedInt(address[0]);
         if (address.length == 4) {
             return first != 0 && first != LOOPBACK_IPV4 && first < MULTICAST_IPV4;
@@ -186,8 +186,8 @@ final class ReceivedPacket {
 
     /** Returns the available bytes from the IP header on, up to a maximum. */
     byte[] quoted(int bytesMax) {
-        int there = Math.min(end, frame.length) - ETHERNET_BYTES;
-        return Arrays.copyOfRange(frame, ETHERNET_BYTES, ETHERNET_BYTES + Math.min(there, bytesMax));
+        int available = Math.min(end, frame.length) - ETHERNET_BYTES;
+        return Arrays.copyOfRange(frame, ETHERNET_BYTES, ETHERNET_BYTES + Math.min(available, bytesMax));
     }
 
     private static int octet(byte[] frame, int at) {

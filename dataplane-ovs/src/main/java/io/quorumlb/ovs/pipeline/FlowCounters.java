@@ -28,10 +28,12 @@ public final class FlowCounters {
     private final FlowMap<InstalledFlow> before;
 
     private final FlowMap<InstalledFlow> after;
-    private final SortedMap<Counted, Count> totals;
+    private final SortedMap<FlowCounterKey, PacketCount> totals;
 
     private FlowCounters(
-            FlowMap<InstalledFlow> before, FlowMap<InstalledFlow> after, SortedMap<Counted, Count> totals) {
+            FlowMap<InstalledFlow> before,
+            FlowMap<InstalledFlow> after,
+            SortedMap<FlowCounterKey, PacketCount> totals) {
         this.before = before;
         this.after = after;
         this.totals = Collections.unmodifiableSortedMap(totals);
@@ -43,59 +45,62 @@ public final class FlowCounters {
     }
 
     /** Returns all totals. An existing object that currently has no flow keeps its last total. */
-    public SortedMap<Counted, Count> totals() {
+    public SortedMap<FlowCounterKey, PacketCount> totals() {
         return totals;
     }
 
     /**
      * Returns the counters after another dump.
      *
-     * @param rows all our flows in the switch
+     * @param flows all our flows in the switch
      * @param exists whether the counted object still exists; a total is removed when its object is gone and it has no
      *     flow
      */
-    public FlowCounters read(FlowMap<InstalledFlow> rows, Predicate<Counted> exists) {
+    public FlowCounters read(FlowMap<InstalledFlow> flows, Predicate<FlowCounterKey> exists) {
         // Keep all flows except the slots, even uncounted ones: a counted flow may replace one and inherit its count.
-        FlowMap<InstalledFlow> first = rows.headMap(row(PipelineTable.SLOTS, SLOT_PRIORITY));
-        FlowMap<InstalledFlow> second = rows.tailMap(row(PipelineTable.SLOTS, SLOT_PRIORITY - 1));
+        FlowMap<InstalledFlow> first = flows.headMap(firstKey(PipelineTable.SLOTS, SLOT_PRIORITY));
+        FlowMap<InstalledFlow> second = flows.tailMap(firstKey(PipelineTable.SLOTS, SLOT_PRIORITY - 1));
         // The iteration order of this map does not affect the result.
-        Map<Counted, Count> grown = new HashMap<>();
-        grow(before, first, grown);
-        grow(after, second, grown);
-        return new FlowCounters(first, second, added(grown, exists));
+        Map<FlowCounterKey, PacketCount> increases = new HashMap<>();
+        addIncreases(before, first, increases);
+        addIncreases(after, second, increases);
+        return new FlowCounters(first, second, mergeTotals(increases, exists));
     }
 
-    private SortedMap<Counted, Count> added(Map<Counted, Count> grown, Predicate<Counted> exists) {
-        SortedMap<Counted, Count> next = new TreeMap<>(totals);
+    private SortedMap<FlowCounterKey, PacketCount> mergeTotals(
+            Map<FlowCounterKey, PacketCount> increases, Predicate<FlowCounterKey> exists) {
+        SortedMap<FlowCounterKey, PacketCount> next = new TreeMap<>(totals);
         next.entrySet().removeIf(entry -> {
-            Count more = grown.remove(entry.getKey());
-            if (more != null) {
-                entry.setValue(entry.getValue().plus(more));
+            PacketCount increase = increases.remove(entry.getKey());
+            if (increase != null) {
+                entry.setValue(entry.getValue().plus(increase));
             }
-            return more == null && !exists.test(entry.getKey());
+            return increase == null && !exists.test(entry.getKey());
         });
         // The remaining keys are new.
-        next.putAll(grown);
+        next.putAll(increases);
         return next;
     }
 
     /** Returns the lowest key among a table's flows of at most this priority. */
-    private static FlowKey row(PipelineTable table, int priority) {
+    private static FlowKey firstKey(PipelineTable table, int priority) {
         return new FlowKey(table.id(), priority, Match.of());
     }
 
     /** Both maps are sorted by key, so one merge pass compares them. */
-    private static void grow(FlowMap<InstalledFlow> last, FlowMap<InstalledFlow> now, Map<Counted, Count> grown) {
+    private static void addIncreases(
+            FlowMap<InstalledFlow> last, FlowMap<InstalledFlow> now, Map<FlowCounterKey, PacketCount> increases) {
         Iterator<InstalledFlow> others = last.values().iterator();
         @Nullable InstalledFlow other = others.hasNext() ? others.next() : null;
-        for (InstalledFlow row : now.values()) {
-            FlowKey key = row.flow().key();
+        for (InstalledFlow installed : now.values()) {
+            FlowKey key = installed.flow().key();
             while (other != null && other.flow().key().compareTo(key) < 0) {
                 other = others.hasNext() ? others.next() : null;
             }
             boolean known = other != null && other.flow().key().equals(key);
-            Count more = grown(known ? other : null, row);
-            Counted.of(row.flow()).forEach(counted -> grown.merge(counted, more, Count::plus));
+            PacketCount increase = increase(known ? other : null, installed);
+            FlowCounterKey.of(installed.flow())
+                    .forEach(counted -> increases.merge(counted, increase, PacketCount::plus));
         }
     }
 
@@ -104,12 +109,12 @@ public final class FlowCounters {
      * new. A higher count means the same flow, or a replacement that inherited the count. If it is neither, the result
      * is too low but never too high. The flow's age cannot decide, because it restarts in both cases.
      */
-    private static Count grown(@Nullable InstalledFlow last, InstalledFlow next) {
-        Count whole = new Count(next.packets(), next.bytes());
+    private static PacketCount increase(@Nullable InstalledFlow last, InstalledFlow next) {
+        PacketCount current = new PacketCount(next.packets(), next.bytes());
         if (last == null) {
-            return whole;
+            return current;
         }
         boolean same = next.packets() >= last.packets() && next.bytes() >= last.bytes();
-        return same ? whole.since(new Count(last.packets(), last.bytes())) : whole;
+        return same ? current.since(new PacketCount(last.packets(), last.bytes())) : current;
     }
 }

@@ -13,20 +13,20 @@ import java.util.TreeSet;
 /**
  * The state of a pool's connection handover, from which its conntrack flows are built.
  *
- * @param elders the previous owner of each moved slot, which keeps the existing connections; no owner for other slots.
+ * @param previousOwners the previous owner of each moved slot, which keeps the existing connections; no owner for other slots.
  *     Empty while no slot has moved
  * @param lost members that are gone, whose connections are released
  * @param learning true while a UDP flow that conntrack does not know counts as older than the change
  */
-public record Handover(Optional<SlotTable> elders, SortedSet<Integer> lost, boolean learning) {
+public record Handover(Optional<SlotTable> previousOwners, SortedSet<Integer> lost, boolean learning) {
     /** Copies the set. */
     public Handover {
         lost = Collections.unmodifiableSortedSet(new TreeSet<>(lost));
     }
 
-    /** Returns the previous owner of a slot, or {@link SlotTable#NOBODY} if the slot has not moved. */
-    public int elder(int slot) {
-        return elders.map(table -> table.owner(slot)).orElse(SlotTable.NOBODY);
+    /** Returns the previous owner of a slot, or {@link SlotTable#NO_OWNER} if the slot has not moved. */
+    public int previousOwner(int slot) {
+        return previousOwners.map(table -> table.owner(slot)).orElse(SlotTable.NO_OWNER);
     }
 
     /**
@@ -37,18 +37,18 @@ public record Handover(Optional<SlotTable> elders, SortedSet<Integer> lost, bool
     public Handover without(SortedSet<Integer> gone, SlotTable owners) {
         SortedSet<Integer> all = new TreeSet<>(lost);
         all.addAll(gone);
-        return new Handover(elders.map(table -> without(table, gone, owners)), all, learning);
+        return new Handover(previousOwners.map(table -> without(table, gone, owners)), all, learning);
     }
 
-    private static SlotTable without(SlotTable elders, SortedSet<Integer> gone, SlotTable owners) {
+    private static SlotTable without(SlotTable previousOwners, SortedSet<Integer> gone, SlotTable owners) {
         SortedMap<Integer, Integer> kept = new TreeMap<>();
-        for (int slot = 0; slot < elders.slots(); slot++) {
-            int keeper = gone.contains(elders.owner(slot)) ? owners.owner(slot) : elders.owner(slot);
-            if (keeper != SlotTable.NOBODY) {
+        for (int slot = 0; slot < previousOwners.slots(); slot++) {
+            int keeper = gone.contains(previousOwners.owner(slot)) ? owners.owner(slot) : previousOwners.owner(slot);
+            if (keeper != SlotTable.NO_OWNER) {
                 kept.put(slot, keeper);
             }
         }
-        return SlotTable.readBack(elders.definition(), kept);
+        return SlotTable.readBack(previousOwners.definition(), kept);
     }
 
     /** Returns the conntrack zone for a pool and protocol. */

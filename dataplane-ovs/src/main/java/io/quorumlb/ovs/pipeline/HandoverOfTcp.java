@@ -13,31 +13,31 @@ final class HandoverOfTcp {
     private static final int ACK = 0x10;
 
     private static final int INVALID = 0x10;
-    private static final int TRACKED = TrackerRows.TRACKED;
-    private static final int FROM_OTHER_SIDE = TrackerRows.FROM_OTHER_SIDE;
-    private static final long SETTLED = TrackerRows.SETTLED;
+    private static final int TRACKED = ConntrackFlows.TRACKED;
+    private static final int FROM_OTHER_SIDE = ConntrackFlows.FROM_OTHER_SIDE;
+    private static final long SETTLED = ConntrackFlows.SETTLED;
 
     /** Both sides have said that it is over, and the tracker keeps it for half a minute. */
     static final long OVER = 1L << 30;
 
-    private final TrackerRows rows;
+    private final ConntrackFlows rows;
 
-    private HandoverOfTcp(TrackerRows rows) {
+    private HandoverOfTcp(ConntrackFlows rows) {
         this.rows = rows;
     }
 
-    static void add(TrackerRows rows, Handover handover) {
+    static void add(ConntrackFlows rows, Handover handover) {
         var tcp = new HandoverOfTcp(rows);
         switch (rows.datapath) {
             case NETDEV -> tcp.bothSides();
             case SYSTEM -> tcp.turnedRound();
         }
-        rows.leaving(handover).forEach(member -> LeavingRows.add(rows, member));
+        rows.leaving(handover).forEach(member -> DrainCounterFlows.add(rows, member));
         rows.asked(rows.untracked());
         handover.lost()
                 .forEach(member -> rows.row(
-                        102, TrackerRows.ofMember(rows.tracked(), member), Pipeline.goTo(PipelineTable.MEMBER)));
-        rows.toMember(100, TrackerRows.ofMember(rows.tracked(), 0), rows.stay());
+                        102, ConntrackFlows.ofMember(rows.tracked(), member), Pipeline.goTo(PipelineTable.MEMBER)));
+        rows.toMember(100, ConntrackFlows.ofMember(rows.tracked(), 0), rows.stay());
         rows.remembered(handover);
     }
 
@@ -63,8 +63,8 @@ final class HandoverOfTcp {
         rows.row(
                 106,
                 back().with(Field.TCP_FLAGS, FIN, FIN),
-                swappedThen(rows.rememberAndAsk(TrackerRows.mark(SETTLED | OVER))));
-        rows.row(105, back(), swappedThen(rows.rememberAndAsk(TrackerRows.mark(SETTLED))));
+                swappedThen(rows.rememberAndAsk(ConntrackFlows.mark(SETTLED | OVER))));
+        rows.row(105, back(), swappedThen(rows.rememberAndAsk(ConntrackFlows.mark(SETTLED))));
     }
 
     private Match back() {
@@ -80,9 +80,9 @@ final class HandoverOfTcp {
         rows.toMember(120, syn(), rows.fromOtherSide(rows.beginAnew(toOwner())).toArray(Action[]::new));
         rows.toMember(
                 101,
-                TrackerRows.ofMember(rows.inState(TRACKED | INVALID, TRACKED | INVALID), 0),
+                ConntrackFlows.ofMember(rows.inState(TRACKED | INVALID, TRACKED | INVALID), 0),
                 new Action.Move(Field.REG5, Field.REG2));
-        rows.toMember(95, back(), TrackerRows.toRemembered(), rows.beginAnew(toOwner()));
+        rows.toMember(95, back(), ConntrackFlows.toRemembered(), rows.beginAnew(toOwner()));
     }
 
     /** Returns the actions that turn the packet round and have the tracker look at it as if it had not seen it. */

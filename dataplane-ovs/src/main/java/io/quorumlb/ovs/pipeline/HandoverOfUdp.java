@@ -18,7 +18,7 @@ final class HandoverOfUdp {
      * @param changes whether slots of the pool have changed hands: all its flows are asked about then
      * @param remembering listeners whose flows are remembered at all times
      */
-    static void add(TrackerRows rows, Handover handover, boolean changes, List<ServedListener> remembering) {
+    static void add(ConntrackFlows rows, Handover handover, boolean changes, List<ServedListener> remembering) {
         if (changes) {
             rows.asked(rows.untracked());
         } else {
@@ -26,10 +26,10 @@ final class HandoverOfUdp {
         }
         // From now on it is the owner's, and stays so when the lost one is back.
         Action begin = rows.remember(new Action.Move(Field.REG2, Field.CT_MARK));
-        handover.lost().forEach(member -> rows.toMember(102, TrackerRows.ofMember(rows.tracked(), member), begin));
+        handover.lost().forEach(member -> rows.toMember(102, ConntrackFlows.ofMember(rows.tracked(), member), begin));
         rows.toMember(
                 100,
-                TrackerRows.ofMember(rows.tracked(), 0),
+                ConntrackFlows.ofMember(rows.tracked(), 0),
                 changes && handover.learning() ? rows.stay() : new Action[] {begin});
         rows.remembered(handover);
     }

@@ -59,7 +59,7 @@ final class Headers {
     }
 
     /** Restricts a match to unfragmented packets. */
-    static Match whole(Match ip) {
+    static Match unfragmented(Match ip) {
         return ip.with(Field.IP_FRAG, 0, FRAGMENT_BITS);
     }
 

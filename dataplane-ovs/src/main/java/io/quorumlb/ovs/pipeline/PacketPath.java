@@ -52,8 +52,8 @@ public record PacketPath(
     }
 
     /** Returns this path as dropped for the given reason. */
-    public PacketPath lost(String why) {
-        return new PacketPath(listener, slotSet, slot, member, OptionalInt.empty(), Optional.empty(), why, source);
+    public PacketPath dropped(String reason) {
+        return new PacketPath(listener, slotSet, slot, member, OptionalInt.empty(), Optional.empty(), reason, source);
     }
 
     /** Returns true if both paths have the same listener, slot, member and output, regardless of their source. */

@@ -22,15 +22,15 @@ final class PathPrediction {
     private PathPrediction() {}
 
     static PacketPath of(SwitchIntent intent, Tuple tuple) {
-        Optional<ServedListener> taker = intent.listeners().stream()
-                .filter(listener -> takes(listener, tuple))
+        Optional<ServedListener> match = intent.listeners().stream()
+                .filter(listener -> matches(listener, tuple))
                 .min(Comparator.comparingInt(listener -> width(listener.traffic())));
-        if (taker.isEmpty()) {
+        if (match.isEmpty()) {
             return dropped(OptionalInt.empty(), OptionalInt.empty(), "no listener matches the packet");
         }
-        ServedListener listener = taker.get();
-        int set = SlotSets.chosen(intent, listener);
-        if (SlotSets.next(set) == PipelineTable.SLOTS) {
+        ServedListener listener = match.get();
+        int set = SlotSets.activeSet(intent, listener);
+        if (SlotSets.nextTable(set) == PipelineTable.SLOTS) {
             return dropped(
                     OptionalInt.of(listener.id()),
                     OptionalInt.of(set),
@@ -38,12 +38,12 @@ final class PathPrediction {
         }
         return intent.pool(SlotSets.poolOf(set))
                 .flatMap(pool ->
-                        SlotSets.table(pool, set).map(table -> through(intent, listener, pool, set, table, tuple)))
+                        SlotSets.table(pool, set).map(table -> pathThrough(intent, listener, pool, set, table, tuple)))
                 .orElseGet(() -> dropped(
                         OptionalInt.of(listener.id()), OptionalInt.of(set), "the pool's slot table is not installed"));
     }
 
-    private static PacketPath through(
+    private static PacketPath pathThrough(
             SwitchIntent intent, ServedListener listener, ServedPool pool, int set, SlotTable table, Tuple tuple) {
         int slot = SlotFormula.slot(
                 intent.slotFunction(),
@@ -51,7 +51,7 @@ final class PathPrediction {
                 tuple,
                 pool.id(),
                 pool.table().slots());
-        int owner = elder(pool, set, slot, tuple).orElse(table.owner(slot));
+        int owner = previousOwner(pool, set, slot, tuple).orElse(table.owner(slot));
         Optional<ServedMember> member = pool.members().stream()
                 .filter(known -> known.id() == owner)
                 .filter(known -> intent.segments().containsKey(known.segment()))
@@ -61,22 +61,22 @@ final class PathPrediction {
                 OptionalInt.of(listener.id()),
                 OptionalInt.of(set),
                 OptionalInt.of(slot),
-                owner == SlotTable.NOBODY ? OptionalInt.empty() : OptionalInt.of(owner),
+                owner == SlotTable.NO_OWNER ? OptionalInt.empty() : OptionalInt.of(owner),
                 reached.map(known -> port(intent, known)).orElseGet(OptionalInt::empty),
                 reached.flatMap(ServedMember::mac),
-                reached.isPresent() ? "" : reason(owner, member),
+                reached.isPresent() ? "" : dropReason(owner, member),
                 PacketPath.Source.PREDICTED);
     }
 
     /** Just after a slot has moved, a UDP flow that the switch does not know goes to the previous owner. */
-    private static Optional<Integer> elder(ServedPool pool, int set, int slot, Tuple tuple) {
-        if (tuple.protocol() != Tuple.UDP || set != pool.id() || pool.table().owner(slot) == SlotTable.NOBODY) {
+    private static Optional<Integer> previousOwner(ServedPool pool, int set, int slot, Tuple tuple) {
+        if (tuple.protocol() != Tuple.UDP || set != pool.id() || pool.table().owner(slot) == SlotTable.NO_OWNER) {
             return Optional.empty();
         }
         return pool.handover()
                 .filter(Handover::learning)
-                .map(handover -> handover.elder(slot))
-                .filter(elder -> elder != SlotTable.NOBODY);
+                .map(handover -> handover.previousOwner(slot))
+                .filter(previous -> previous != SlotTable.NO_OWNER);
     }
 
     private static OptionalInt port(SwitchIntent intent, ServedMember member) {
@@ -86,8 +86,8 @@ final class PathPrediction {
                 : OptionalInt.of(segment.port().number());
     }
 
-    private static String reason(int owner, Optional<ServedMember> member) {
-        if (owner == SlotTable.NOBODY) {
+    private static String dropReason(int owner, Optional<ServedMember> member) {
+        if (owner == SlotTable.NO_OWNER) {
             return "the slot has no owner";
         }
         return member.isPresent()
@@ -95,7 +95,7 @@ final class PathPrediction {
                 : "this node has no port in the member's segment";
     }
 
-    private static PacketPath dropped(OptionalInt listener, OptionalInt slotSet, String why) {
+    private static PacketPath dropped(OptionalInt listener, OptionalInt slotSet, String reason) {
         return new PacketPath(
                 listener,
                 slotSet,
@@ -103,12 +103,12 @@ final class PathPrediction {
                 OptionalInt.empty(),
                 OptionalInt.empty(),
                 Optional.empty(),
-                why,
+                reason,
                 PacketPath.Source.PREDICTED);
     }
 
-    private static boolean takes(ServedListener listener, Tuple tuple) {
-        if (!listener.vip().equals(tuple.destination()) || isForNobody(tuple)) {
+    private static boolean matches(ServedListener listener, Tuple tuple) {
+        if (!listener.vip().equals(tuple.destination()) || isNeverForwarded(tuple)) {
             return false;
         }
         return switch (listener.traffic()) {
@@ -122,7 +122,7 @@ final class PathPrediction {
     }
 
     /** Port 0 is malformed, and the node handles ICMP itself. */
-    private static boolean isForNobody(Tuple tuple) {
+    private static boolean isNeverForwarded(Tuple tuple) {
         return switch (tuple.protocol()) {
             case Tuple.TCP, Tuple.UDP -> tuple.destinationPort() == 0;
             case ICMP -> tuple.destination().family() == IpFamily.IPV4;

@@ -28,8 +28,9 @@ import java.util.TreeSet;
  * <p>Registers: {@code reg0} pool or slot set, {@code reg1} slot, {@code reg2} member, {@code reg3} listener.
  */
 public final class Pipeline {
-    private static final int TTL_OVER_MAX = 1;
-    private static final List<PipelineTable> OF_VIPS = List.of(PipelineTable.ASKED_VIP, PipelineTable.ANSWERING_VIP);
+    private static final int TTL_EXPIRED_MAX = 1;
+    private static final List<PipelineTable> SHARED_PORT_TABLES =
+            List.of(PipelineTable.ASKED_VIP, PipelineTable.ANSWERING_VIP);
 
     private final SwitchIntent intent;
     private final FlowList flows = new FlowList();
@@ -46,17 +47,17 @@ public final class Pipeline {
      */
     public static List<Flow> flows(SwitchIntent intent) {
         var pipeline = new Pipeline(intent);
-        pipeline.misses();
-        Ingress.add(intent, pipeline.flows);
-        Announcements.add(intent, pipeline.flows);
-        Answers.shared(pipeline.flows);
-        ListenerRows.add(intent, pipeline.flows);
-        HandoverRows.shared(pipeline.flows);
-        Translation.shared(pipeline.flows);
+        pipeline.addMisses();
+        IngressFlows.add(intent, pipeline.flows);
+        NeighbourAnnouncementFlows.add(intent, pipeline.flows);
+        ResponderFlows.addShared(pipeline.flows);
+        ListenerFlows.add(intent, pipeline.flows);
+        HandoverFlows.shared(pipeline.flows);
+        NatFlows.addShared(pipeline.flows);
         SlotFunctions.fingerprint().forEach(pipeline.flows::add);
-        intent.pools().forEach(pipeline::pool);
-        pipeline.missesOfVips();
-        pipeline.shared();
+        intent.pools().forEach(pipeline::addPool);
+        pipeline.addSharedPortMisses();
+        pipeline.addSharedEgress();
         return pipeline.flows.flows();
     }
 
@@ -67,13 +68,13 @@ public final class Pipeline {
      */
     public static List<Flow> flows(SwitchIntent intent, SortedSet<Integer> pools) {
         var pipeline = new Pipeline(intent);
-        ListenerRows.add(
+        ListenerFlows.add(
                 intent,
                 intent.listeners().stream()
                         .filter(listener -> pools.contains(listener.poolId()))
                         .toList(),
                 pipeline.flows);
-        intent.pools().stream().filter(pool -> pools.contains(pool.id())).forEach(pipeline::pool);
+        intent.pools().stream().filter(pool -> pools.contains(pool.id())).forEach(pipeline::addPool);
         return pipeline.flows.flows();
     }
 
@@ -81,8 +82,8 @@ public final class Pipeline {
      * Returns the pools whose flows may differ between two intents; all other flows are the same in both. Empty if
      * flows that belong to no pool may differ too.
      */
-    public static Optional<SortedSet<Integer>> difference(SwitchIntent before, SwitchIntent after) {
-        boolean sameAround = before.uplink().equals(after.uplink())
+    public static Optional<SortedSet<Integer>> changedPools(SwitchIntent before, SwitchIntent after) {
+        boolean sameEnvironment = before.uplink().equals(after.uplink())
                 && before.nextHops().equals(after.nextHops())
                 && before.segments().equals(after.segments())
                 && before.listeners().equals(after.listeners())
@@ -92,39 +93,39 @@ public final class Pipeline {
                 && before.pools().size() == after.pools().size();
         SortedSet<Integer> changed = new TreeSet<>();
         Iterator<ServedPool> others = after.pools().iterator();
-        for (ServedPool pool : sameAround ? before.pools() : List.<ServedPool>of()) {
+        for (ServedPool pool : sameEnvironment ? before.pools() : List.<ServedPool>of()) {
             ServedPool other = others.next();
             // The announcement flows for member addresses belong to no pool, and a fallback depends on which pools
             // exist.
             if (!pool.equals(other)) {
-                if (other.id() != pool.id() || !places(pool).equals(places(other))) {
+                if (other.id() != pool.id() || !locations(pool).equals(locations(other))) {
                     return Optional.empty();
                 }
                 changed.add(pool.id());
             }
         }
-        return sameAround ? Optional.of(changed) : Optional.empty();
+        return sameEnvironment ? Optional.of(changed) : Optional.empty();
     }
 
-    private static List<Place> places(ServedPool pool) {
+    private static List<MemberLocation> locations(ServedPool pool) {
         return pool.members().stream()
-                .map(member -> new Place(member.segment(), member.address(), member.port()))
+                .map(member -> new MemberLocation(member.segment(), member.address(), member.port()))
                 .toList();
     }
 
     /** A member's location. The port matters because a shared port brings further tables into use. */
-    private record Place(String segment, IpAddress address, int port) {}
+    private record MemberLocation(String segment, IpAddress address, int port) {}
 
     /** Returns the flows that carry the node's local traffic, such as probes, on one port. */
-    public static List<Flow> ownTraffic(Port port) {
-        return Ingress.ofOwn(port);
+    public static List<Flow> localTraffic(Port port) {
+        return IngressFlows.localFlows(port);
     }
 
     /** Adds an explicit miss flow to each table, so that misses are counted. */
-    private void misses() {
+    private void addMisses() {
         for (PipelineTable table : PipelineTable.values()) {
-            if (table != PipelineTable.MARKER && !OF_VIPS.contains(table)) {
-                miss(table);
+            if (table != PipelineTable.MARKER && !SHARED_PORT_TABLES.contains(table)) {
+                addMiss(table);
             }
         }
     }
@@ -133,17 +134,17 @@ public final class Pipeline {
      * These tables are usually empty. Adding their miss flows only on demand lets a switch programmed by an older
      * version keep its flows unchanged.
      */
-    private void missesOfVips() {
+    private void addSharedPortMisses() {
         if (flows.uses(PipelineTable.ANSWERING_VIP)) {
-            OF_VIPS.forEach(this::miss);
+            SHARED_PORT_TABLES.forEach(this::addMiss);
         }
     }
 
-    private void miss(PipelineTable table) {
+    private void addMiss(PipelineTable table) {
         flows.add(table, 0, Match.of(), Cookie.of(Cookie.Kind.MISS, 0, table.id()));
     }
 
-    private void pool(ServedPool pool) {
+    private void addPool(ServedPool pool) {
         List<ServedListener> listeners = intent.listeners().stream()
                 .filter(listener -> listener.reaches(pool.id()))
                 .toList();
@@ -152,10 +153,10 @@ public final class Pipeline {
                         ? SlotFunctions.fallback(intent.slotFunction(), pool, listener)
                         : SlotFunctions.flow(intent.slotFunction(), pool, listener)));
         SlotSets.add(pool, listeners, flows);
-        HandoverRows.add(pool, listeners, intent.datapath(), intent.zones(), flows);
+        HandoverFlows.add(pool, listeners, intent.datapath(), intent.zones(), flows);
         SortedMap<Integer, SharedPorts> shared = new TreeMap<>();
         pool.members()
-                .forEach(member -> member(
+                .forEach(member -> addMember(
                         pool,
                         member,
                         listeners,
@@ -163,14 +164,13 @@ public final class Pipeline {
         flows.add(GenerationMarker.flow(pool));
     }
 
-    private void member(ServedPool pool, ServedMember member, List<ServedListener> listeners, SharedPorts shared) {
+    private void addMember(ServedPool pool, ServedMember member, List<ServedListener> listeners, SharedPorts shared) {
         SegmentPort segment = intent.segments().get(member.segment());
         if (segment == null) {
             return;
         }
         Port port = segment.port();
-        listeners.forEach(
-                listener -> Translation.add(listener, pool.id(), member, port, shared, intent.zones(), flows));
+        listeners.forEach(listener -> NatFlows.add(listener, pool.id(), member, port, shared, intent.zones(), flows));
         Match ofMember = Match.of().with(Field.REG2, member.id());
         Optional<MacAddress> mac = member.mac();
         if (mac.isEmpty()) {
@@ -189,10 +189,10 @@ public final class Pipeline {
     }
 
     /** Adds the egress flows that all pools share. */
-    private void shared() {
+    private void addSharedEgress() {
         for (IpFamily family : IpFamily.values()) {
-            expired(PipelineTable.TTL, family);
-            expired(PipelineTable.RETURN_EGRESS, family);
+            dropExpired(PipelineTable.TTL, family);
+            dropExpired(PipelineTable.RETURN_EGRESS, family);
             flows.add(
                     PipelineTable.TTL,
                     10,
@@ -200,11 +200,11 @@ public final class Pipeline {
                     Cookie.of(Cookie.Kind.EGRESS, 0, 0),
                     Instruction.ApplyActions.of(new Action.DecTtl()),
                     goTo(PipelineTable.EGRESS));
-            reply(family);
+            addReturnEgress(family);
         }
     }
 
-    private void reply(IpFamily family) {
+    private void addReturnEgress(IpFamily family) {
         Optional<MacAddress> router = intent.nextHop(family);
         if (router.isEmpty()) {
             flows.add(PipelineTable.RETURN_EGRESS, 100, Headers.ip(family), Cookie.of(Cookie.Kind.NO_MAC, 0, 0));
@@ -223,8 +223,8 @@ public final class Pipeline {
     }
 
     /** Drops expired packets explicitly, because dec_ttl would send them through the switch's slow path. */
-    private void expired(PipelineTable table, IpFamily family) {
-        for (int ttl = 0; ttl <= TTL_OVER_MAX; ttl++) {
+    private void dropExpired(PipelineTable table, IpFamily family) {
+        for (int ttl = 0; ttl <= TTL_EXPIRED_MAX; ttl++) {
             flows.add(
                     table, 200, Headers.ip(family).with(Field.IP_TTL, ttl), Cookie.of(Cookie.Kind.TTL, 0, table.id()));
         }

@@ -66,20 +66,21 @@ public final class ReadBack {
     /**
      * Returns the pools that a delta affects; empty if it changes a flow that belongs to no pool.
      *
-     * @param held our flows before the change
+     * @param installed our flows before the change
      */
-    public static Optional<SortedSet<Integer>> pools(FlowDelta delta, SortedMap<FlowKey, InstalledFlow> held) {
+    public static Optional<SortedSet<Integer>> affectedPools(
+            FlowDelta delta, SortedMap<FlowKey, InstalledFlow> installed) {
         SortedSet<Integer> pools = new TreeSet<>();
         delta.putGroups().forEach(group -> pools.add(SlotFunctions.poolOf(group.id())));
         delta.deleteGroups().forEach(group -> pools.add(SlotFunctions.poolOf(group)));
         delta.add().forEach(flow -> {
             pools.add(Cookie.pool(flow.cookie()));
-            Optional.ofNullable(held.get(flow.key()))
+            Optional.ofNullable(installed.get(flow.key()))
                     .ifPresent(replaced -> pools.add(Cookie.pool(replaced.flow().cookie())));
         });
         delta.delete()
-                .forEach(key -> pools.add(Optional.ofNullable(held.get(key))
-                        .map(gone -> Cookie.pool(gone.flow().cookie()))
+                .forEach(key -> pools.add(Optional.ofNullable(installed.get(key))
+                        .map(deleted -> Cookie.pool(deleted.flow().cookie()))
                         .orElse(0)));
         return pools.contains(0) ? Optional.empty() : Optional.of(pools);
     }
@@ -88,37 +89,37 @@ public final class ReadBack {
      * Returns the pools whose flows differ between two snapshots; empty if something outside any pool differs, such as
      * a port.
      */
-    public static Optional<SortedSet<Integer>> changed(SwitchSnapshot before, SwitchSnapshot now) {
+    public static Optional<SortedSet<Integer>> changedPools(SwitchSnapshot before, SwitchSnapshot now) {
         if (!before.ports().equals(now.ports()) || !before.groups().equals(now.groups())) {
             return Optional.empty();
         }
         SortedSet<Integer> pools = new TreeSet<>();
-        now.differing(before).forEach(flow -> pools.add(Cookie.pool(flow.cookie())));
+        now.symmetricDifference(before).forEach(flow -> pools.add(Cookie.pool(flow.cookie())));
         return pools.contains(0) ? Optional.empty() : Optional.of(pools);
     }
 
     /**
      * Merges a dump of some pools into a full snapshot.
      *
-     * @param whole the last full snapshot
+     * @param full the last full snapshot
      * @param pools the pools that were dumped again
-     * @param part their flows, with all ports and groups
+     * @param partial their flows, with all ports and groups
      */
-    public static SwitchSnapshot updated(SwitchSnapshot whole, SortedSet<Integer> pools, SwitchSnapshot part) {
-        FlowMap<InstalledFlow> others = whole.own().filtered(ofOneOf(pools).negate());
-        return new SwitchSnapshot(others.with(part.own()), whole.foreign(), part.ports(), part.groups());
+    public static SwitchSnapshot merge(SwitchSnapshot full, SortedSet<Integer> pools, SwitchSnapshot partial) {
+        FlowMap<InstalledFlow> others = full.own().filtered(inPools(pools).negate());
+        return new SwitchSnapshot(others.with(partial.own()), full.foreign(), partial.ports(), partial.groups());
     }
 
     /** Returns our flows whose cookies name one of the pools, without counters. */
     public static FlowMap<Flow> flowsOf(SwitchSnapshot snapshot, SortedSet<Integer> pools) {
-        return snapshot.own().filtered(ofOneOf(pools)).mapped(InstalledFlow::flow);
+        return snapshot.own().filtered(inPools(pools)).mapped(InstalledFlow::flow);
     }
 
     /** Uses a bit set because the predicate runs for every flow in the switch. */
-    private static Predicate<InstalledFlow> ofOneOf(SortedSet<Integer> pools) {
-        BitSet asked = new BitSet();
-        pools.forEach(asked::set);
-        return held -> asked.get(Cookie.pool(held.flow().cookie()));
+    private static Predicate<InstalledFlow> inPools(SortedSet<Integer> pools) {
+        BitSet selected = new BitSet();
+        pools.forEach(selected::set);
+        return installed -> selected.get(Cookie.pool(installed.flow().cookie()));
     }
 
     /** Returns the installed MAC address of each member, by member ID. */
@@ -165,9 +166,9 @@ public final class ReadBack {
 
     /** A slot flow that does not continue to a member counts as having no owner. */
     private static int owner(Flow flow) {
-        boolean handsOver = flow.instructions().contains(new Instruction.GotoTable(PipelineTable.MEMBER.id()))
+        boolean forwards = flow.instructions().contains(new Instruction.GotoTable(PipelineTable.MEMBER.id()))
                 || flow.instructions().contains(new Instruction.GotoTable(PipelineTable.HANDOVER.id()));
-        return handsOver ? (int) written(flow, Field.REG2).orElse(SlotTable.NOBODY) : SlotTable.NOBODY;
+        return forwards ? (int) written(flow, Field.REG2).orElse(SlotTable.NO_OWNER) : SlotTable.NO_OWNER;
     }
 
     private static OptionalLong written(Flow flow, Field field) {

@@ -23,30 +23,30 @@ public record ReplySource(IpAddress address, int port) {
      * @param port source port
      */
     public static List<ReplySource> of(SwitchIntent intent, int protocol, IpAddress member, int port) {
-        List<ServedListener> answering = intent.pools().stream()
+        List<ServedListener> matching = intent.pools().stream()
                 .flatMap(pool -> pool.members().stream()
                         .filter(known -> known.address().equals(member))
                         .flatMap(known -> intent.listeners().stream()
-                                .filter(listener -> answers(listener, pool, known, protocol, port))))
+                                .filter(listener -> matchesReply(listener, pool, known, protocol, port))))
                 .toList();
-        int narrowest = answering.stream()
+        int narrowest = matching.stream()
                 .mapToInt(listener -> PathPrediction.width(listener.traffic()))
                 .min()
                 .orElse(0);
-        return answering.stream()
+        return matching.stream()
                 .filter(listener -> PathPrediction.width(listener.traffic()) == narrowest)
                 .map(listener -> new ReplySource(listener.vip(), port(listener.traffic(), port)))
                 .distinct()
                 .toList();
     }
 
-    private static boolean answers(
+    private static boolean matchesReply(
             ServedListener listener, ServedPool pool, ServedMember member, int protocol, int port) {
         Traffic traffic = listener.traffic();
-        boolean spoken = traffic.transport()
+        boolean sameProtocol = traffic.transport()
                 .filter(transport -> transport.number() != protocol)
                 .isEmpty();
-        return spoken
+        return sameProtocol
                 && listener.reaches(pool.id())
                 && (traffic instanceof Traffic.Everything
                         || traffic.repliesFrom(member.port()).contains(new PortRange(port, port)));

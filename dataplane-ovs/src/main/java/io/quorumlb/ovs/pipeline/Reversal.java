@@ -17,7 +17,7 @@ final class Reversal {
         Field sourcePort = Headers.sourcePort(transport);
         Field destinationPort = Headers.destinationPort(transport);
         return List.of(
-                new Action.ForgetTracked(),
+                new Action.ConntrackClear(),
                 new Action.Move(source, Field.XXREG2),
                 new Action.Move(destination, source),
                 new Action.Move(Field.XXREG2, 0, destination, 0, destination.bits()),

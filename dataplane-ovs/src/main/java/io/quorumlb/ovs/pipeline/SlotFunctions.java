@@ -29,7 +29,7 @@ import java.util.TreeMap;
  */
 public final class SlotFunctions {
     /** The value of {@code reg4} in a probe packet. No packet from a port carries it. */
-    public static final int MARK = 0x5155;
+    public static final int PROBE_MARK = 0x5155;
 
     /** The fingerprint group: 16 bits of the datapath hash, with a fixed salt. */
     public static final int FINGERPRINT_GROUP = Cookie.GROUP_OWNER;
@@ -75,7 +75,7 @@ public final class SlotFunctions {
             SlotFunction function, ServedPool pool, ServedListener listener, int priority, Match match) {
         var key = new FlowKey(PipelineTable.SLOT_FUNCTION.id(), priority, match);
         long cookie = Cookie.of(Cookie.Kind.LISTENER, pool.id(), listener.id());
-        return byGroup(function, listener)
+        return usesGroup(function, listener)
                 ? new Flow(key, cookie, List.of(Instruction.ApplyActions.of(new Action.ToGroup(groupOf(pool.id())))))
                 : new Flow(
                         key,
@@ -90,7 +90,7 @@ public final class SlotFunctions {
     }
 
     /** Returns true if the datapath hash selects the slot. It covers ports for TCP only, and cannot leave them out. */
-    private static boolean byGroup(SlotFunction function, ServedListener listener) {
+    private static boolean usesGroup(SlotFunction function, ServedListener listener) {
         boolean tcp = switch (listener.traffic()) {
             case Traffic.Ports ports -> ports.protocol() == Protocol.TCP;
             case Traffic.AllPorts(var transport) -> transport == Protocol.TCP;
@@ -106,7 +106,7 @@ public final class SlotFunctions {
         for (ServedPool pool : intent.pools()) {
             boolean used = intent.listeners().stream()
                     .filter(listener -> listener.reaches(pool.id()))
-                    .anyMatch(listener -> byGroup(intent.slotFunction(), listener));
+                    .anyMatch(listener -> usesGroup(intent.slotFunction(), listener));
             if (used) {
                 int id = groupOf(pool.id());
                 groups.put(id, group(id, pool.id(), pool.table().slots()));
@@ -133,7 +133,7 @@ public final class SlotFunctions {
     /** Returns the fingerprint flows, which are the same in every switch. */
     public static List<Flow> fingerprint() {
         long cookie = Cookie.of(Cookie.Kind.FINGERPRINT, 0, 0);
-        Match marked = Match.of().with(Field.REG4, MARK);
+        Match marked = Match.of().with(Field.REG4, PROBE_MARK);
         List<Flow> flows = new ArrayList<>();
         flows.add(new Flow(
                 new FlowKey(PipelineTable.SLOTS.id(), 200, marked),

@@ -9,9 +9,9 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Standing;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -65,17 +65,18 @@ public final class SlotSets {
 
     /** Returns all meters that our flows may use. */
     public static List<Meter> meters() {
-        return Stream.concat(Stream.of(REJECT_METER), Answers.meters().stream()).toList();
+        return Stream.concat(Stream.of(REJECT_METER), ResponderFlows.meters().stream())
+                .toList();
     }
 
     /** Returns the next table for packets with this set number. Rejected packets need no slot. */
-    static PipelineTable next(int set) {
+    static PipelineTable nextTable(int set) {
         return (set & REJECT) == 0 ? PipelineTable.SLOT_FUNCTION : PipelineTable.SLOTS;
     }
 
     /** Returns the number of the slot set that a listener currently uses. */
-    static int chosen(SwitchIntent intent, ServedListener listener) {
-        Optional<ServedPool> empty = intent.pool(listener.poolId()).filter(pool -> pool.standing() == Standing.EMPTY);
+    static int activeSet(SwitchIntent intent, ServedListener listener) {
+        Optional<ServedPool> empty = intent.pool(listener.poolId()).filter(pool -> pool.status() == PoolStatus.EMPTY);
         if (empty.isEmpty()) {
             return listener.poolId();
         }
@@ -93,7 +94,7 @@ public final class SlotSets {
 
     /** Adds the slot sets of a pool that its listeners can use. */
     static void add(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
-        boolean always = HandoverRows.always(pool, listeners);
+        boolean always = HandoverFlows.always(pool, listeners);
         add(pool.id(), Cookie.Kind.SLOT, pool.id(), pool.table(), pool.handover(), always, flows);
         pool.failOpen()
                 .ifPresent(table -> add(
@@ -123,16 +124,16 @@ public final class SlotSets {
         Match ofSet = Match.of().with(Field.REG0, set);
         for (int slot = 0; slot < table.slots(); slot++) {
             int owner = table.owner(slot);
-            if (owner != SlotTable.NOBODY) {
-                int elder = handover.isPresent() ? handover.get().elder(slot) : SlotTable.NOBODY;
+            if (owner != SlotTable.NO_OWNER) {
+                int previousOwner = handover.isPresent() ? handover.get().previousOwner(slot) : SlotTable.NO_OWNER;
                 flows.addUnique(new Flow(
                         new FlowKey(PipelineTable.SLOTS.id(), 100, ofSet.with(Field.REG1, slot)),
                         Cookie.of(kind, poolId, slot),
-                        elder == SlotTable.NOBODY && !always
+                        previousOwner == SlotTable.NO_OWNER && !always
                                 ? List.of(
                                         Instruction.ApplyActions.of(new Action.SetField(Field.REG2, owner)),
                                         Pipeline.goTo(PipelineTable.MEMBER))
-                                : HandoverRows.slot(owner, elder)));
+                                : HandoverFlows.slot(owner, previousOwner)));
             }
         }
         flows.add(PipelineTable.SLOTS, 50, ofSet, Cookie.of(Cookie.Kind.FAIL_CLOSE, poolId, 0));

@@ -81,7 +81,7 @@ public record SwitchIntent(
     }
 
     /** Returns this intent with another slot function. */
-    public SwitchIntent by(SlotFunction other) {
+    public SwitchIntent withSlotFunction(SlotFunction other) {
         return new SwitchIntent(uplink, nextHops, segments, listeners, pools, routers, other, datapath, zones);
     }
 
@@ -152,7 +152,7 @@ public record SwitchIntent(
             Optional<Integer> fallback,
             boolean remembered) {
         /** Returns true if the listener matches UDP packets. */
-        boolean takesUdp() {
+        boolean matchesUdp() {
             return traffic.transport()
                     .filter(transport -> transport != Protocol.UDP)
                     .isEmpty();
@@ -170,7 +170,7 @@ public record SwitchIntent(
     }
 
     /** Whether a pool's listeners use its slots. */
-    public enum Standing {
+    public enum PoolStatus {
         /** The listeners use the pool's slots. */
         SERVING,
         /** The pool is empty, so its listeners apply their {@link EmptyPolicy}. */
@@ -186,7 +186,7 @@ public record SwitchIntent(
      * @param table slot to member
      * @param members all members of the generation, eligible or not, so that replies of drained members still pass
      * @param failOpen slot to member over all enabled members; present if a listener needs it
-     * @param standing whether its listeners use its slots
+     * @param status whether its listeners use its slots
      * @param handover the connection handover state; empty if the pool does not use conntrack
      */
     public record ServedPool(
@@ -196,7 +196,7 @@ public record SwitchIntent(
             SlotTable table,
             List<ServedMember> members,
             Optional<SlotTable> failOpen,
-            Standing standing,
+            PoolStatus status,
             Optional<Handover> handover) {
         /** Copies the list. */
         public ServedPool {
@@ -205,9 +205,9 @@ public record SwitchIntent(
 
         /** Returns this pool with other members. The connections of removed members are released. */
         public ServedPool with(List<ServedMember> others) {
-            SortedSet<Integer> gone = new TreeSet<>();
-            members.forEach(member -> gone.add(member.id()));
-            others.forEach(member -> gone.remove(member.id()));
+            SortedSet<Integer> removed = new TreeSet<>();
+            members.forEach(member -> removed.add(member.id()));
+            others.forEach(member -> removed.remove(member.id()));
             return new ServedPool(
                     id,
                     generation,
@@ -215,13 +215,13 @@ public record SwitchIntent(
                     table,
                     others,
                     failOpen,
-                    standing,
-                    gone.isEmpty() ? handover : handover.map(slots -> slots.without(gone, table)));
+                    status,
+                    removed.isEmpty() ? handover : handover.map(slots -> slots.without(removed, table)));
         }
 
         /** Returns this pool with a handover. */
         public ServedPool with(Handover slots) {
-            return new ServedPool(id, generation, digest, table, members, failOpen, standing, Optional.of(slots));
+            return new ServedPool(id, generation, digest, table, members, failOpen, status, Optional.of(slots));
         }
     }
 

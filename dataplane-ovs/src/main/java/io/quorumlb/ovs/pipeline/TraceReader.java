@@ -21,7 +21,7 @@ public final class TraceReader {
     private static final Pattern MAC = Pattern.compile("^ *set_field:((?:[0-9a-f]{2}:){5}[0-9a-f]{2})->eth_dst\\s*$");
 
     private static final Pattern WRITTEN = Pattern.compile("^ *set_field:(0x[0-9a-f]{1,8}|0)->reg([0-3])\\s*$");
-    private static final Pattern RECKONED =
+    private static final Pattern COMPUTED =
             Pattern.compile("^ *-> NXM_NX_REG([0-3])\\[\\] is now (0x[0-9a-f]{1,8}|0)\\s*$");
     private static final int SLOT_SET = 0;
     private static final int SLOT = 1;
@@ -31,7 +31,7 @@ public final class TraceReader {
     private final SortedMap<Integer, Integer> registers = new TreeMap<>();
     private OptionalInt port = OptionalInt.empty();
     private Optional<MacAddress> mac = Optional.empty();
-    private String last = "no flow matches the packet";
+    private String dropReason = "no flow matches the packet";
 
     private TraceReader() {}
 
@@ -39,15 +39,15 @@ public final class TraceReader {
     public static PacketPath read(String trace) {
         var reader = new TraceReader();
         trace.lines().forEach(reader::line);
-        boolean leaves = reader.port.isPresent();
+        boolean forwarded = reader.port.isPresent();
         return new PacketPath(
                 reader.register(LISTENER),
                 reader.register(SLOT_SET),
                 reader.register(SLOT),
                 reader.register(MEMBER),
                 reader.port,
-                leaves ? reader.mac : Optional.empty(),
-                leaves ? "" : reader.last,
+                forwarded ? reader.mac : Optional.empty(),
+                forwarded ? "" : reader.dropReason,
                 PacketPath.Source.TRACED);
     }
 
@@ -59,23 +59,23 @@ public final class TraceReader {
     private void line(String line) {
         Matcher step = STEP.matcher(line);
         Matcher written = WRITTEN.matcher(line);
-        Matcher reckoned = RECKONED.matcher(line);
+        Matcher computed = COMPUTED.matcher(line);
         Matcher output = OUTPUT.matcher(line);
-        Matcher addressed = MAC.matcher(line);
+        Matcher setMac = MAC.matcher(line);
         if (step.find()) {
-            last = "dropped by table %s: %s".formatted(step.group(1), purpose(step.group(2)));
+            dropReason = "dropped by table %s: %s".formatted(step.group(1), purpose(step.group(2)));
         } else if (written.find()) {
             int register = Integer.parseInt(written.group(2));
             // A slot in a handover clears the slot register afterwards; keep the real value.
             if (register != SLOT || !registers.containsKey(MEMBER)) {
                 registers.put(register, number(written.group(1)));
             }
-        } else if (reckoned.find()) {
-            registers.put(Integer.valueOf(reckoned.group(1)), number(reckoned.group(2)));
+        } else if (computed.find()) {
+            registers.put(Integer.valueOf(computed.group(1)), number(computed.group(2)));
         } else if (output.find()) {
             port = OptionalInt.of(Integer.parseInt(output.group(1)));
-        } else if (addressed.find()) {
-            mac = Optional.of(MacAddress.parse(addressed.group(1)));
+        } else if (setMac.find()) {
+            mac = Optional.of(MacAddress.parse(setMac.group(1)));
         }
     }
 
@@ -88,10 +88,10 @@ public final class TraceReader {
         if ((cookie & Cookie.OWNER_MASK) != Cookie.OWNER) {
             return "a foreign flow matched";
         }
-        return Cookie.kind(cookie).map(TraceReader::words).orElse("a flow from a newer version matched");
+        return Cookie.kind(cookie).map(TraceReader::describe).orElse("a flow from a newer version matched");
     }
 
-    private static String words(Cookie.Kind kind) {
+    private static String describe(Cookie.Kind kind) {
         return switch (kind) {
             case FAIL_CLOSE -> "the slot has no owner";
             case REJECT -> "the pool is empty and the listener rejects the client";

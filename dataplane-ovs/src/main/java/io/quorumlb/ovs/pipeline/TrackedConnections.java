@@ -36,9 +36,9 @@ public record TrackedConnections(ConntrackZones zones, SortedMap<Integer, Long> 
     }
 
     /** Parses the output of {@code dpctl/ct-get-limits}. */
-    public static TrackedConnections parse(ConntrackZones zones, String shown) {
+    public static TrackedConnections parse(ConntrackZones zones, String output) {
         var counts = new TreeMap<Integer, Long>();
-        ZONE.matcher(shown)
+        ZONE.matcher(output)
                 .results()
                 .forEach(zone -> counts.put(Integer.valueOf(zone.group(1)), Long.valueOf(zone.group(2))));
         return new TrackedConnections(zones, counts);

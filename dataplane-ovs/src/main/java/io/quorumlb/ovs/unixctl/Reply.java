@@ -34,7 +34,8 @@ record Reply(int id, Optional<String> error, String result) {
                 String name = json.currentName();
                 JsonToken value = json.nextToken();
                 if (value == null || !value.isScalarValue()) {
-                    throw new IOException("response field '%s' must be a number or a string".formatted(shown(name)));
+                    throw new IOException(
+                            "response field '%s' must be a number or a string".formatted(abbreviate(name)));
                 }
                 switch (name) {
                     case "id" -> id = json.getValueAsInt(0);
@@ -57,7 +58,7 @@ record Reply(int id, Optional<String> error, String result) {
         }
     }
 
-    private static String shown(String name) {
+    private static String abbreviate(String name) {
         return name.length() <= 60 ? name : name.substring(0, 60) + "...";
     }
 }

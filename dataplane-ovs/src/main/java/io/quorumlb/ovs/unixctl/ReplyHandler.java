@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Matches the daemon's responses to the waiting calls. Responses arrive in the order of the calls. */
 final class ReplyHandler extends SimpleChannelInboundHandler<ByteBuf> {
-    private record Pending(int id, CompletableFuture<Reply> answer) {}
+    private record Pending(int id, CompletableFuture<Reply> response) {}
 
     private final Deque<Pending> waiting = new ArrayDeque<>();
     private @Nullable IOException ended;
 
     /** Registers a call and returns its future response. */
     synchronized CompletableFuture<Reply> expect(int id) {
-        var answer = new CompletableFuture<Reply>();
+        var response = new CompletableFuture<Reply>();
         if (ended != null) {
-            answer.completeExceptionally(ended);
+            response.completeExceptionally(ended);
         } else {
-            waiting.addLast(new Pending(id, answer));
+            waiting.addLast(new Pending(id, response));
         }
-        return answer;
+        return response;
     }
 
     @Override
@@ -40,7 +40,7 @@ final class ReplyHandler extends SimpleChannelInboundHandler<ByteBuf> {
                 throw new IOException("the daemon sent an unexpected response");
             }
             waiting.removeFirst();
-            first.answer.complete(reply);
+            first.response.complete(reply);
         }
     }
 
@@ -60,7 +60,7 @@ final class ReplyHandler extends SimpleChannelInboundHandler<ByteBuf> {
             ended = cause;
         }
         for (Pending pending : waiting) {
-            pending.answer.completeExceptionally(ended);
+            pending.response.completeExceptionally(ended);
         }
         waiting.clear();
     }

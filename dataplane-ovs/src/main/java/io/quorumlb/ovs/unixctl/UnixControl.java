@@ -33,23 +33,23 @@ public final class UnixControl implements AutoCloseable {
 
     private final Channel channel;
     private final ReplyHandler handler;
-    private final Duration limit;
+    private final Duration timeout;
     private int lastId;
 
-    private UnixControl(Channel channel, ReplyHandler handler, Duration limit) {
+    private UnixControl(Channel channel, ReplyHandler handler, Duration timeout) {
         this.channel = channel;
         this.handler = handler;
-        this.limit = limit;
+        this.timeout = timeout;
     }
 
     /**
      * Connects.
      *
      * @param socket path of the control socket, such as {@code /run/openvswitch/ovs-vswitchd.42.ctl}
-     * @param limit timeout of the connect and of each later call
+     * @param timeout timeout of the connect and of each later call
      * @throws UnixControlException if the connection fails
      */
-    public static UnixControl open(Path socket, Duration limit) throws UnixControlException {
+    public static UnixControl open(Path socket, Duration timeout) throws UnixControlException {
         var handler = new ReplyHandler();
         EventLoopGroup loop = loop(socket);
         try {
@@ -58,14 +58,14 @@ public final class UnixControl implements AutoCloseable {
                     .channelFactory(NioDomainSocketChannel::new)
                     .handler(new ChannelInitializer<>() {
                         @Override
-                        protected void initChannel(Channel fresh) {
-                            var _ = fresh.pipeline().addLast(new JsonObjectDecoder(REPLY_BYTES_MAX), handler);
+                        protected void initChannel(Channel channel) {
+                            var _ = channel.pipeline().addLast(new JsonObjectDecoder(REPLY_BYTES_MAX), handler);
                         }
                     })
                     .connect(UnixDomainSocketAddress.of(socket));
-            await(connect, limit, "connecting to " + socket);
+            await(connect, timeout, "connecting to " + socket);
             var _ = connect.channel().closeFuture().addListener(_ -> stop(loop));
-            return new UnixControl(connect.channel(), handler, limit);
+            return new UnixControl(connect.channel(), handler, timeout);
         } catch (UnixControlException failed) {
             stop(loop);
             throw failed;
@@ -106,25 +106,25 @@ public final class UnixControl implements AutoCloseable {
             throw new UnixControlException(method + " was not sent: the daemon closed the connection");
         }
         int id = ++lastId;
-        Future<Reply> answer = handler.expect(id);
+        Future<Reply> response = handler.expect(id);
         ByteBuf request = channel.alloc().buffer();
         try (var out = new ByteBufOutputStream(request)) {
             write(id, method, params, out);
         } catch (IOException impossible) {
             throw new UnixControlException("cannot serialise the request", impossible);
         }
-        await(channel.writeAndFlush(request), limit, "sending " + method);
-        return new PendingCall(method, answer);
+        await(channel.writeAndFlush(request), timeout, "sending " + method);
+        return new PendingCall(method, response);
     }
 
     /** A call that was sent. */
     public final class PendingCall {
         private final String method;
-        private final Future<Reply> answer;
+        private final Future<Reply> response;
 
-        private PendingCall(String method, Future<Reply> answer) {
+        private PendingCall(String method, Future<Reply> response) {
             this.method = method;
-            this.answer = answer;
+            this.response = response;
         }
 
         /**
@@ -134,9 +134,9 @@ public final class UnixControl implements AutoCloseable {
          */
         public String result() throws UnixControlException {
             try {
-                return textOf(method, await(answer, limit, method));
+                return textOf(method, await(response, timeout, method));
             } catch (UnixControlException failed) {
-                if (!answer.isDone()) {
+                if (!response.isDone()) {
                     close();
                 }
                 throw failed;
@@ -154,7 +154,7 @@ public final class UnixControl implements AutoCloseable {
 
     private static String textOf(String method, Reply reply) throws UnixControlException {
         if (reply.error().isPresent()) {
-            throw UnixControlException.refusal(
+            throw UnixControlException.rejection(
                     method + " was rejected: " + reply.error().get().strip());
         }
         return reply.result();
@@ -176,17 +176,17 @@ public final class UnixControl implements AutoCloseable {
         var _ = loop.shutdownGracefully(1, 5, TimeUnit.SECONDS);
     }
 
-    private static <T> T await(Future<T> answer, Duration limit, String what) throws UnixControlException {
+    private static <T> T await(Future<T> response, Duration timeout, String operation) throws UnixControlException {
         try {
-            return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException late) {
-            throw new UnixControlException(what + " timed out after " + limit.toMillis() + " ms", late);
+            return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException timedOut) {
+            throw new UnixControlException(operation + " timed out after " + timeout.toMillis() + " ms", timedOut);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new UnixControlException(what + " was interrupted", interrupted);
+            throw new UnixControlException(operation + " was interrupted", interrupted);
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause() == null ? failed : failed.getCause();
-            throw new UnixControlException(what + " failed: " + cause.getMessage(), cause);
+            throw new UnixControlException(operation + " failed: " + cause.getMessage(), cause);
         }
     }
 }

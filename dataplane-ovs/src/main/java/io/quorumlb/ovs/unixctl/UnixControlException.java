@@ -8,31 +8,31 @@ public final class UnixControlException extends Exception {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    private final boolean refused;
+    private final boolean rejected;
 
     /** Creates an exception without a cause. */
     public UnixControlException(String message) {
         super(message);
-        this.refused = false;
+        this.rejected = false;
     }
 
     UnixControlException(String message, Throwable cause) {
         super(message, cause);
-        this.refused = false;
+        this.rejected = false;
     }
 
-    private UnixControlException(String message, boolean refused) {
+    private UnixControlException(String message, boolean rejected) {
         super(message);
-        this.refused = refused;
+        this.rejected = rejected;
     }
 
-    static UnixControlException refusal(String message) {
+    static UnixControlException rejection(String message) {
         return new UnixControlException(message, true);
     }
 
     /** Returns true if the daemon rejected the command. The connection remains usable. */
-    public boolean refused() {
-        return refused;
+    public boolean rejected() {
+        return rejected;
     }
 
     /** Returns the reason, never null. */

@@ -86,7 +86,7 @@ class FingerprintTest {
             datapath.install(delta(datapath));
             Fingerprint one = datapath.fingerprint(ROUTER, OWN);
             Fingerprint other = datapath.fingerprint(OWN, OTHER);
-            assertEquals("", one.trouble());
+            assertEquals("", one.datapathError());
             assertEquals(Fingerprint.predicted(), one);
             assertEquals(one, other);
         }
@@ -98,7 +98,7 @@ class FingerprintTest {
             Fingerprint found = datapath.fingerprint(ROUTER, OWN);
             assertEquals(Fingerprint.predicted().of(SlotFunction.MULTIPATH), found.of(SlotFunction.MULTIPATH));
             assertEquals(Optional.empty(), found.of(SlotFunction.DP_HASH));
-            assertTrue(found.trouble().contains("no slot by the datapath's hash"), found.trouble());
+            assertTrue(found.datapathError().contains("no slot by the datapath's hash"), found.datapathError());
         }
     }
 

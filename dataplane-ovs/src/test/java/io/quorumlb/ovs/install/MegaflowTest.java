@@ -21,9 +21,9 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.packet.TransportFrame;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.Served;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.unixctl.ControlSocket;
 import io.quorumlb.ovs.unixctl.UnixControl;
@@ -72,14 +72,14 @@ class MegaflowTest {
         segments.put("p2", new SwitchIntent.SegmentPort(new SwitchIntent.Port(2, 3, OWN, own), new TreeSet<>()));
         var served = new SwitchIntent.ServedMember(
                 1, IpAddress.parse("10.20.0.2"), 8080, "p2", Optional.of(MacAddress.parse("02:00:00:00:be:01")));
-        return Served.intent(
+        return TestIntents.intent(
                         new SwitchIntent.Port(1, 4, OWN, own),
                         nextHops,
                         segments,
-                        List.of(Served.listener(1, POOL, VIP, Traffic.port(Protocol.TCP, 80))),
-                        List.of(Served.pool(POOL, 1, digest, table, List.of(served))),
+                        List.of(TestIntents.listener(1, POOL, VIP, Traffic.port(Protocol.TCP, 80))),
+                        List.of(TestIntents.pool(POOL, 1, digest, table, List.of(served))),
                         new TreeSet<>())
-                .by(function);
+                .withSlotFunction(function);
     }
 
     private static List<Tuple> connections(int count) {

@@ -15,13 +15,13 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.PacketPath;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.Served;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.testbed.DualStackSite;
-import io.quorumlb.ovs.testbed.EmptyPoolSite;
+import io.quorumlb.ovs.pipeline.TestIntents;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.EmptyPoolFixture;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +44,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PacketTracerTest {
     private static final int GRE = 47;
     private static final Tuple WEB = new Tuple(
-            DualStackSite.address(IpFamily.IPV4, 40, 10), DualStackSite.vip(IpFamily.IPV4, 1), Tuple.TCP, 4711, 80);
+            DualStackFixture.address(IpFamily.IPV4, 40, 10),
+            DualStackFixture.vip(IpFamily.IPV4, 1),
+            Tuple.TCP,
+            4711,
+            80);
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it
@@ -90,14 +94,14 @@ class PacketTracerTest {
         List<Tuple> tuples = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             IpFamily family = random.nextBoolean() ? IpFamily.IPV4 : IpFamily.IPV6;
-            IpAddress client = DualStackSite.address(family, 40, 10 + random.nextInt(200));
+            IpAddress client = DualStackFixture.address(family, 40, 10 + random.nextInt(200));
             int vip = 1 + random.nextInt(3);
             int protocol = List.of(Tuple.TCP, Tuple.UDP, Tuple.SCTP, GRE).get(random.nextInt(4));
             int port = List.of(80, 53, 9000 + random.nextInt(101), 4711).get(random.nextInt(4));
             boolean ports = protocol != GRE;
             tuples.add(new Tuple(
                     client,
-                    DualStackSite.vip(family, vip),
+                    DualStackFixture.vip(family, vip),
                     protocol,
                     ports ? 1024 + random.nextInt(60_000) : 0,
                     ports ? port : 0));
@@ -108,7 +112,7 @@ class PacketTracerTest {
     @ParameterizedTest
     @EnumSource(SlotFunction.class)
     void whatIsPredictedIsWhatTheSwitchDoes(SlotFunction function) throws DatapathException {
-        SwitchIntent intent = DualStackSite.intent().by(function);
+        SwitchIntent intent = DualStackFixture.intent().withSlotFunction(function);
         install(intent);
         var sources = new TreeSet<PacketPath.Source>();
         int left = 0;
@@ -124,16 +128,16 @@ class PacketTracerTest {
     /** ICMP, port 0 and addresses of nobody, also where a listener takes everything. */
     @Test
     void whatNoListenerTakesIsPredictedToo() throws DatapathException {
-        SwitchIntent intent = DualStackSite.intent();
+        SwitchIntent intent = DualStackFixture.intent();
         install(intent);
         for (IpFamily family : IpFamily.values()) {
-            IpAddress client = DualStackSite.address(family, 40, 10);
+            IpAddress client = DualStackFixture.address(family, 40, 10);
             for (Tuple tuple : List.of(
-                    new Tuple(client, DualStackSite.vip(family, 3), 1, 0, 0),
-                    new Tuple(client, DualStackSite.vip(family, 3), 58, 0, 0),
-                    new Tuple(client, DualStackSite.vip(family, 2), Tuple.TCP, 4711, 0),
-                    new Tuple(client, DualStackSite.vip(family, 3), Tuple.UDP, 4711, 0),
-                    new Tuple(client, DualStackSite.address(family, 99, 200), Tuple.TCP, 4711, 80))) {
+                    new Tuple(client, DualStackFixture.vip(family, 3), 1, 0, 0),
+                    new Tuple(client, DualStackFixture.vip(family, 3), 58, 0, 0),
+                    new Tuple(client, DualStackFixture.vip(family, 2), Tuple.TCP, 4711, 0),
+                    new Tuple(client, DualStackFixture.vip(family, 3), Tuple.UDP, 4711, 0),
+                    new Tuple(client, DualStackFixture.address(family, 99, 200), Tuple.TCP, 4711, 80))) {
                 agreed(intent, tuple);
             }
         }
@@ -142,17 +146,17 @@ class PacketTracerTest {
     /** The switch's hash reads the ports of SCTP, too, and its listener takes whatever port. */
     @Test
     void associationsOfOneClientAreSpread() throws DatapathException {
-        SwitchIntent intent = DualStackSite.intent();
+        SwitchIntent intent = DualStackFixture.intent();
         install(intent);
         for (IpFamily family : IpFamily.values()) {
-            IpAddress client = DualStackSite.address(family, 40, 10);
+            IpAddress client = DualStackFixture.address(family, 40, 10);
             var slots = new TreeSet<Integer>();
             for (int port = 0; port < 16; port++) {
                 slots.add(agreed(
                                 intent,
                                 new Tuple(
                                         client,
-                                        DualStackSite.vip(family, 3),
+                                        DualStackFixture.vip(family, 3),
                                         Tuple.SCTP,
                                         5000 + port,
                                         port == 0 ? 0 : 2905))
@@ -167,7 +171,7 @@ class PacketTracerTest {
     @ParameterizedTest
     @EnumSource(SlotFunction.class)
     void aPoolThatIsNotInstalledIsPredictedToo(SlotFunction function) throws DatapathException {
-        SwitchIntent whole = DualStackSite.intent().by(function);
+        SwitchIntent whole = DualStackFixture.intent().withSlotFunction(function);
         SwitchIntent intent = new SwitchIntent(
                 whole.uplink(),
                 whole.nextHops(),
@@ -187,8 +191,8 @@ class PacketTracerTest {
     @EnumSource(SlotFunction.class)
     void anEmptyPoolsListenersDoWhatIsPredicted(SlotFunction function) throws DatapathException {
         for (Function<IpFamily, EmptyPolicy> policy : List.<Function<IpFamily, EmptyPolicy>>of(
-                _ -> new EmptyPolicy.Drop(), _ -> new EmptyPolicy.FailOpen(), EmptyPoolSite::fallback)) {
-            SwitchIntent intent = EmptyPoolSite.empty(policy).by(function);
+                _ -> new EmptyPolicy.Drop(), _ -> new EmptyPolicy.FailOpen(), EmptyPoolFixture::fallback)) {
+            SwitchIntent intent = EmptyPoolFixture.empty(policy).withSlotFunction(function);
             install(intent);
             boolean leaves = !(policy.apply(IpFamily.IPV4) instanceof EmptyPolicy.Drop);
             for (int port = 1; port <= 8; port++) {
@@ -202,8 +206,8 @@ class PacketTracerTest {
 
     @Test
     void aMemberWithoutAMacAddressIsNamedAndGetsNothing() throws DatapathException {
-        SwitchIntent whole = DualStackSite.intent();
-        SwitchIntent intent = Served.intent(
+        SwitchIntent whole = DualStackFixture.intent();
+        SwitchIntent intent = TestIntents.intent(
                 whole.uplink(),
                 whole.nextHops(),
                 whole.segments(),
@@ -228,7 +232,7 @@ class PacketTracerTest {
     @ParameterizedTest
     @EnumSource(SlotFunction.class)
     void aSlotThatSomebodyElseWroteShows(SlotFunction function) throws DatapathException {
-        SwitchIntent intent = DualStackSite.intent().by(function);
+        SwitchIntent intent = DualStackFixture.intent().withSlotFunction(function);
         install(intent);
         PacketPath predicted = PacketPath.predicted(intent, WEB);
         ServedPool pool = intent.pool(predicted.pool().orElseThrow()).orElseThrow();

@@ -87,7 +87,7 @@ class RecordCaptures {
             datapath.install(FlowDelta.between(new TreeMap<>(), flows).withGroups(new TreeMap<>(), groups));
             var bad = new Flow(new FlowKey(12, 5, Match.of().with(Field.TCP_DST, 80)), Cookie.OWNER, List.of());
             assertThrows(DatapathException.class, () -> datapath.install(new FlowDelta(List.of(bad), List.of())));
-            assertEquals("", datapath.fingerprint(ROUTER, OWN, 8).trouble());
+            assertEquals("", datapath.fingerprint(ROUTER, OWN, 8).datapathError());
             datapath.packetOut(1, new byte[60]);
             ovs.ofctl("add-flow", "table=99,priority=7,tcp,reg0=1,reg1=2,actions=output:1");
             ovs.ofctl("mod-flows", "table=99,tcp,reg0=1,reg1=2,actions=output:2");

@@ -10,9 +10,9 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.Handover;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.Served;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
-import io.quorumlb.ovs.testbed.DualStackSite;
+import io.quorumlb.ovs.pipeline.TestIntents;
+import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.unixctl.ControlSocket;
 import io.quorumlb.ovs.unixctl.UnixControl;
@@ -48,11 +48,12 @@ class RevalidationTest {
                 var control = UnixControl.open(ControlSocket.of(directory, "ovs-vswitchd"), Duration.ofSeconds(5))) {
             ovs.vsctl("add-br", "br1", "--", "set", "bridge", "br1", "datapath_type=netdev");
             var refused = assertThrows(UnixControlException.class, () -> control.call("revalidator/wait"));
-            assertTrue(refused.refused(), refused.getMessage());
-            Map<String, Long> before = FlowLimitMark.limits(control.call("upcall/show"));
+            assertTrue(refused.rejected(), refused.getMessage());
+            Map<String, Long> before = FlowLimitSentinel.limits(control.call("upcall/show"));
             assertEquals(List.of("dummy", "netdev"), List.copyOf(before.keySet()));
             OvsDatapathTest.assertCachedDecisionsAreGone(directory);
-            assertEquals(before, FlowLimitMark.limits(control.call("upcall/show")), "the switch's own limits are back");
+            assertEquals(
+                    before, FlowLimitSentinel.limits(control.call("upcall/show")), "the switch's own limits are back");
         }
     }
 
@@ -75,8 +76,8 @@ class RevalidationTest {
     /** Connections that stay are a comfort; members that are gone must leave the table. */
     @Test
     void soIsOneThatBeginsAHandover() throws DatapathException, UnixControlException, IOException {
-        SwitchIntent site = DualStackSite.intent();
-        List<Flow> desired = Pipeline.flows(Served.intent(
+        SwitchIntent site = DualStackFixture.intent();
+        List<Flow> desired = Pipeline.flows(TestIntents.intent(
                 site.uplink(),
                 site.nextHops(),
                 site.segments(),

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorumlb.ovs.pipeline.HandoverOfUdpTest;
 import io.quorumlb.ovs.pipeline.HandoverPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
-import io.quorumlb.ovs.pipeline.SwitchLifeTest;
+import io.quorumlb.ovs.pipeline.SwitchLifecycleTest;
 import io.quorumlb.testing.OvsTools;
 import io.quorumlb.testing.Repository;
 import java.io.File;
@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Order(1)
 class KernelDatapathTest {
     private static final Path ROOT = Repository.ROOT;
-    private static final List<Class<?>> TESTS =
-            List.of(RealPacketsTest.class, HandoverPacketsTest.class, HandoverOfUdpTest.class, SwitchLifeTest.class);
+    private static final List<Class<?>> TESTS = List.of(
+            RealPacketsTest.class, HandoverPacketsTest.class, HandoverOfUdpTest.class, SwitchLifecycleTest.class);
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it

@@ -31,7 +31,8 @@ class FlowUpdateDecoderTest {
     private static List<FlowChange> decode(String hex) {
         ByteBuf bytes = Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(hex));
         try {
-            return assertInstanceOf(Message.FlowUpdates.class, MessageDecoder.decodeMessage(bytes, new KnownFlows()))
+            return assertInstanceOf(
+                            Message.FlowUpdates.class, MessageDecoder.decodeMessage(bytes, new DecodedFlowCache()))
                     .changes();
         } finally {
             bytes.release();
@@ -89,7 +90,7 @@ class FlowUpdateDecoderTest {
             ByteBuf bytes = Unpooled.wrappedBuffer(altered);
             try {
                 var message = assertInstanceOf(
-                        Message.FlowUpdates.class, MessageDecoder.decodeMessage(bytes, new KnownFlows()));
+                        Message.FlowUpdates.class, MessageDecoder.decodeMessage(bytes, new DecodedFlowCache()));
                 assertTrue(message.changes().size() <= 8, message::toString);
             } catch (MalformedMessageException _) {
                 // That is the other thing it may do.

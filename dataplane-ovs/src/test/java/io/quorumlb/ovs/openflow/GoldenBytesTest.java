@@ -176,7 +176,7 @@ class GoldenBytesTest {
     void aFrameGoesToAGroupFromTheController() {
         byte[] frame = ByteBufUtil.decodeHexDump("0200000000020200000000010800");
         String bytes = hex(out -> {
-            RequestEncoder.wantPackets(13, out);
+            RequestEncoder.subscribePacketIns(13, out);
             RequestEncoder.packetOut(frame, List.of(new Action.ToGroup(7)), 14, out);
         });
         assertEquals("0609000c0000000d" + "0000ffff", bytes.substring(0, 24));

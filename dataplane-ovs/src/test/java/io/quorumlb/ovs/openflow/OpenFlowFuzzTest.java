@@ -23,7 +23,7 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.PipelineTable;
 import io.quorumlb.ovs.pipeline.ReadBack;
-import io.quorumlb.ovs.testbed.DualStackSite;
+import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.testing.Captures;
 import io.quorumlb.testing.Fuzz;
 import java.time.Duration;
@@ -63,7 +63,7 @@ class OpenFlowFuzzTest {
             return false;
         }
         try {
-            return MessageDecoder.decodeMessage(Unpooled.wrappedBuffer(bytes), new KnownFlows()) != null;
+            return MessageDecoder.decodeMessage(Unpooled.wrappedBuffer(bytes), new DecodedFlowCache()) != null;
         } catch (MalformedMessageException _) {
             return false;
         }
@@ -110,7 +110,7 @@ class OpenFlowFuzzTest {
     @ValueSource(longs = {200, 201, 202, 203})
     void flowsOfAnyKindAreReadBack(long seed) {
         List<byte[]> real = new ArrayList<>();
-        for (Flow flow : Pipeline.flows(DualStackSite.intent())) {
+        for (Flow flow : Pipeline.flows(DualStackFixture.intent())) {
             if (flow.key().table() != PipelineTable.SLOTS.id()
                     || flow.key()
                             .match()
@@ -122,21 +122,22 @@ class OpenFlowFuzzTest {
         }
         SortedMap<Integer, PoolDefinition> definitions = new TreeMap<>();
         for (IpFamily family : IpFamily.values()) {
-            for (DualStackSite.Role role : DualStackSite.Role.values()) {
-                int pool = DualStackSite.pool(family, role);
-                definitions.put(pool, PoolDefinition.of(HashAlgoVersion.V2, pool, DualStackSite.SLOTS, List.of()));
+            for (DualStackFixture.Role role : DualStackFixture.Role.values()) {
+                int pool = DualStackFixture.pool(family, role);
+                definitions.put(pool, PoolDefinition.of(HashAlgoVersion.V2, pool, DualStackFixture.SLOTS, List.of()));
             }
         }
-        var known = new KnownFlows();
+        var known = new DecodedFlowCache();
         Fuzz.Tally tally = assertTimeoutPreemptively(
                 NET, () -> Fuzz.run(seed, 25_000, real, bytes -> readBack(bytes, definitions, known)));
         assertTrue(tally.accepted() > 2_000 && tally.refused() > 2_000, tally::toString);
     }
 
-    private static boolean readBack(byte[] bytes, SortedMap<Integer, PoolDefinition> definitions, KnownFlows known) {
+    private static boolean readBack(
+            byte[] bytes, SortedMap<Integer, PoolDefinition> definitions, DecodedFlowCache known) {
         List<Flow> flows;
         try {
-            flows = FlowDescriptionDecoder.decodeAll(Unpooled.wrappedBuffer(bytes), new KnownFlows()).stream()
+            flows = FlowDescriptionDecoder.decodeAll(Unpooled.wrappedBuffer(bytes), new DecodedFlowCache()).stream()
                     .map(InstalledFlow::flow)
                     .toList();
         } catch (MalformedMessageException | IndexOutOfBoundsException | IllegalArgumentException _) {

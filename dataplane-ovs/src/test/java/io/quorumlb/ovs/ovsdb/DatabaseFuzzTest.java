@@ -47,7 +47,7 @@ class DatabaseFuzzTest {
             JsonNode changes = message.path("method").asString("").isEmpty()
                     ? message.path("result")
                     : message.path("params").path(1);
-            var rows = new Rows();
+            var rows = new RowCache();
             rows.update(
                     changes.isMissingNode() || changes.isEmpty()
                             ? JsonMapper.shared().createObjectNode()
@@ -91,7 +91,7 @@ class DatabaseFuzzTest {
     void referencesThatMultiplyAreRefused() {
         String many = "[\"uuid\",\"x\"],".repeat(20_000);
         String set = "[\"set\",[" + many.substring(0, many.length() - 1) + "]]";
-        var rows = new Rows();
+        var rows = new RowCache();
         rows.update(json("""
             {"Bridge":{"b":{"new":{"name":"br0","datapath_type":"","fail_mode":[\"set\",[]],"controller":["set",[]],"ports":%s}}},
              "Port":{"x":{"new":{"interfaces":%s}}},
@@ -106,14 +106,15 @@ class DatabaseFuzzTest {
     @Test
     void tablesThatNobodyAskedForAreRefused() {
         var refused = assertThrows(
-                MalformedDatabaseException.class, () -> new Rows().update(json("{\"Mirror\":{\"m\":{\"new\":{}}}}")));
+                MalformedDatabaseException.class,
+                () -> new RowCache().update(json("{\"Mirror\":{\"m\":{\"new\":{}}}}")));
         assertEquals("changes of table Mirror, which was not asked for", refused.getMessage());
     }
 
     /** Few rows can be large: sixteen thousand of four megabytes each were allowed. */
     @Test
     void rowsThatAreTooLargeTogetherAreRefused() {
-        var rows = new Rows();
+        var rows = new RowCache();
         String value = "x".repeat(1 << 20);
         var refused = assertThrows(MalformedDatabaseException.class, () -> {
             for (int row = 0; row < 100; row++) {

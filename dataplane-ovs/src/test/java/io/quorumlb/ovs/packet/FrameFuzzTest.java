@@ -81,7 +81,7 @@ class FrameFuzzTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void rejection(long seed) {
-        List<byte[]> real = RejectionTest.answered();
+        List<byte[]> real = RejectResponderTest.answered();
         Fuzz.Tally tally = assertTimeoutPreemptively(
                 Duration.ofMinutes(1), () -> Fuzz.run(seed, 100_000, real, FrameFuzzTest::isRejected));
         assertTrue(tally.accepted() > 5_000 && tally.refused() > 5_000, tally::toString);
@@ -89,10 +89,10 @@ class FrameFuzzTest {
 
     /** No answer is answered: two that refuse each other's packets would never end. */
     private static boolean isRejected(byte[] bytes) {
-        Optional<byte[]> answer = Rejection.of(bytes);
+        Optional<byte[]> answer = RejectResponder.of(bytes);
         answer.ifPresent(frame -> {
             assertTrue(frame.length <= 14 + 1280);
-            assertTrue(Rejection.of(frame).isEmpty());
+            assertTrue(RejectResponder.of(frame).isEmpty());
         });
         return answer.isPresent();
     }

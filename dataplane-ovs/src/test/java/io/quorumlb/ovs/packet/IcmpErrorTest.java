@@ -143,7 +143,7 @@ class IcmpErrorTest {
                 network.frame(translated.error(network.router(), translated.sent(network.router(), protocol, 80))));
         IcmpError error = IcmpError.parse(frame).orElseThrow();
         assertEquals(network.memberAddress(), error.receiver());
-        byte[] told = error.inNameOf(NODE, MEMBER, IpAddress.ofBytes(bytes(network.vip())), CLIENT_PORT)
+        byte[] told = error.onBehalfOf(NODE, MEMBER, IpAddress.ofBytes(bytes(network.vip())), CLIENT_PORT)
                 .orElseThrow();
         assertChecksums(told);
         byte[] expected =

@@ -21,8 +21,8 @@ class AmbiguityTest {
     private static final IpAddress OTHER_VIP = IpAddress.parse("10.99.0.20");
 
     private static List<Flow> flows(ServedListener... listeners) {
-        SwitchIntent site = SiteIntent.allUp(1);
-        return Pipeline.flows(Served.intent(
+        SwitchIntent site = LabIntent.allUp(1);
+        return Pipeline.flows(TestIntents.intent(
                 site.uplink(),
                 site.nextHops(),
                 site.segments(),
@@ -32,7 +32,7 @@ class AmbiguityTest {
     }
 
     private static ServedListener listener(int id, IpAddress vip, Traffic traffic) {
-        return Served.listener(id, SiteIntent.POOL, vip, traffic);
+        return TestIntents.listener(id, LabIntent.POOL, vip, traffic);
     }
 
     private static String refusal(ServedListener... listeners) {
@@ -42,10 +42,10 @@ class AmbiguityTest {
 
     @Test
     void aListenerWithPortsOfItsOwnCostsItsOwnRowsOnly() {
-        int alone = flows(listener(1, SiteIntent.VIP, Traffic.port(Protocol.TCP, 80)))
+        int alone = flows(listener(1, LabIntent.VIP, Traffic.port(Protocol.TCP, 80)))
                 .size();
         int both = flows(
-                        listener(1, SiteIntent.VIP, Traffic.port(Protocol.TCP, 80)),
+                        listener(1, LabIntent.VIP, Traffic.port(Protocol.TCP, 80)),
                         listener(2, OTHER_VIP, new Ports(Protocol.TCP, new PortRange(80, 80), OptionalInt.of(8081))))
                 .size();
         // Table 8 and 10, four members in 13 and 15, and the new VIP's ARP, echo, fragments, ICMP and way in.
@@ -57,7 +57,7 @@ class AmbiguityTest {
     void listenersThatShareAPortAreToldApartByTheTracker() {
         List<Flow> flows = flows(
                 listener(2, OTHER_VIP, Traffic.port(Protocol.TCP, 81)),
-                listener(1, SiteIntent.VIP, Traffic.port(Protocol.TCP, 80)));
+                listener(1, LabIntent.VIP, Traffic.port(Protocol.TCP, 80)));
         List<String> answers = flows.stream()
                 .filter(flow -> flow.key().table() == PipelineTable.ANSWERING_VIP.id())
                 .filter(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.UN_DNAT) && Cookie.object(flow.cookie()) == 1)
@@ -82,7 +82,7 @@ class AmbiguityTest {
     @Test
     void listenersThatShareSomePortsOnlyAreRefused() {
         assertTrue(refusal(
-                        listener(1, SiteIntent.VIP, new Traffic.Everything()),
+                        listener(1, LabIntent.VIP, new Traffic.Everything()),
                         listener(2, OTHER_VIP, new Traffic.Everything()))
                 .contains("two flows have one key"));
     }
@@ -90,38 +90,38 @@ class AmbiguityTest {
     @Test
     void twoListenersOfOnePortAreRefused() {
         assertTrue(refusal(
-                        listener(1, SiteIntent.VIP, Traffic.port(Protocol.TCP, 80)),
-                        listener(2, SiteIntent.VIP, Traffic.port(Protocol.TCP, 80)))
+                        listener(1, LabIntent.VIP, Traffic.port(Protocol.TCP, 80)),
+                        listener(2, LabIntent.VIP, Traffic.port(Protocol.TCP, 80)))
                 .contains("two flows have one key"));
         assertTrue(refusal(
-                        listener(1, SiteIntent.VIP, new Traffic.Everything()),
-                        listener(2, SiteIntent.VIP, new Traffic.Everything()))
+                        listener(1, LabIntent.VIP, new Traffic.Everything()),
+                        listener(2, LabIntent.VIP, new Traffic.Everything()))
                 .contains("two flows have one key"));
     }
 
     @Test
     void rangesLieInEachOtherOrApart() {
         assertTrue(refusal(
-                        listener(1, SiteIntent.VIP, Traffic.range(Protocol.TCP, 100, 200)),
-                        listener(2, SiteIntent.VIP, Traffic.range(Protocol.TCP, 150, 250)))
+                        listener(1, LabIntent.VIP, Traffic.range(Protocol.TCP, 100, 200)),
+                        listener(2, LabIntent.VIP, Traffic.range(Protocol.TCP, 150, 250)))
                 .contains("listeners 1 (ports 100-200) and 2 (ports 150-250) of 10.99.0.10 overlap"));
         assertTrue(refusal(
-                        listener(1, SiteIntent.VIP, Traffic.range(Protocol.TCP, 100, 200)),
-                        listener(2, SiteIntent.VIP, Traffic.range(Protocol.TCP, 100, 200)))
+                        listener(1, LabIntent.VIP, Traffic.range(Protocol.TCP, 100, 200)),
+                        listener(2, LabIntent.VIP, Traffic.range(Protocol.TCP, 100, 200)))
                 .contains("overlap"));
         flows(
-                listener(1, SiteIntent.VIP, Traffic.range(Protocol.TCP, 100, 200)),
-                listener(2, SiteIntent.VIP, Traffic.range(Protocol.UDP, 150, 250)),
-                listener(3, SiteIntent.VIP, Traffic.range(Protocol.TCP, 201, 250)));
+                listener(1, LabIntent.VIP, Traffic.range(Protocol.TCP, 100, 200)),
+                listener(2, LabIntent.VIP, Traffic.range(Protocol.UDP, 150, 250)),
+                listener(3, LabIntent.VIP, Traffic.range(Protocol.TCP, 201, 250)));
     }
 
     /** Nested ranges may need the same block, and the inner one must win whatever the order of the listeners. */
     @Test
     void aRangeWithinARangeHasTheHigherPriority() {
         List<String> rows = flows(
-                        listener(1, SiteIntent.VIP, Traffic.range(Protocol.TCP, 8002, 8003)),
-                        listener(2, SiteIntent.VIP, Traffic.range(Protocol.TCP, 8000, 8003)),
-                        listener(3, SiteIntent.VIP, Traffic.range(Protocol.TCP, 8000, 8004)))
+                        listener(1, LabIntent.VIP, Traffic.range(Protocol.TCP, 8002, 8003)),
+                        listener(2, LabIntent.VIP, Traffic.range(Protocol.TCP, 8000, 8003)),
+                        listener(3, LabIntent.VIP, Traffic.range(Protocol.TCP, 8000, 8004)))
                 .stream()
                 .filter(flow -> flow.key().table() == PipelineTable.LISTENER.id()
                         && Cookie.isKind(flow.cookie(), Cookie.Kind.LISTENER))

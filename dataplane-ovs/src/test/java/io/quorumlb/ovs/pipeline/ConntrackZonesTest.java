@@ -19,7 +19,7 @@ import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
-import io.quorumlb.ovs.testbed.DualStackSite;
+import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.testbed.Wiretap;
 import io.quorumlb.ovs.unixctl.ControlSocket;
@@ -39,7 +39,7 @@ class ConntrackZonesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final ConntrackZones UNCONFIGURED = new ConntrackZones.ByPoolId();
     private static final ConntrackZones HIGH = ConntrackZones.Range.parse("40000-59999");
-    private static final SwitchIntent STEADY = DualStackSite.intent();
+    private static final SwitchIntent STEADY = DualStackFixture.intent();
     private static final SwitchIntent DRAINING = PoolChanges.draining(STEADY, DatapathType.NETDEV, true);
     private static final int POOL = STEADY.pools().getFirst().id();
     /** UDP from 10.0.0.1:1 to 10.0.0.2:2, without a UDP checksum. */
@@ -141,7 +141,7 @@ class ConntrackZonesTest {
         return new Flow(
                 new FlowKey(12, 110, Match.of().with(Field.ETH_TYPE, 0x800).with(Field.REG0, pool)),
                 Cookie.OWNER,
-                List.of(Instruction.ApplyActions.of(new Action.Track(zone, 13))));
+                List.of(Instruction.ApplyActions.of(new Action.Conntrack(zone, 13))));
     }
 
     /** Open vSwitch 3.1 has no limits in its database, so a proxy misspells the command to get the rejection. */

@@ -17,9 +17,9 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.packet.TransportFrame;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.ovs.testbed.DualStackLab;
-import io.quorumlb.ovs.testbed.DualStackSite;
-import io.quorumlb.ovs.testbed.DualStackSite.Role;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.testing.Namespace;
 import java.nio.file.Path;
@@ -106,15 +106,15 @@ class CountedPacketsTest {
     }
 
     /** Returns what was counted since the last call, without strays: the kernels around the switch talk by themselves. */
-    private SortedMap<Counted, Count> news() throws DatapathException {
-        SortedMap<Counted, Count> before = counters.totals();
+    private SortedMap<FlowCounterKey, PacketCount> news() throws DatapathException {
+        SortedMap<FlowCounterKey, PacketCount> before = counters.totals();
         lab.ovs().appctl("revalidator/purge");
         counters = counters.read(read().own(), _ -> true);
-        SortedMap<Counted, Count> news = new TreeMap<>();
+        SortedMap<FlowCounterKey, PacketCount> news = new TreeMap<>();
         counters.totals().forEach((counted, count) -> {
-            Count since = count.since(before.getOrDefault(counted, Count.ZERO));
-            boolean stray = counted instanceof Counted.Dropped drop && drop.cause() == DropCause.NOT_OURS;
-            if (!since.equals(Count.ZERO) && !stray) {
+            PacketCount since = count.since(before.getOrDefault(counted, PacketCount.ZERO));
+            boolean stray = counted instanceof FlowCounterKey.Dropped drop && drop.cause() == DropCause.NOT_OURS;
+            if (!since.equals(PacketCount.ZERO) && !stray) {
                 news.put(counted, since);
             }
         });
@@ -122,16 +122,16 @@ class CountedPacketsTest {
     }
 
     private static IpAddress client(IpFamily family) {
-        return DualStackSite.address(family, DualStackLab.CLIENT_NETWORK, 1);
+        return DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1);
     }
 
     /** Returns a frame of the client to a port of the first VIP. */
     private static byte[] toVip(IpFamily family, int protocol, int sourcePort, int port) {
         return new TransportFrame(
-                        DualStackSite.own(10),
-                        DualStackSite.ROUTER,
+                        DualStackFixture.own(10),
+                        DualStackFixture.ROUTER,
                         client(family),
-                        DualStackSite.vip(family, 1),
+                        DualStackFixture.vip(family, 1),
                         protocol,
                         sourcePort,
                         port)
@@ -149,20 +149,20 @@ class CountedPacketsTest {
     }
 
     /** Sends the frame some times and expects nothing but so many drops of one kind, and what is counted on the way. */
-    private void dropped(Counted.Dropped expected, byte[] frame) throws DatapathException {
+    private void dropped(FlowCounterKey.Dropped expected, byte[] frame) throws DatapathException {
         var _ = news();
         sendToVip(frame);
-        SortedMap<Counted, Count> news = news();
-        Count count = Optional.ofNullable(news.remove(expected)).orElse(Count.ZERO);
+        SortedMap<FlowCounterKey, PacketCount> news = news();
+        PacketCount count = Optional.ofNullable(news.remove(expected)).orElse(PacketCount.ZERO);
         assertEquals(FRAMES, count.packets(), () -> expected + " beside " + news);
         assertEquals(FRAMES * (long) Math.max(frame.length, 14), count.bytes(), expected::toString);
         assertTrue(
-                news.keySet().stream().noneMatch(Counted.Dropped.class::isInstance),
+                news.keySet().stream().noneMatch(FlowCounterKey.Dropped.class::isInstance),
                 () -> "expected " + expected + " alone, beside it " + news);
     }
 
-    private static Counted.Dropped drop(DropCause cause, PipelineTable table) {
-        return new Counted.Dropped(cause, table.id(), 0, 0);
+    private static FlowCounterKey.Dropped drop(DropCause cause, PipelineTable table) {
+        return new FlowCounterKey.Dropped(cause, table.id(), 0, 0);
     }
 
     /** Sets the time to live of an IPv4 or IPv6 frame; the header's checksum is made right again. */
@@ -190,30 +190,32 @@ class CountedPacketsTest {
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void everyPacketIsCountedForListenerAndMemberInBothDirections(IpFamily family) throws Exception {
-        install(DualStackSite.intent());
-        int pool = DualStackSite.pool(family, Role.PORTS);
+        install(DualStackFixture.intent());
+        int pool = DualStackFixture.pool(family, Role.PORTS);
         int listener = pool * 10 + 1;
-        IpAddress vip = DualStackSite.vip(family, 1);
+        IpAddress vip = DualStackFixture.vip(family, 1);
         assertEquals(1, lab.ask(lab.router(), "udp", client(family), vip, 53, 1).size());
         var _ = news();
         long answered = lab.ask(lab.router(), "udp", client(family), vip, 53, TRIES).stream()
                 .filter(line -> !line.startsWith("nothing"))
                 .count();
         assertEquals(TRIES, answered);
-        SortedMap<Counted, Count> news = news();
-        Count received = news.getOrDefault(new Counted.Received(listener), Count.ZERO);
-        assertEquals(new Count(TRIES, TRIES * (REQUEST_BYTES_IPV4 + (family == IpFamily.IPV4 ? 0 : 20))), received);
-        var reply = new Counted.Reply(pool, vip, UDP, 53);
+        SortedMap<FlowCounterKey, PacketCount> news = news();
+        PacketCount received = news.getOrDefault(new FlowCounterKey.Received(listener), PacketCount.ZERO);
+        assertEquals(
+                new PacketCount(TRIES, TRIES * (REQUEST_BYTES_IPV4 + (family == IpFamily.IPV4 ? 0 : 20))), received);
+        var reply = new FlowCounterKey.Reply(pool, vip, UDP, 53);
         assertEquals(
                 TRIES,
-                news.getOrDefault(new Counted.Answered(reply), Count.ZERO).packets());
+                news.getOrDefault(new FlowCounterKey.Replied(reply), PacketCount.ZERO)
+                        .packets());
         long forwarded = 0;
         long returned = 0;
         for (int member :
-                DualStackSite.table(family, Role.PORTS).slotsByMember().keySet()) {
-            long in = news.getOrDefault(new Counted.Forwarded(listener, member), Count.ZERO)
+                DualStackFixture.table(family, Role.PORTS).slotsByMember().keySet()) {
+            long in = news.getOrDefault(new FlowCounterKey.Forwarded(listener, member), PacketCount.ZERO)
                     .packets();
-            long out = news.getOrDefault(new Counted.Returned(member, reply), Count.ZERO)
+            long out = news.getOrDefault(new FlowCounterKey.Returned(member, reply), PacketCount.ZERO)
                     .packets();
             assertEquals(in, out, "each request has one reply of the same member");
             forwarded += in;
@@ -226,16 +228,19 @@ class CountedPacketsTest {
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void answeredEchoesAreCounted(IpFamily family) throws Exception {
-        install(DualStackSite.intent());
+        install(DualStackFixture.intent());
         var _ = news();
-        lab.ask(lab.router(), "ping", client(family), DualStackSite.vip(family, 1), 56, 5);
-        assertEquals(5, news().getOrDefault(new Counted.Echoed(), Count.ZERO).packets());
+        lab.ask(lab.router(), "ping", client(family), DualStackFixture.vip(family, 1), 56, 5);
+        assertEquals(
+                5,
+                news().getOrDefault(new FlowCounterKey.Echoed(), PacketCount.ZERO)
+                        .packets());
     }
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void everyDropIsCountedOnceUnderItsCause(IpFamily family) throws Exception {
-        install(DualStackSite.intent());
+        install(DualStackFixture.intent());
         dropped(drop(DropCause.UNKNOWN_PORT, PipelineTable.LISTENER), toVip(family, UDP, 5000, 54));
         dropped(drop(DropCause.MALFORMED, PipelineTable.LISTENER), toVip(family, UDP, 5000, 0));
         dropped(drop(DropCause.MALFORMED, PipelineTable.LISTENER), toVip(family, TCP, 5000, 0));
@@ -249,7 +254,7 @@ class CountedPacketsTest {
 
     @Test
     void fragmentsAndOtherIcmpAreCountedUnderTheirCauses() throws Exception {
-        install(DualStackSite.intent());
+        install(DualStackFixture.intent());
         byte[] first = toVip(IpFamily.IPV4, UDP, 5000, 53);
         first[20] = 0x20; // more follow
         dropped(drop(DropCause.FRAGMENT, PipelineTable.INGRESS), checked(first));
@@ -264,12 +269,12 @@ class CountedPacketsTest {
 
     @Test
     void whatComesFromASegmentAndIsNoReplyIsCounted() throws Exception {
-        install(DualStackSite.intent());
+        install(DualStackFixture.intent());
         var _ = news();
         byte[] stray = new TransportFrame(
-                        DualStackSite.own(20),
-                        DualStackSite.host(DualStackSite.P2),
-                        DualStackSite.address(IpFamily.IPV4, 20, 77),
+                        DualStackFixture.own(20),
+                        DualStackFixture.host(DualStackFixture.P2),
+                        DualStackFixture.address(IpFamily.IPV4, 20, 77),
                         client(IpFamily.IPV4),
                         UDP,
                         9,
@@ -278,13 +283,13 @@ class CountedPacketsTest {
         send(lab.host(20), "eth20", Collections.nCopies(FRAMES, stray));
         assertEquals(
                 FRAMES,
-                news().getOrDefault(drop(DropCause.NO_REPLY, PipelineTable.UN_DNAT), Count.ZERO)
+                news().getOrDefault(drop(DropCause.NO_REPLY, PipelineTable.UN_DNAT), PacketCount.ZERO)
                         .packets());
     }
 
     private static SwitchIntent with(UnaryOperator<ServedPool> change) {
-        SwitchIntent site = DualStackSite.intent();
-        return Served.intent(
+        SwitchIntent site = DualStackFixture.intent();
+        return TestIntents.intent(
                 site.uplink(),
                 site.nextHops(),
                 site.segments(),
@@ -294,7 +299,7 @@ class CountedPacketsTest {
     }
 
     private static ServedPool withoutMacs(ServedPool pool) {
-        return Served.pool(
+        return TestIntents.pool(
                 pool.id(),
                 pool.generation(),
                 pool.digest(),
@@ -311,21 +316,21 @@ class CountedPacketsTest {
 
     private static ServedPool withoutOwners(ServedPool pool) {
         SlotTable empty = SlotTable.readBack(pool.table().definition(), new TreeMap<>());
-        return Served.pool(pool.id(), pool.generation(), empty.digest(), empty, pool.members());
+        return TestIntents.pool(pool.id(), pool.generation(), empty.digest(), empty, pool.members());
     }
 
     /** The rows that drop take the place of rows that forwarded, and the other way round: neither count may leak. */
     @Test
     void packetsToNobodyAreCountedForPoolAndMember() throws Exception {
-        install(DualStackSite.intent());
-        int pool = DualStackSite.pool(IpFamily.IPV4, Role.ALL_PORTS);
-        int listener = DualStackSite.pool(IpFamily.IPV4, Role.PORTS) * 10 + 6;
+        install(DualStackFixture.intent());
+        int pool = DualStackFixture.pool(IpFamily.IPV4, Role.ALL_PORTS);
+        int listener = DualStackFixture.pool(IpFamily.IPV4, Role.PORTS) * 10 + 6;
         int member = 3;
         byte[] frame = new TransportFrame(
-                        DualStackSite.own(10),
-                        DualStackSite.ROUTER,
+                        DualStackFixture.own(10),
+                        DualStackFixture.ROUTER,
                         client(IpFamily.IPV4),
-                        DualStackSite.vip(IpFamily.IPV4, 2),
+                        DualStackFixture.vip(IpFamily.IPV4, 2),
                         UDP,
                         5000,
                         7777)
@@ -334,14 +339,14 @@ class CountedPacketsTest {
         sendToVip(frame);
         assertEquals(
                 FRAMES,
-                news().getOrDefault(new Counted.Forwarded(listener, member), Count.ZERO)
+                news().getOrDefault(new FlowCounterKey.Forwarded(listener, member), PacketCount.ZERO)
                         .packets());
         install(with(CountedPacketsTest::withoutMacs));
-        dropped(new Counted.Dropped(DropCause.NO_MAC, PipelineTable.EGRESS.id(), pool, member), frame);
+        dropped(new FlowCounterKey.Dropped(DropCause.NO_MAC, PipelineTable.EGRESS.id(), pool, member), frame);
         install(with(CountedPacketsTest::withoutOwners));
-        dropped(new Counted.Dropped(DropCause.NO_MEMBER, PipelineTable.SLOTS.id(), pool, 0), frame);
-        SwitchIntent site = DualStackSite.intent();
-        install(Served.intent(
+        dropped(new FlowCounterKey.Dropped(DropCause.NO_MEMBER, PipelineTable.SLOTS.id(), pool, 0), frame);
+        SwitchIntent site = DualStackFixture.intent();
+        install(TestIntents.intent(
                 site.uplink(), site.nextHops(), site.segments(), site.listeners(), List.of(), site.routers()));
         dropped(drop(DropCause.NO_GENERATION, PipelineTable.SLOT_FUNCTION), frame);
         install(site);
@@ -349,7 +354,7 @@ class CountedPacketsTest {
         sendToVip(frame);
         assertEquals(
                 FRAMES,
-                news().getOrDefault(new Counted.Forwarded(listener, member), Count.ZERO)
+                news().getOrDefault(new FlowCounterKey.Forwarded(listener, member), PacketCount.ZERO)
                         .packets());
     }
 }

@@ -14,10 +14,10 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.ovs.testbed.DualStackLab;
-import io.quorumlb.ovs.testbed.DualStackSite;
-import io.quorumlb.ovs.testbed.DualStackSite.Role;
-import io.quorumlb.ovs.testbed.EmptyPoolSite;
+import io.quorumlb.ovs.testbed.EmptyPoolFixture;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -84,8 +84,8 @@ class EmptyPoolPacketsTest {
             lines = lab.ask(
                     lab.router(),
                     protocol,
-                    DualStackSite.address(family, DualStackLab.CLIENT_NETWORK, 1),
-                    DualStackSite.vip(family, 1),
+                    DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1),
+                    DualStackFixture.vip(family, 1),
                     port,
                     TRIES);
             if (lines.equals(Collections.nCopies(TRIES, REFUSED))) {
@@ -115,8 +115,8 @@ class EmptyPoolPacketsTest {
         List<String> lines = lab.ask(
                 lab.router(),
                 "tcp",
-                DualStackSite.address(family, DualStackLab.CLIENT_NETWORK, 1),
-                DualStackSite.vip(family, 1),
+                DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1),
+                DualStackFixture.vip(family, 1),
                 80,
                 TRIES);
         assertEquals(TRIES, lines.size());
@@ -126,9 +126,9 @@ class EmptyPoolPacketsTest {
     }
 
     private static Set<String> members(IpFamily family, Role role) {
-        return DualStackSite.members().stream()
+        return DualStackFixture.members().stream()
                 .filter(member -> member.family() == family && member.role() == role)
-                .map(DualStackSite.Site::address)
+                .map(DualStackFixture.Site::address)
                 .map(IpAddress::toString)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
@@ -136,28 +136,28 @@ class EmptyPoolPacketsTest {
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void dropGivesNoAnswerAndIsCounted(IpFamily family) throws Exception {
-        install(EmptyPoolSite.empty(_ -> new EmptyPolicy.Drop()));
-        long before = failClosed(DualStackSite.pool(family, Role.PORTS));
+        install(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Drop()));
+        long before = failClosed(DualStackFixture.pool(family, Role.PORTS));
         assertEquals(Set.of("nothing"), answers(family));
-        assertTrue(failClosed(DualStackSite.pool(family, Role.PORTS)) - before >= TRIES);
+        assertTrue(failClosed(DualStackFixture.pool(family, Role.PORTS)) - before >= TRIES);
     }
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void failOpenIsAnsweredByTheMembersThatAreNotUp(IpFamily family) throws Exception {
-        install(EmptyPoolSite.empty(_ -> new EmptyPolicy.FailOpen()));
+        install(EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen()));
         assertEquals(members(family, Role.PORTS), answers(family));
     }
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void fallbackIsAnsweredByTheOtherPoolsMemberUntilTheOwnAreBack(IpFamily family) throws Exception {
-        Function<IpFamily, EmptyPolicy> policy = EmptyPoolSite::fallback;
-        install(EmptyPoolSite.serving(policy));
+        Function<IpFamily, EmptyPolicy> policy = EmptyPoolFixture::fallback;
+        install(EmptyPoolFixture.serving(policy));
         assertEquals(members(family, Role.PORTS), answers(family));
-        install(EmptyPoolSite.empty(policy));
+        install(EmptyPoolFixture.empty(policy));
         assertEquals(members(family, Role.ALL_PORTS), answers(family));
-        install(EmptyPoolSite.serving(policy));
+        install(EmptyPoolFixture.serving(policy));
         assertEquals(members(family, Role.PORTS), answers(family));
     }
 
@@ -167,7 +167,7 @@ class EmptyPoolPacketsTest {
     void rejectIsToldToClientsOfTcpAndUdpUntilMembersAreBack(IpFamily family) throws Exception {
         try (var node = datapath()) {
             Function<IpFamily, EmptyPolicy> policy = _ -> new EmptyPolicy.Reject();
-            List<Flow> empty = Pipeline.flows(EmptyPoolSite.empty(policy));
+            List<Flow> empty = Pipeline.flows(EmptyPoolFixture.empty(policy));
             node.install(FlowDelta.between(node.readBack().ownFlows(), empty));
             assertRefused(family, "tcp", 80);
             assertRefused(family, "udp", 53);
@@ -176,7 +176,8 @@ class EmptyPoolPacketsTest {
             assertTrue(
                     FlowDelta.between(node.readBack().ownFlows(), empty).isEmpty(),
                     "what was read back is what was wanted");
-            node.install(FlowDelta.between(node.readBack().ownFlows(), Pipeline.flows(EmptyPoolSite.serving(policy))));
+            node.install(
+                    FlowDelta.between(node.readBack().ownFlows(), Pipeline.flows(EmptyPoolFixture.serving(policy))));
             assertTrue(answers(family).containsAll(members(family, Role.PORTS)));
         }
     }
@@ -184,16 +185,16 @@ class EmptyPoolPacketsTest {
     @Test
     void aFloodIsAnsweredUpToTheBoundAndCountedAsAWhole() throws Exception {
         IpFamily family = IpFamily.IPV4;
-        int pool = DualStackSite.pool(family, Role.PORTS);
+        int pool = DualStackFixture.pool(family, Role.PORTS);
         try (var node = datapath()) {
             node.install(FlowDelta.between(
-                    node.readBack().ownFlows(), Pipeline.flows(EmptyPoolSite.empty(_ -> new EmptyPolicy.Reject()))));
+                    node.readBack().ownFlows(), Pipeline.flows(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()))));
             long before = counted(Cookie.Kind.REJECT, pool);
             String[] flood = lab.ask(
                             lab.router(),
                             "flood",
-                            DualStackSite.address(family, DualStackLab.CLIENT_NETWORK, 1),
-                            DualStackSite.vip(family, 1),
+                            DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1),
+                            DualStackFixture.vip(family, 1),
                             53,
                             15_000)
                     .getFirst()
@@ -215,7 +216,7 @@ class EmptyPoolPacketsTest {
     @Test
     void aMeterThatSomebodyDeletesIsBackWithTheRowsThatItTookAlong() throws Exception {
         IpFamily family = IpFamily.IPV6;
-        List<Flow> desired = Pipeline.flows(EmptyPoolSite.empty(_ -> new EmptyPolicy.Reject()));
+        List<Flow> desired = Pipeline.flows(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()));
         try (var node = datapath()) {
             node.install(FlowDelta.between(node.readBack().ownFlows(), desired));
             lab.ovs().ofctl("del-meters");
@@ -234,8 +235,8 @@ class EmptyPoolPacketsTest {
     void aMeterThatIsThereGetsItsBound() throws Exception {
         lab.ovs().ofctl("del-meters");
         lab.ovs().ofctl("add-meter", "meter=0x5155,pktps,burst,bands=type=drop,rate=1,burst_size=1");
-        install(DualStackSite.intent());
-        install(EmptyPoolSite.empty(_ -> new EmptyPolicy.Reject()));
+        install(DualStackFixture.intent());
+        install(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()));
         String meters = lab.ovs().ofctl("dump-meters");
         assertTrue(meters.contains("meter=20821 pktps burst bands=") && meters.contains("rate=1000"), meters);
     }

@@ -14,9 +14,9 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.Instruction;
-import io.quorumlb.ovs.testbed.DualStackSite;
-import io.quorumlb.ovs.testbed.DualStackSite.Role;
-import io.quorumlb.ovs.testbed.EmptyPoolSite;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.DualStackFixture.Role;
+import io.quorumlb.ovs.testbed.EmptyPoolFixture;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,7 +32,7 @@ class EmptyPoolTest {
     private static long chosen(SwitchIntent intent, IpFamily family) {
         return Pipeline.flows(intent).stream()
                 .filter(flow -> flow.key().table() == PipelineTable.LISTENER.id())
-                .filter(flow -> Cookie.object(flow.cookie()) == EmptyPoolSite.listener(family))
+                .filter(flow -> Cookie.object(flow.cookie()) == EmptyPoolFixture.listener(family))
                 .mapToLong(flow -> written(flow, Field.REG0))
                 .findFirst()
                 .orElseThrow();
@@ -52,29 +52,29 @@ class EmptyPoolTest {
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void aListenerUsesTheSlotsThatItsPolicyNamesWhileItsPoolIsEmpty(IpFamily family) {
-        int own = DualStackSite.pool(family, Role.PORTS);
+        int own = DualStackFixture.pool(family, Role.PORTS);
         for (EmptyPolicy policy :
                 List.of(new EmptyPolicy.Drop(), new EmptyPolicy.Withdraw(), new EmptyPolicy.FailOpen())) {
-            assertEquals(own, chosen(EmptyPoolSite.serving(_ -> policy), family));
+            assertEquals(own, chosen(EmptyPoolFixture.serving(_ -> policy), family));
         }
-        assertEquals(own, chosen(EmptyPoolSite.serving(EmptyPoolSite::fallback), family));
-        assertEquals(own, chosen(EmptyPoolSite.empty(_ -> new EmptyPolicy.Drop()), family));
-        assertEquals(own, chosen(EmptyPoolSite.empty(_ -> new EmptyPolicy.Withdraw()), family));
-        assertEquals(0x10000 | own, chosen(EmptyPoolSite.empty(_ -> new EmptyPolicy.FailOpen()), family));
-        assertEquals(own, chosen(EmptyPoolSite.serving(_ -> new EmptyPolicy.Reject()), family));
-        assertEquals(0x20000 | own, chosen(EmptyPoolSite.empty(_ -> new EmptyPolicy.Reject()), family));
+        assertEquals(own, chosen(EmptyPoolFixture.serving(EmptyPoolFixture::fallback), family));
+        assertEquals(own, chosen(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Drop()), family));
+        assertEquals(own, chosen(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Withdraw()), family));
+        assertEquals(0x10000 | own, chosen(EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen()), family));
+        assertEquals(own, chosen(EmptyPoolFixture.serving(_ -> new EmptyPolicy.Reject()), family));
+        assertEquals(0x20000 | own, chosen(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()), family));
         assertEquals(
-                DualStackSite.pool(family, Role.ALL_PORTS),
-                chosen(EmptyPoolSite.empty(EmptyPoolSite::fallback), family));
+                DualStackFixture.pool(family, Role.ALL_PORTS),
+                chosen(EmptyPoolFixture.empty(EmptyPoolFixture::fallback), family));
     }
 
     /** What the changed row leads to is there already, so there is no moment in which it leads nowhere. */
     @Test
     void becomingEmptyChangesTheListenersRowAndAddsNothingElse() {
         for (Function<IpFamily, EmptyPolicy> policy :
-                List.<Function<IpFamily, EmptyPolicy>>of(_ -> new EmptyPolicy.FailOpen(), EmptyPoolSite::fallback)) {
-            var before = SiteIntent.byKey(Pipeline.flows(EmptyPoolSite.serving(policy)));
-            FlowDelta delta = FlowDelta.between(before, Pipeline.flows(EmptyPoolSite.empty(policy)));
+                List.<Function<IpFamily, EmptyPolicy>>of(_ -> new EmptyPolicy.FailOpen(), EmptyPoolFixture::fallback)) {
+            var before = LabIntent.byKey(Pipeline.flows(EmptyPoolFixture.serving(policy)));
+            FlowDelta delta = FlowDelta.between(before, Pipeline.flows(EmptyPoolFixture.empty(policy)));
             List<Integer> tables = delta.add().stream()
                     .map(flow -> flow.key().table())
                     .distinct()
@@ -83,7 +83,7 @@ class EmptyPoolTest {
             assertEquals(2 * IpFamily.values().length, delta.add().size(), "a marker and a listener's row each");
             assertTrue(delta.delete().stream().allMatch(key -> key.table() == PipelineTable.SLOTS.id()));
             assertEquals(
-                    DualStackSite.SLOTS * IpFamily.values().length,
+                    DualStackFixture.SLOTS * IpFamily.values().length,
                     delta.delete().size());
             assertTrue(before.keySet()
                     .containsAll(delta.add().stream().map(Flow::key).toList()));
@@ -92,12 +92,12 @@ class EmptyPoolTest {
 
     @Test
     void whatIsRefusedMeetsTheMeterAndNoSlot() {
-        List<Flow> rows = Pipeline.flows(EmptyPoolSite.empty(_ -> new EmptyPolicy.Reject())).stream()
+        List<Flow> rows = Pipeline.flows(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject())).stream()
                 .filter(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.REJECT))
                 .toList();
         assertEquals(
                 Stream.of(IpFamily.values())
-                        .map(family -> DualStackSite.pool(family, Role.PORTS))
+                        .map(family -> DualStackFixture.pool(family, Role.PORTS))
                         .toList(),
                 rows.stream().map(flow -> Cookie.pool(flow.cookie())).toList());
         for (Flow row : rows) {
@@ -106,16 +106,17 @@ class EmptyPoolTest {
                             new Action.ToMeter(SlotSets.REJECT_METER.id()), new Action.Controller(1246))),
                     row.instructions());
             assertEquals(
-                    List.of(new Counted.Dropped(
+                    List.of(new FlowCounterKey.Dropped(
                             DropCause.REJECTED, PipelineTable.SLOTS.id(), Cookie.pool(row.cookie()), 0)),
-                    Counted.of(row));
+                    FlowCounterKey.of(row));
         }
     }
 
     @Test
     void refusingChangesOnlyTheRowsOfThePoolsListeners() {
-        var before = SiteIntent.byKey(Pipeline.flows(EmptyPoolSite.serving(_ -> new EmptyPolicy.Reject())));
-        FlowDelta delta = FlowDelta.between(before, Pipeline.flows(EmptyPoolSite.empty(_ -> new EmptyPolicy.Reject())));
+        var before = LabIntent.byKey(Pipeline.flows(EmptyPoolFixture.serving(_ -> new EmptyPolicy.Reject())));
+        FlowDelta delta =
+                FlowDelta.between(before, Pipeline.flows(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject())));
         assertTrue(
                 before.keySet().containsAll(delta.add().stream().map(Flow::key).toList()));
         assertTrue(delta.delete().stream().allMatch(key -> key.table() == PipelineTable.SLOTS.id()));
@@ -128,32 +129,33 @@ class EmptyPoolTest {
     @Test
     void whileNoPolicyAsksForItNothingIsThere() {
         assertEquals(
-                SiteIntent.byKey(Pipeline.flows(DualStackSite.intent())),
-                SiteIntent.byKey(Pipeline.flows(EmptyPoolSite.serving(_ -> new EmptyPolicy.Withdraw()))));
+                LabIntent.byKey(Pipeline.flows(DualStackFixture.intent())),
+                LabIntent.byKey(Pipeline.flows(EmptyPoolFixture.serving(_ -> new EmptyPolicy.Withdraw()))));
     }
 
     @Test
     void aFallbackPoolThatIsNotServedIsNotUsed() {
         IpFamily family = IpFamily.IPV4;
-        SwitchIntent intent = EmptyPoolSite.empty(_ -> new EmptyPolicy.FallbackPool("99"));
-        assertEquals(DualStackSite.pool(family, Role.PORTS), chosen(intent, family));
+        SwitchIntent intent = EmptyPoolFixture.empty(_ -> new EmptyPolicy.FallbackPool("99"));
+        assertEquals(DualStackFixture.pool(family, Role.PORTS), chosen(intent, family));
     }
 
     @Test
     void aFallbackPoolHasItsGroupThoughItsOwnListenersNeedNone() {
-        int everything = DualStackSite.pool(IpFamily.IPV4, Role.EVERYTHING);
-        SwitchIntent intent = EmptyPoolSite.serving(_ -> new EmptyPolicy.FallbackPool(Integer.toString(everything)));
+        int everything = DualStackFixture.pool(IpFamily.IPV4, Role.EVERYTHING);
+        SwitchIntent intent = EmptyPoolFixture.serving(_ -> new EmptyPolicy.FallbackPool(Integer.toString(everything)));
         int group = SlotFunctions.groupOf(everything);
-        assertTrue(SlotFunctions.groups(intent.by(SlotFunction.DP_HASH)).containsKey(group));
-        assertTrue(!SlotFunctions.groups(DualStackSite.intent().by(SlotFunction.DP_HASH))
+        assertTrue(SlotFunctions.groups(intent.withSlotFunction(SlotFunction.DP_HASH))
+                .containsKey(group));
+        assertTrue(!SlotFunctions.groups(DualStackFixture.intent().withSlotFunction(SlotFunction.DP_HASH))
                 .containsKey(group));
     }
 
     @Test
     void theSecondTableIsReadBackBesideTheFirst() {
-        int pool = DualStackSite.pool(IpFamily.IPV6, Role.PORTS);
-        SlotTable full = DualStackSite.table(IpFamily.IPV6, Role.PORTS);
-        SwitchIntent intent = EmptyPoolSite.empty(_ -> new EmptyPolicy.FailOpen());
+        int pool = DualStackFixture.pool(IpFamily.IPV6, Role.PORTS);
+        SlotTable full = DualStackFixture.table(IpFamily.IPV6, Role.PORTS);
+        SwitchIntent intent = EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen());
         SortedMap<Integer, PoolDefinition> definitions = new TreeMap<>();
         definitions.put(pool, intent.pool(pool).orElseThrow().table().definition());
         definitions.put(SlotSets.failOpen(pool), full.definition());

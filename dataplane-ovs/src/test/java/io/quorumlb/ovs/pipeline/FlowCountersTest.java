@@ -11,7 +11,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.testbed.DualStackSite;
+import io.quorumlb.ovs.testbed.DualStackFixture;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class FlowCountersTest {
     private static final int LISTENERS = 4;
-    private static final Counted.Received FIRST = new Counted.Received(1);
+    private static final FlowCounterKey.Received FIRST = new FlowCounterKey.Received(1);
 
     private static Flow listener(int id, int port) {
         return new Flow(
@@ -68,8 +68,8 @@ class FlowCountersTest {
         return counters;
     }
 
-    private static Count packets(long packets) {
-        return new Count(packets, packets * 100);
+    private static PacketCount packets(long packets) {
+        return new PacketCount(packets, packets * 100);
     }
 
     @Test
@@ -102,7 +102,7 @@ class FlowCountersTest {
     /** A switch that replaces a row lets the new one inherit the count. */
     @Test
     void whatARowInheritsIsNotCountedAsADrop() {
-        var noMac = new Counted.Dropped(DropCause.NO_MAC, PipelineTable.EGRESS.id(), 1, 5);
+        var noMac = new FlowCounterKey.Dropped(DropCause.NO_MAC, PipelineTable.EGRESS.id(), 1, 5);
         var counters = after(List.of(
                 rows(counted(ofMember(Cookie.Kind.EGRESS), 700)), rows(counted(ofMember(Cookie.Kind.NO_MAC), 702))));
         assertEquals(packets(2), counters.totals().get(noMac));
@@ -133,8 +133,8 @@ class FlowCountersTest {
                 new FlowKey(PipelineTable.SLOTS.id(), 50, Match.of().with(Field.REG0, 1)),
                 Cookie.of(Cookie.Kind.FAIL_CLOSE, 1, 0),
                 List.of());
-        SortedMap<Counted, Count> expected = new TreeMap<>();
-        expected.put(new Counted.Dropped(DropCause.NO_MEMBER, PipelineTable.SLOTS.id(), 1, 0), packets(2));
+        SortedMap<FlowCounterKey, PacketCount> expected = new TreeMap<>();
+        expected.put(new FlowCounterKey.Dropped(DropCause.NO_MEMBER, PipelineTable.SLOTS.id(), 1, 0), packets(2));
         assertEquals(
                 expected,
                 after(List.of(rows(counted(slot, 9), counted(closed, 2)))).totals());
@@ -143,10 +143,10 @@ class FlowCountersTest {
     /** Every row of the pipeline that drops has a cause, and each row that does anything else has none. */
     @Test
     void everyDropHasACause() {
-        for (Flow flow : Pipeline.flows(DualStackSite.intent())) {
+        for (Flow flow : Pipeline.flows(DualStackFixture.intent())) {
             boolean drops = flow.instructions().isEmpty();
             boolean silent = Cookie.isKind(flow.cookie(), Cookie.Kind.INGRESS);
-            boolean cause = Counted.of(flow).stream().anyMatch(Counted.Dropped.class::isInstance);
+            boolean cause = FlowCounterKey.of(flow).stream().anyMatch(FlowCounterKey.Dropped.class::isInstance);
             assertEquals(drops && !silent, cause, flow::toString);
         }
     }
@@ -154,20 +154,20 @@ class FlowCountersTest {
     /** The words of a site: what is counted for each listener, member and reply. */
     @Test
     void requestsAndRepliesAreCountedForListenerAndMember() {
-        var counted = new TreeSet<Counted>();
-        Pipeline.flows(DualStackSite.intent()).forEach(flow -> counted.addAll(Counted.of(flow)));
-        assertTrue(counted.contains(new Counted.Received(111)), counted::toString);
-        assertTrue(counted.contains(new Counted.Forwarded(111, 1)), counted::toString);
-        IpAddress vip = DualStackSite.vip(IpFamily.IPV4, 1);
-        for (Counted.Reply reply : List.of(
-                new Counted.Reply(11, vip, 17, 53),
-                new Counted.Reply(11, vip, 6, 80),
-                new Counted.Reply(22, DualStackSite.vip(IpFamily.IPV6, 2), 6, 0))) {
-            assertTrue(counted.contains(new Counted.Answered(reply)), counted::toString);
+        var counted = new TreeSet<FlowCounterKey>();
+        Pipeline.flows(DualStackFixture.intent()).forEach(flow -> counted.addAll(FlowCounterKey.of(flow)));
+        assertTrue(counted.contains(new FlowCounterKey.Received(111)), counted::toString);
+        assertTrue(counted.contains(new FlowCounterKey.Forwarded(111, 1)), counted::toString);
+        IpAddress vip = DualStackFixture.vip(IpFamily.IPV4, 1);
+        for (FlowCounterKey.Reply reply : List.of(
+                new FlowCounterKey.Reply(11, vip, 17, 53),
+                new FlowCounterKey.Reply(11, vip, 6, 80),
+                new FlowCounterKey.Reply(22, DualStackFixture.vip(IpFamily.IPV6, 2), 6, 0))) {
+            assertTrue(counted.contains(new FlowCounterKey.Replied(reply)), counted::toString);
             int member = reply.poolId() == 11 ? 2 : 7;
-            assertTrue(counted.contains(new Counted.Returned(member, reply)), counted::toString);
+            assertTrue(counted.contains(new FlowCounterKey.Returned(member, reply)), counted::toString);
         }
-        assertTrue(counted.contains(new Counted.Echoed()), counted::toString);
+        assertTrue(counted.contains(new FlowCounterKey.Echoed()), counted::toString);
     }
 
     private static LongStream seeds() {
@@ -249,10 +249,10 @@ class FlowCountersTest {
         private void read() {
             List<InstalledFlow> reading = new ArrayList<>();
             rows.forEach((id, row) -> reading.add(counted(listener(id, id), row.packets)));
-            SortedMap<Counted, Count> before = counters.totals();
+            SortedMap<FlowCounterKey, PacketCount> before = counters.totals();
             counters = counters.read(FlowMap.of(reading, row -> row.flow().key()), _ -> true);
             before.forEach((key, count) -> assertTrue(
-                    counters.totals().getOrDefault(key, Count.ZERO).packets() >= count.packets(), key::toString));
+                    counters.totals().getOrDefault(key, PacketCount.ZERO).packets() >= count.packets(), key::toString));
             expect();
             IntStream.rangeClosed(1, LISTENERS).forEach(this::check);
         }
@@ -275,7 +275,7 @@ class FlowCountersTest {
 
         private void check(int id) {
             long total = counters.totals()
-                    .getOrDefault(new Counted.Received(id), Count.ZERO)
+                    .getOrDefault(new FlowCounterKey.Received(id), PacketCount.ZERO)
                     .packets();
             assertEquals(expected.getOrDefault(id, 0L), total);
             assertTrue(total <= hits.getOrDefault(id, 0L), () -> "counted more than came: " + total);

@@ -10,10 +10,10 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.ovs.testbed.DualStackLab;
-import io.quorumlb.ovs.testbed.DualStackSite;
-import io.quorumlb.ovs.testbed.DualStackSite.Role;
-import io.quorumlb.ovs.testbed.LastingClient;
+import io.quorumlb.ovs.testbed.PersistentClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,8 +54,8 @@ public class HandoverOfUdpTest {
         }
     }
 
-    private static LastingClient client(IpFamily family) throws IOException {
-        return new LastingClient(lab, family, Protocol.UDP, PORT);
+    private static PersistentClient client(IpFamily family) throws IOException {
+        return new PersistentClient(lab, family, Protocol.UDP, PORT);
     }
 
     private static OvsDatapath datapath() {
@@ -63,8 +63,8 @@ public class HandoverOfUdpTest {
     }
 
     private static ServedPool pool(IpFamily family) {
-        return DualStackSite.intent()
-                .pool(DualStackSite.pool(family, Role.PORTS))
+        return DualStackFixture.intent()
+                .pool(DualStackFixture.pool(family, Role.PORTS))
                 .orElseThrow();
     }
 

@@ -10,10 +10,10 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.ovs.testbed.DualStackLab;
-import io.quorumlb.ovs.testbed.DualStackSite;
-import io.quorumlb.ovs.testbed.DualStackSite.Role;
-import io.quorumlb.ovs.testbed.LastingClient;
+import io.quorumlb.ovs.testbed.PersistentClient;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
@@ -63,7 +63,7 @@ public class HandoverPacketsTest {
         lab = new DualStackLab(directory);
         for (int network : NETWORKS) {
             var arguments = new ArrayList<Object>(List.of(PORT));
-            DualStackSite.members().stream()
+            DualStackFixture.members().stream()
                     .filter(member -> member.network() == network && member.role() == Role.PORTS)
                     .forEach(member -> arguments.add(member.address()));
             Process server = lab.start(lab.host(network), "named_members", arguments.toArray());
@@ -80,8 +80,8 @@ public class HandoverPacketsTest {
         }
     }
 
-    private static LastingClient client(IpFamily family) throws IOException {
-        return new LastingClient(lab, family, Protocol.TCP, PORT);
+    private static PersistentClient client(IpFamily family) throws IOException {
+        return new PersistentClient(lab, family, Protocol.TCP, PORT);
     }
 
     private static OvsDatapath datapath() {
@@ -93,8 +93,8 @@ public class HandoverPacketsTest {
     }
 
     private static ServedPool pool(IpFamily family) {
-        return DualStackSite.intent()
-                .pool(DualStackSite.pool(family, Role.PORTS))
+        return DualStackFixture.intent()
+                .pool(DualStackFixture.pool(family, Role.PORTS))
                 .orElseThrow();
     }
 
@@ -183,7 +183,7 @@ public class HandoverPacketsTest {
         Handover learning = handover(all);
         SortedMap<Integer, Integer> owners = new TreeMap<>();
         for (int slot = 0; slot < all.table().slots(); slot++) {
-            if (learning.elder(slot) != SlotTable.NOBODY) {
+            if (learning.previousOwner(slot) != SlotTable.NO_OWNER) {
                 owners.put(slot, drained.table().owner(slot));
             }
         }
@@ -247,7 +247,7 @@ public class HandoverPacketsTest {
     private static void overflowLinux() throws IOException {
         String was = OvsTools.run(List.of("sysctl", "-n", LINUX_SIZE, LINUX_MAX));
         sizeLinux("1024", "1024");
-        Process flood = lab.flood("syn", DualStackSite.vip(IpFamily.IPV4, 1), PORT, 300);
+        Process flood = lab.flood("syn", DualStackFixture.vip(IpFamily.IPV4, 1), PORT, 300);
         try {
             for (long thrownOut = 0; thrownOut < 3 * 1024; lab.router().run("sleep", "1")) {
                 if (!flood.isAlive()) {
@@ -284,7 +284,7 @@ public class HandoverPacketsTest {
             install(node, SlotFunction.MULTIPATH, drained(all).with(handover(all)));
             // On a busy machine the switch does not get to read all of a flood, and loses the client's packets with it.
             client.bePatient();
-            Process flood = lab.flood(kind, DualStackSite.vip(IpFamily.IPV4, 1), PORT, 60);
+            Process flood = lab.flood(kind, DualStackFixture.vip(IpFamily.IPV4, 1), PORT, 60);
             try {
                 while (flood.isAlive()) {
                     assertUnbroken(client.open(5));
@@ -374,10 +374,12 @@ public class HandoverPacketsTest {
     }
 
     private static long left(OvsDatapath node, int member) throws Exception {
-        SortedMap<Counted, Count> totals =
+        SortedMap<FlowCounterKey, PacketCount> totals =
                 FlowCounters.none().read(node.readBack().own(), _ -> true).totals();
-        return totals.getOrDefault(new Counted.Heard(member), Count.ZERO).packets()
-                - totals.getOrDefault(new Counted.Ended(member), Count.ZERO).packets();
+        return totals.getOrDefault(new FlowCounterKey.Heard(member), PacketCount.ZERO)
+                        .packets()
+                - totals.getOrDefault(new FlowCounterKey.Ended(member), PacketCount.ZERO)
+                        .packets();
     }
 
     @Test

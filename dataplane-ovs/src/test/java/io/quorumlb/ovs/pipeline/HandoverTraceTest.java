@@ -13,7 +13,7 @@ import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.install.PacketTracer;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.testbed.DualStackSite;
+import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +48,7 @@ class HandoverTraceTest {
             boolean staysWithElder,
             @TempDir Path directory)
             throws Exception {
-        SwitchIntent before = DualStackSite.intent().by(function);
+        SwitchIntent before = DualStackFixture.intent().withSlotFunction(function);
         SwitchIntent during = PoolChanges.draining(before, datapath, learning);
         var bridge = new OvsBridge(directory, PrivateSwitch.BRIDGE, LIMIT, LIMIT);
         try (var ovs = new PrivateSwitch(directory);
@@ -63,8 +63,8 @@ class HandoverTraceTest {
             for (int packet = 0; packet < PACKETS; packet++) {
                 IpFamily family = packet % 2 == 0 ? IpFamily.IPV4 : IpFamily.IPV6;
                 var tuple = new Tuple(
-                        DualStackSite.address(family, 40, 10),
-                        DualStackSite.vip(family, 1),
+                        DualStackFixture.address(family, 40, 10),
+                        DualStackFixture.vip(family, 1),
                         protocol,
                         40_000 + packet,
                         port);

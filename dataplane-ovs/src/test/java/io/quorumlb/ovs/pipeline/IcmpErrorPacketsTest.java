@@ -10,9 +10,9 @@ import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.ovs.testbed.DualStackLab;
-import io.quorumlb.ovs.testbed.DualStackSite;
-import io.quorumlb.ovs.testbed.DualStackSite.Role;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.testing.Namespace;
 import java.io.IOException;
@@ -103,21 +103,21 @@ class IcmpErrorPacketsTest {
         for (IpFamily family : IpFamily.values()) {
             String whole = family == IpFamily.IPV4 ? "/32" : "/128";
             String shared = family == IpFamily.IPV4 ? "/24" : "/64";
-            IpAddress near = DualStackSite.address(family, LINK, 1);
-            IpAddress own = DualStackSite.address(family, DualStackLab.CLIENT_NETWORK, 77);
+            IpAddress near = DualStackFixture.address(family, LINK, 1);
+            IpAddress own = DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 77);
             address(router, "narrow", near + shared);
-            address(client, "eth0", DualStackSite.address(family, LINK, 2) + shared);
+            address(client, "eth0", DualStackFixture.address(family, LINK, 2) + shared);
             address(client, "lo", own + whole);
             router.ip(
                     "route",
                     "add",
                     own + whole,
                     "via",
-                    DualStackSite.address(family, LINK, 2).toString());
+                    DualStackFixture.address(family, LINK, 2).toString());
             client.ip(
                     "route",
                     "add",
-                    DualStackSite.vip(family, 2) + whole,
+                    DualStackFixture.vip(family, 2) + whole,
                     "via",
                     near.toString(),
                     "src",
@@ -156,7 +156,7 @@ class IcmpErrorPacketsTest {
                         "python3",
                         "-c",
                         CLIENT,
-                        DualStackSite.vip(family, 2).toString(),
+                        DualStackFixture.vip(family, 2).toString(),
                         Integer.toString(PORT),
                         Double.toString(silenceMax))
                 .strip());
@@ -165,12 +165,12 @@ class IcmpErrorPacketsTest {
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void itsRouterTellsTheMemberAndTheAnswerComesWhole(IpFamily family) throws Exception {
-        DualStackSite.Site member = DualStackSite.members().stream()
+        DualStackFixture.Site member = DualStackFixture.members().stream()
                 .filter(site -> site.family() == family && site.role() == Role.ALL_PORTS)
                 .findFirst()
                 .orElseThrow();
         Process server = serve(member);
-        SwitchIntent intent = DualStackSite.intent();
+        SwitchIntent intent = DualStackFixture.intent();
         try {
             try (var deaf = datapath(Optional::empty)) {
                 deaf.install(FlowDelta.between(deaf.readBack().ownFlows(), Pipeline.flows(intent)));
@@ -191,7 +191,7 @@ class IcmpErrorPacketsTest {
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void aClientHearsThatAPortIsClosed(IpFamily family) throws Exception {
-        SwitchIntent intent = DualStackSite.intent();
+        SwitchIntent intent = DualStackFixture.intent();
         try (var node = datapath(() -> Optional.of(intent))) {
             node.install(FlowDelta.between(node.readBack().ownFlows(), Pipeline.flows(intent)));
             assertEquals(
@@ -200,13 +200,13 @@ class IcmpErrorPacketsTest {
                                     "python3",
                                     "-c",
                                     ASKING,
-                                    DualStackSite.vip(family, 2).toString(),
+                                    DualStackFixture.vip(family, 2).toString(),
                                     Integer.toString(PORT))
                             .strip());
         }
     }
 
-    private static Process serve(DualStackSite.Site member) throws IOException {
+    private static Process serve(DualStackFixture.Site member) throws IOException {
         Process server = new ProcessBuilder(lab.host(member.network())
                         .inside(
                                 "python3",

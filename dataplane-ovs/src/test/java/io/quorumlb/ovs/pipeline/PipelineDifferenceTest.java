@@ -15,11 +15,11 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Standing;
-import io.quorumlb.ovs.testbed.EmptyPoolSite;
+import io.quorumlb.ovs.testbed.EmptyPoolFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +45,7 @@ class PipelineDifferenceTest {
                 _ -> new EmptyPolicy.Drop(),
                 _ -> new EmptyPolicy.Reject(),
                 _ -> new EmptyPolicy.FailOpen(),
-                EmptyPoolSite::fallback,
+                EmptyPoolFixture::fallback,
                 _ -> new EmptyPolicy.Withdraw());
     }
 
@@ -56,11 +56,11 @@ class PipelineDifferenceTest {
         int whole = 0;
         for (int seed = 0; seed < WALKS; seed++) {
             var random = new Random(seed);
-            SwitchIntent before = EmptyPoolSite.serving(policy);
+            SwitchIntent before = EmptyPoolFixture.serving(policy);
             SwitchIntent after = before;
             for (int step = 0; step < STEPS; step++) {
                 after = changed(after, random);
-                Optional<SortedSet<Integer>> pools = Pipeline.difference(before, after);
+                Optional<SortedSet<Integer>> pools = Pipeline.changedPools(before, after);
                 if (pools.isPresent()) {
                     scoped++;
                     assertSame(before, after, pools.get(), "seed %d, step %d".formatted(seed, step));
@@ -115,9 +115,9 @@ class PipelineDifferenceTest {
                 with(
                         intent,
                         at,
-                        with(pool, table(pool.table(), who, random.nextInt(2)), pool.failOpen(), pool.standing()));
-            case 4 -> with(intent, at, with(pool, pool.table(), pool.failOpen(), Standing.EMPTY));
-            case 5 -> with(intent, at, with(pool, pool.table(), pool.failOpen(), Standing.SERVING));
+                        with(pool, table(pool.table(), who, random.nextInt(2)), pool.failOpen(), pool.status()));
+            case 4 -> with(intent, at, with(pool, pool.table(), pool.failOpen(), PoolStatus.EMPTY));
+            case 5 -> with(intent, at, with(pool, pool.table(), pool.failOpen(), PoolStatus.SERVING));
             case 6 ->
                 with(
                         intent,
@@ -126,7 +126,7 @@ class PipelineDifferenceTest {
                                 pool,
                                 pool.table(),
                                 pool.failOpen().isPresent() ? Optional.empty() : Optional.of(pool.table()),
-                                pool.standing()));
+                                pool.status()));
             case 7 ->
                 with(
                         intent,
@@ -153,7 +153,7 @@ class PipelineDifferenceTest {
                         intent.slotFunction(),
                         DatapathType.NETDEV);
             }
-            case 9 -> intent.by(random.nextBoolean() ? SlotFunction.DP_HASH : SlotFunction.MULTIPATH);
+            case 9 -> intent.withSlotFunction(random.nextBoolean() ? SlotFunction.DP_HASH : SlotFunction.MULTIPATH);
             case 10 -> {
                 List<ServedListener> listeners = new ArrayList<>(intent.listeners());
                 if (listeners.size() > 1) {
@@ -195,7 +195,8 @@ class PipelineDifferenceTest {
         return SlotTable.build(new PoolDefinition(all.version(), all.poolId(), all.slots(), members));
     }
 
-    private static ServedPool with(ServedPool pool, SlotTable table, Optional<SlotTable> failOpen, Standing standing) {
+    private static ServedPool with(
+            ServedPool pool, SlotTable table, Optional<SlotTable> failOpen, PoolStatus standing) {
         return new ServedPool(
                 pool.id(),
                 pool.generation() + 1,

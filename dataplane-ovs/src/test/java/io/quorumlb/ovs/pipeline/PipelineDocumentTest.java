@@ -18,8 +18,8 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.testbed.DualStackSite;
-import io.quorumlb.ovs.testbed.EmptyPoolSite;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.EmptyPoolFixture;
 import io.quorumlb.ovs.testbed.TwoNodes;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -38,17 +38,17 @@ import org.junit.jupiter.api.Test;
 /** Compares the pages in docs/internals/pipeline with the code. */
 class PipelineDocumentTest {
     private static final List<Flow> FLOWS = Stream.of(
-                    DualStackSite.intent(),
-                    withoutNeighbours(DualStackSite.intent()),
-                    handingOver(DualStackSite.intent(), DatapathType.NETDEV),
-                    handingOver(DualStackSite.intent(), DatapathType.SYSTEM),
+                    DualStackFixture.intent(),
+                    withoutNeighbours(DualStackFixture.intent()),
+                    handingOver(DualStackFixture.intent(), DatapathType.NETDEV),
+                    handingOver(DualStackFixture.intent(), DatapathType.SYSTEM),
                     remembering(Optional.of(PoolChanges.elders(first()))),
                     remembering(Optional.empty()),
                     sharing(IpFamily.IPV4),
                     sharing(IpFamily.IPV6),
-                    EmptyPoolSite.empty(_ -> new EmptyPolicy.FailOpen()),
-                    EmptyPoolSite.empty(_ -> new EmptyPolicy.Reject()),
-                    EmptyPoolSite.empty(EmptyPoolSite::fallback))
+                    EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen()),
+                    EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()),
+                    EmptyPoolFixture.empty(EmptyPoolFixture::fallback))
             .flatMap(intent -> Pipeline.flows(intent).stream())
             .toList();
 
@@ -73,10 +73,10 @@ class PipelineDocumentTest {
         List<ServedListener> listeners = new ArrayList<>();
         for (int vip = 1; vip <= 2; vip++) {
             for (Protocol transport : Protocol.values()) {
-                listeners.add(Served.listener(
+                listeners.add(TestIntents.listener(
                         10 * vip + transport.number(),
                         pool.id(),
-                        DualStackSite.vip(family, vip),
+                        DualStackFixture.vip(family, vip),
                         Traffic.port(transport, 80)));
             }
         }
@@ -84,7 +84,7 @@ class PipelineDocumentTest {
     }
 
     private static ServedPool first() {
-        return DualStackSite.intent().pools().getFirst();
+        return DualStackFixture.intent().pools().getFirst();
     }
 
     /** Returns the site with a drained member in the first pool, whose flows are remembered at all times. */
@@ -100,17 +100,17 @@ class PipelineDocumentTest {
                         listener.hash(),
                         listener.whenEmpty(),
                         listener.fallback(),
-                        listener.takesUdp()));
+                        listener.matchesUdp()));
     }
 
     private static SwitchIntent withoutNeighbours(SwitchIntent intent) {
-        return Served.intent(
+        return TestIntents.intent(
                 intent.uplink(),
                 new TreeMap<>(),
                 intent.segments(),
                 intent.listeners(),
                 intent.pools().stream()
-                        .map(pool -> Served.pool(
+                        .map(pool -> TestIntents.pool(
                                 pool.id(),
                                 pool.generation(),
                                 pool.digest(),

@@ -15,7 +15,7 @@ import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.testbed.DualStackSite;
+import io.quorumlb.ovs.testbed.DualStackFixture;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,9 +30,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class PipelineTest {
-    private static final SwitchIntent INTENT = SiteIntent.allUp(1);
-    private static final SortedMap<FlowKey, Flow> FLOWS = SiteIntent.byKey(Pipeline.flows(INTENT));
-    private static final SortedMap<FlowKey, Flow> DUAL_STACK = SiteIntent.byKey(Pipeline.flows(DualStackSite.intent()));
+    private static final SwitchIntent INTENT = LabIntent.allUp(1);
+    private static final SortedMap<FlowKey, Flow> FLOWS = LabIntent.byKey(Pipeline.flows(INTENT));
+    private static final SortedMap<FlowKey, Flow> DUAL_STACK =
+            LabIntent.byKey(Pipeline.flows(DualStackFixture.intent()));
 
     private static List<Flow> inTable(PipelineTable table) {
         return FLOWS.values().stream()
@@ -104,7 +105,7 @@ class PipelineTest {
 
     @Test
     void everyMemberThatOwnsASlotHasTheRowsThatCarryItsPackets() {
-        for (int member : SiteIntent.table(1, 1, 1, 1).slotsByMember().keySet()) {
+        for (int member : LabIntent.table(1, 1, 1, 1).slotsByMember().keySet()) {
             assertEquals(1, ofMember(PipelineTable.MEMBER, member), "MEMBER row of " + member);
             assertEquals(1, ofMember(PipelineTable.UN_DNAT, member), "UN_DNAT row of " + member);
             assertEquals(1, ofMember(PipelineTable.EGRESS, member), "EGRESS row of " + member);
@@ -113,7 +114,7 @@ class PipelineTest {
 
     private static long ofMember(PipelineTable table, int member) {
         return inTable(table).stream()
-                .filter(flow -> Cookie.pool(flow.cookie()) == SiteIntent.POOL && Cookie.object(flow.cookie()) == member)
+                .filter(flow -> Cookie.pool(flow.cookie()) == LabIntent.POOL && Cookie.object(flow.cookie()) == member)
                 .count();
     }
 
@@ -125,8 +126,8 @@ class PipelineTest {
                 long mac = flow.key().match().term(Field.ETH_DST).orElseThrow().value();
                 int port = (int)
                         flow.key().match().term(Field.IN_PORT).orElseThrow().value();
-                int network = port == SiteIntent.UPLINK ? 10 : port == SiteIntent.P2 ? 20 : 30;
-                assertEquals(SiteIntent.ownMac(1, network).value(), mac, flow::toString);
+                int network = port == LabIntent.UPLINK ? 10 : port == LabIntent.P2 ? 20 : 30;
+                assertEquals(LabIntent.ownMac(1, network).value(), mac, flow::toString);
             }
         }
     }
@@ -142,7 +143,7 @@ class PipelineTest {
     @Test
     void flowsOfOnePoolCarryItInTheirCookie() {
         Set<Integer> tables = FLOWS.values().stream()
-                .filter(flow -> Cookie.pool(flow.cookie()) == SiteIntent.POOL)
+                .filter(flow -> Cookie.pool(flow.cookie()) == LabIntent.POOL)
                 .map(flow -> flow.key().table())
                 .collect(Collectors.toCollection(TreeSet::new));
         assertEquals(new TreeSet<>(List.of(8, 10, 11, 13, 15, 21, 250)), tables);
@@ -150,7 +151,7 @@ class PipelineTest {
 
     @Test
     void whatIsReadBackIsTheTable() {
-        SlotTable table = SiteIntent.table(1, 1, 1, 1);
+        SlotTable table = LabIntent.table(1, 1, 1, 1);
         assertEquals(table, readBack(FLOWS));
         assertEquals("0a16713c5a9eb94d", readBack(FLOWS).digest().toString());
         assertEquals(INTENT.nextHops(), ReadBack.nextHopMacs(FLOWS.values()));
@@ -159,9 +160,9 @@ class PipelineTest {
 
     private static SlotTable readBack(SortedMap<FlowKey, Flow> flows) {
         SortedMap<Integer, PoolDefinition> definitions = new TreeMap<>();
-        definitions.put(SiteIntent.POOL, SiteIntent.table(1, 1, 1, 1).definition());
+        definitions.put(LabIntent.POOL, LabIntent.table(1, 1, 1, 1).definition());
         return Optional.ofNullable(
-                        ReadBack.slotTables(flows.values(), definitions).get(SiteIntent.POOL))
+                        ReadBack.slotTables(flows.values(), definitions).get(LabIntent.POOL))
                 .orElseThrow();
     }
 
@@ -195,7 +196,7 @@ class PipelineTest {
 
     @Test
     void aDrainedMembersRepliesStillPass() {
-        SortedMap<FlowKey, Flow> drained = SiteIntent.byKey(Pipeline.flows(SiteIntent.of(1, 0, 1, 1, 1)));
+        SortedMap<FlowKey, Flow> drained = LabIntent.byKey(Pipeline.flows(LabIntent.of(1, 0, 1, 1, 1)));
         assertEquals("6c5bb0a164d76e61", readBack(drained).digest().toString());
         FlowDelta delta = FlowDelta.between(FLOWS, drained.values());
         assertEquals(List.of(), delta.delete());
@@ -206,7 +207,7 @@ class PipelineTest {
 
     @Test
     void anEmptyTableHasNoSlotFlowsAndDropsCounted() {
-        SortedMap<FlowKey, Flow> empty = SiteIntent.byKey(Pipeline.flows(SiteIntent.of(1, 0, 0, 0, 0)));
+        SortedMap<FlowKey, Flow> empty = LabIntent.byKey(Pipeline.flows(LabIntent.of(1, 0, 0, 0, 0)));
         List<Flow> slots = empty.values().stream()
                 .filter(flow -> flow.key().table() == PipelineTable.SLOTS.id())
                 .toList();
@@ -217,7 +218,7 @@ class PipelineTest {
 
     @Test
     void withoutANextHopRepliesMeetTheMiss() {
-        var unknown = Served.intent(
+        var unknown = TestIntents.intent(
                 INTENT.uplink(),
                 new TreeMap<>(),
                 INTENT.segments(),
@@ -239,12 +240,12 @@ class PipelineTest {
                         ? new ServedMember(3, member.address(), member.port(), member.segment(), Optional.empty())
                         : member)
                 .toList();
-        var intent = Served.intent(
+        var intent = TestIntents.intent(
                 INTENT.uplink(),
                 INTENT.nextHops(),
                 INTENT.segments(),
                 INTENT.listeners(),
-                List.of(Served.pool(pool.id(), pool.generation(), pool.digest(), pool.table(), members)),
+                List.of(TestIntents.pool(pool.id(), pool.generation(), pool.digest(), pool.table(), members)),
                 INTENT.routers());
         assertEquals(3, ReadBack.memberMacs(Pipeline.flows(intent)).size());
     }
@@ -259,7 +260,7 @@ class PipelineTest {
 
     @Test
     void theOrderOfFlowsAndIntentsDoesNotMatter() {
-        assertEquals(FLOWS, SiteIntent.byKey(Pipeline.flows(SiteIntent.allUp(1))));
-        assertFalse(FLOWS.equals(SiteIntent.byKey(Pipeline.flows(SiteIntent.allUp(2)))), "MACs differ by node");
+        assertEquals(FLOWS, LabIntent.byKey(Pipeline.flows(LabIntent.allUp(1))));
+        assertFalse(FLOWS.equals(LabIntent.byKey(Pipeline.flows(LabIntent.allUp(2)))), "MACs differ by node");
     }
 }

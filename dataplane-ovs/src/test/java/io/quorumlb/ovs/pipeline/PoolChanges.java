@@ -13,7 +13,7 @@ import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.testbed.DualStackSite;
+import io.quorumlb.ovs.testbed.DualStackFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,13 +22,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/** Changes to the pools of {@link DualStackSite} while connections are open. */
+/** Changes to the pools of {@link DualStackFixture} while connections are open. */
 public final class PoolChanges {
     private PoolChanges() {}
 
     /** Returns the site with another state of one of its pools. */
     static SwitchIntent site(SlotFunction function, ServedPool pool, UnaryOperator<ServedListener> listeners) {
-        SwitchIntent site = DualStackSite.intent();
+        SwitchIntent site = DualStackFixture.intent();
         return new SwitchIntent(
                 site.uplink(),
                 site.nextHops(),
@@ -78,14 +78,14 @@ public final class PoolChanges {
         var definition = pool.table().definition();
         SlotTable table = SlotTable.build(
                 PoolDefinition.of(definition.version(), definition.poolId(), definition.slots(), members));
-        return Served.pool(pool.id(), pool.generation() + 1, table.digest(), table, pool.members());
+        return TestIntents.pool(pool.id(), pool.generation() + 1, table.digest(), table, pool.members());
     }
 
     /** Returns the pool with the table of another recipe and number of slots. */
     static ServedPool upgraded(ServedPool pool, HashAlgoVersion version, int slots) {
         SlotTable table = SlotTable.build(PoolDefinition.of(
                 version, pool.id(), slots, pool.table().definition().members()));
-        return Served.pool(pool.id(), pool.generation() + 1, table.digest(), table, pool.members());
+        return TestIntents.pool(pool.id(), pool.generation() + 1, table.digest(), table, pool.members());
     }
 
     /**

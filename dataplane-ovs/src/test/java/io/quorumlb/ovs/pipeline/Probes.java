@@ -28,9 +28,9 @@ final class Probes {
     record Answer(int number, int clientPort, long sentNanos, Ipv4Address member, long answeredNanos) {
         /** Returns the slot of the connection. */
         int slot() {
-            var tuple = new Tuple(CLIENT, SiteIntent.VIP, Tuple.TCP, clientPort, 80);
+            var tuple = new Tuple(CLIENT, LabIntent.VIP, Tuple.TCP, clientPort, 80);
             return SlotFormula.slot(
-                    SlotFunction.MULTIPATH, HashFields.FIVE_TUPLE, tuple, SiteIntent.POOL, SiteIntent.SLOTS);
+                    SlotFunction.MULTIPATH, HashFields.FIVE_TUPLE, tuple, LabIntent.POOL, LabIntent.SLOTS);
         }
     }
 
@@ -51,12 +51,12 @@ final class Probes {
         this.out = process.inputReader();
     }
 
-    /** Starts a switch whose ports have the client and the members of the first node of {@link SiteIntent} behind them. */
+    /** Starts a switch whose ports have the client and the members of the first node of {@link LabIntent} behind them. */
     static VethSwitch site(java.nio.file.Path directory) {
         var ports = new TreeMap<Integer, String>();
-        ports.put(SiteIntent.UPLINK, "client");
-        ports.put(SiteIntent.P2, "p2");
-        ports.put(SiteIntent.P3, "p3");
+        ports.put(LabIntent.UPLINK, "client");
+        ports.put(LabIntent.P2, "p2");
+        ports.put(LabIntent.P3, "p3");
         return new VethSwitch(directory, ports);
     }
 
@@ -67,9 +67,9 @@ final class Probes {
                 List.of(
                         "client",
                         "p2,p3",
-                        SiteIntent.ownMac(1, 10).toString(),
-                        SiteIntent.ownMac(1, 20) + "," + SiteIntent.ownMac(1, 30),
-                        SiteIntent.VIP.toString(),
+                        LabIntent.ownMac(1, 10).toString(),
+                        LabIntent.ownMac(1, 20) + "," + LabIntent.ownMac(1, 30),
+                        LabIntent.VIP.toString(),
                         Integer.toString(perSecond),
                         "1000",
                         CLIENT.toString()));

@@ -13,9 +13,9 @@ import io.quorumlb.ovs.hash.SlotFormula;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsDatapath;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.ovs.testbed.DualStackLab;
-import io.quorumlb.ovs.testbed.DualStackSite;
-import io.quorumlb.ovs.testbed.DualStackSite.Role;
 import io.quorumlb.testing.Namespace;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -54,7 +54,7 @@ public class RealPacketsTest {
     static void start() throws DatapathException {
         lab = new DualStackLab(directory);
         node = lab.datapath();
-        node.install(FlowDelta.between(node.readBack().ownFlows(), Pipeline.flows(DualStackSite.intent())));
+        node.install(FlowDelta.between(node.readBack().ownFlows(), Pipeline.flows(DualStackFixture.intent())));
     }
 
     @AfterAll
@@ -87,11 +87,11 @@ public class RealPacketsTest {
     }
 
     private static IpAddress client(IpFamily family) {
-        return DualStackSite.address(family, DualStackLab.CLIENT_NETWORK, 1);
+        return DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1);
     }
 
-    private static DualStackSite.Site only(IpFamily family, Role role) {
-        return DualStackSite.members().stream()
+    private static DualStackFixture.Site only(IpFamily family, Role role) {
+        return DualStackFixture.members().stream()
                 .filter(member -> member.family() == family && member.role() == role)
                 .findFirst()
                 .orElseThrow();
@@ -99,18 +99,18 @@ public class RealPacketsTest {
 
     /** Asks a port of a VIP many times; every answer must be that of the owner of the slot, asked on the right port. */
     private static Set<Integer> served(IpFamily family, Role role, int protocol, int vip, int port, int memberPort) {
-        IpAddress address = DualStackSite.vip(family, vip);
-        int pool = DualStackSite.pool(family, role);
+        IpAddress address = DualStackFixture.vip(family, vip);
+        int pool = DualStackFixture.pool(family, role);
         Set<Integer> members = new TreeSet<>();
         for (String line :
                 lab.ask(lab.router(), protocol == TCP ? "tcp" : "udp", client(family), address, port, TRIES)) {
             int ownPort = line.startsWith("nothing") ? 0 : Integer.parseInt(line.substring(0, line.indexOf(' ')));
             var tuple = new Tuple(client(family), address, protocol, ownPort, port);
-            int slot =
-                    SlotFormula.slot(SlotFunction.MULTIPATH, HashFields.FIVE_TUPLE, tuple, pool, DualStackSite.SLOTS);
-            int owner = DualStackSite.table(family, role).owner(slot);
+            int slot = SlotFormula.slot(
+                    SlotFunction.MULTIPATH, HashFields.FIVE_TUPLE, tuple, pool, DualStackFixture.SLOTS);
+            int owner = DualStackFixture.table(family, role).owner(slot);
             members.add(owner);
-            IpAddress member = DualStackSite.members().get(owner - 1).address();
+            IpAddress member = DualStackFixture.members().get(owner - 1).address();
             assertEquals(
                     "%d %s %d %s %d".formatted(ownPort, member, memberPort, client(family), ownPort),
                     line,
@@ -147,7 +147,7 @@ public class RealPacketsTest {
                                         only(family, Role.EVERYTHING).address(),
                                         DualStackLab.PROTOCOL,
                                         client(family))),
-                lab.ask(lab.router(), "ip", client(family), DualStackSite.vip(family, 3), DualStackLab.PROTOCOL, 5));
+                lab.ask(lab.router(), "ip", client(family), DualStackFixture.vip(family, 3), DualStackLab.PROTOCOL, 5));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -155,14 +155,14 @@ public class RealPacketsTest {
     void pingsOfVipsGatewaysAndTheNodeItselfAreAnswered(IpFamily family) {
         for (int bytes : List.of(0, 1, 56, 1400)) {
             for (int vip = 1; vip <= 3; vip++) {
-                echoed(lab.router(), client(family), DualStackSite.vip(family, vip), bytes);
+                echoed(lab.router(), client(family), DualStackFixture.vip(family, vip), bytes);
             }
-            for (IpAddress gateway : DualStackSite.gateways(family, 20)) {
+            for (IpAddress gateway : DualStackFixture.gateways(family, 20)) {
                 echoed(lab.host(20), only(family, Role.PORTS).address(), gateway, bytes);
             }
         }
-        echoed(lab.router(), DualStackSite.address(family, 10, 1), DualStackSite.address(family, 10, 11), 56);
-        echoed(lab.host(20), only(family, Role.PORTS).address(), DualStackSite.address(family, 20, 11), 56);
+        echoed(lab.router(), DualStackFixture.address(family, 10, 1), DualStackFixture.address(family, 10, 11), 56);
+        echoed(lab.host(20), only(family, Role.PORTS).address(), DualStackFixture.address(family, 20, 11), 56);
     }
 
     private static void echoed(Namespace from, IpAddress source, IpAddress destination, int bytes) {
@@ -176,7 +176,7 @@ public class RealPacketsTest {
     @EnumSource(IpFamily.class)
     void whatIsDroppedIsCountedByItsCause(IpFamily family) throws Exception {
         long fragments = counted(kind(Cookie.Kind.FRAGMENT));
-        IpAddress first = DualStackSite.vip(family, 1);
+        IpAddress first = DualStackFixture.vip(family, 1);
         List<String> large = lab.ask(lab.router(), "udp", client(family), first, 53, 2, 3000);
         assertTrue(large.stream().allMatch(line -> line.startsWith("nothing")), large::toString);
         assertEquals(6, counted(kind(Cookie.Kind.FRAGMENT)) - fragments, "two datagrams of three fragments");
@@ -193,7 +193,7 @@ public class RealPacketsTest {
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void neighboursStayReachableByUnicastQuestions(IpFamily family) throws Exception {
-        IpAddress vip = DualStackSite.vip(family, 1);
+        IpAddress vip = DualStackFixture.vip(family, 1);
         impatient(lab.router(), family, "eth10");
         impatient(lab.host(20), family, "eth20");
         impatient(lab.host(30), family, "eth30");
@@ -204,20 +204,20 @@ public class RealPacketsTest {
         assertEquals(List.of("80 of 80"), lab.ask(lab.router(), "steady", client(family), vip, 53, 8));
         long rounds = counted(answers) - before;
         assertTrue(rounds >= 8, () -> "questions answered in 8 s: " + rounds);
-        confirmed(lab.router(), "eth10", vip, DualStackSite.own(10).toString());
+        confirmed(lab.router(), "eth10", vip, DualStackFixture.own(10).toString());
         // Of the hosts, the one that served has its gateway's address; others may know the node from elsewhere.
-        DualStackSite.Site served = DualStackSite.members().stream()
+        DualStackFixture.Site served = DualStackFixture.members().stream()
                 .filter(member -> member.family() == family && member.role() == Role.PORTS)
                 .filter(member -> lab.host(member.network())
                         .ip("neigh", "show", gateway(family, member).toString(), "dev", "eth" + member.network())
-                        .contains(DualStackSite.own(member.network()).toString()))
+                        .contains(DualStackFixture.own(member.network()).toString()))
                 .findFirst()
                 .orElseThrow();
         confirmed(
                 lab.host(served.network()),
                 "eth" + served.network(),
                 gateway(family, served),
-                DualStackSite.own(served.network()).toString());
+                DualStackFixture.own(served.network()).toString());
     }
 
     /** A snooping switch hands a question for an address only to who has reported its group. */
@@ -231,19 +231,19 @@ public class RealPacketsTest {
     /** A host drops a default route by a neighbour that calls itself no router. */
     @Test
     void aGatewayCallsItselfARouterAndAVipDoesNot() {
-        for (IpAddress gateway : DualStackSite.gateways(IpFamily.IPV6, 20)) {
+        for (IpAddress gateway : DualStackFixture.gateways(IpFamily.IPV6, 20)) {
             echoed(lab.host(20), only(IpFamily.IPV6, Role.PORTS).address(), gateway, 56);
             String entry = lab.host(20).ip("neigh", "show", gateway.toString(), "dev", "eth20");
             assertTrue(entry.contains(" router "), entry);
         }
-        IpAddress vip = DualStackSite.vip(IpFamily.IPV6, 1);
+        IpAddress vip = DualStackFixture.vip(IpFamily.IPV6, 1);
         echoed(lab.router(), client(IpFamily.IPV6), vip, 56);
         String entry = lab.router().ip("neigh", "show", vip.toString(), "dev", "eth10");
         assertTrue(entry.contains("lladdr") && !entry.contains(" router "), entry);
     }
 
-    private static IpAddress gateway(IpFamily family, DualStackSite.Site member) {
-        return DualStackSite.gateways(family, member.network()).get(member.network() == 20 ? 0 : 1);
+    private static IpAddress gateway(IpFamily family, DualStackFixture.Site member) {
+        return DualStackFixture.gateways(family, member.network()).get(member.network() == 20 ? 0 : 1);
     }
 
     private static void confirmed(Namespace namespace, String device, IpAddress address, String mac) {

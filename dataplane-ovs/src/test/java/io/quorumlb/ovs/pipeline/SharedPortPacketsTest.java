@@ -13,8 +13,8 @@ import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.install.PacketTracer;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.DualStackLab;
-import io.quorumlb.ovs.testbed.DualStackSite;
 import io.quorumlb.ovs.testbed.TwoNodes;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -98,7 +98,7 @@ public class SharedPortPacketsTest {
             Files.move(Path.of(script("talk.py")), file);
             var command = new ArrayList<>(List.of("python3", file.toString()));
             for (IpFamily family : IpFamily.values()) {
-                command.add(DualStackSite.address(family, DualStackLab.CLIENT_NETWORK, 1)
+                command.add(DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1)
                         .toString());
             }
             process = new ProcessBuilder(lab.client().inside(command.toArray(String[]::new)))
@@ -121,10 +121,10 @@ public class SharedPortPacketsTest {
     }
 
     private static ServedListener listener(IpFamily family, int number, Protocol transport) {
-        return Served.listener(
+        return TestIntents.listener(
                 10 * (transport == Protocol.TCP ? 1 : 2) + number,
                 TwoNodes.pool(family).id(),
-                DualStackSite.vip(family, number),
+                DualStackFixture.vip(family, number),
                 Traffic.port(transport, 80));
     }
 
@@ -160,8 +160,8 @@ public class SharedPortPacketsTest {
     @ParameterizedTest
     @CsvSource({"IPV4, TCP", "IPV6, TCP", "IPV4, UDP", "IPV6, UDP"})
     void bothAreServedWhereverRepliesComeIn(IpFamily family, Protocol transport) throws Exception {
-        IpAddress older = DualStackSite.vip(family, 1);
-        IpAddress newer = DualStackSite.vip(family, 2);
+        IpAddress older = DualStackFixture.vip(family, 1);
+        IpAddress newer = DualStackFixture.vip(family, 2);
         ServedPool pool = TwoNodes.pool(family);
         String open = "open " + transport.name().toLowerCase(Locale.ROOT) + " %s %d %d";
         install(family, pool, both(family));
@@ -204,7 +204,7 @@ public class SharedPortPacketsTest {
         try (var client = new Client()) {
             for (String end : List.of("rst", "rst", "fin")) {
                 for (int vip : List.of(2, 1, 2, 2, 1)) {
-                    IpAddress asked = DualStackSite.vip(family, vip);
+                    IpAddress asked = DualStackFixture.vip(family, vip);
                     // The side that closes first keeps the port for a minute.
                     int first = end.equals("fin") ? 24_000 + 100 * vip : 23_000;
                     assertEquals(0, client.does("open tcp %s 20 %d", asked, first), () -> end + " " + asked);
@@ -227,10 +227,10 @@ public class SharedPortPacketsTest {
         try (var client = new Client()) {
             for (int vip : TwoNodes.BOTH) {
                 int port = 25_000 + vip;
-                assertEquals(0, client.does("open tcp %s 1 %d", DualStackSite.vip(family, vip), port));
-                assertEquals(1, client.does("open tcp %s 1 %d", DualStackSite.vip(family, 3 - vip), port));
-                assertEquals(0, client.does("talk %s", DualStackSite.vip(family, vip)));
-                assertEquals(0, client.does("close %s rst", DualStackSite.vip(family, vip)));
+                assertEquals(0, client.does("open tcp %s 1 %d", DualStackFixture.vip(family, vip), port));
+                assertEquals(1, client.does("open tcp %s 1 %d", DualStackFixture.vip(family, 3 - vip), port));
+                assertEquals(0, client.does("talk %s", DualStackFixture.vip(family, vip)));
+                assertEquals(0, client.does("close %s rst", DualStackFixture.vip(family, vip)));
             }
         }
     }
@@ -242,10 +242,10 @@ public class SharedPortPacketsTest {
         List<ServedListener> closed = new ArrayList<>();
         for (Protocol transport : Protocol.values()) {
             for (int vip : TwoNodes.BOTH) {
-                closed.add(Served.listener(
+                closed.add(TestIntents.listener(
                         10 * vip + transport.number(),
                         TwoNodes.pool(family).id(),
-                        DualStackSite.vip(family, vip),
+                        DualStackFixture.vip(family, vip),
                         new Traffic.Ports(transport, new PortRange(81, 81), OptionalInt.of(9999))));
             }
         }
@@ -259,8 +259,8 @@ public class SharedPortPacketsTest {
             PoolChanges.install(second, other);
             for (int vip : TwoNodes.BOTH) {
                 for (int i = 0; i < 2; i++) {
-                    assertEquals(0, client.does("refused tcp %s 81", DualStackSite.vip(family, vip)));
-                    assertEquals(0, client.does("refused udp %s 81", DualStackSite.vip(family, vip)));
+                    assertEquals(0, client.does("refused tcp %s 81", DualStackFixture.vip(family, vip)));
+                    assertEquals(0, client.does("refused udp %s 81", DualStackFixture.vip(family, vip)));
                 }
             }
         }
@@ -277,8 +277,8 @@ public class SharedPortPacketsTest {
         for (int vip : TwoNodes.BOTH) {
             for (Protocol transport : Protocol.values()) {
                 var packet = new Tuple(
-                        DualStackSite.address(family, DualStackLab.CLIENT_NETWORK, 1),
-                        DualStackSite.vip(family, vip),
+                        DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1),
+                        DualStackFixture.vip(family, vip),
                         transport.number(),
                         12_345,
                         80);
@@ -288,8 +288,8 @@ public class SharedPortPacketsTest {
         }
         long before = returned(family, 2);
         try (var client = new Client()) {
-            assertEquals(0, client.does("open tcp %s 10", DualStackSite.vip(family, 2)));
-            assertEquals(0, client.does("open tcp %s 5", DualStackSite.vip(family, 1)));
+            assertEquals(0, client.does("open tcp %s 10", DualStackFixture.vip(family, 2)));
+            assertEquals(0, client.does("open tcp %s 5", DualStackFixture.vip(family, 1)));
             lab.client().run("sleep", "2");
             // The answer to the SYN, and two answers with the acknowledgement of each question: 30 at the least.
             long replies = returned(family, 2) - before;
@@ -304,8 +304,8 @@ public class SharedPortPacketsTest {
             try (OvsDatapath datapath =
                     lab.datapath(node, TwoNodes.intent(family, node, TwoNodes.pool(family), both(family)))) {
                 packets += FlowCounters.none().read(datapath.readBack().own(), _ -> true).totals().entrySet().stream()
-                        .filter(entry -> entry.getKey() instanceof Counted.Answered(Counted.Reply reply)
-                                && reply.vip().equals(DualStackSite.vip(family, vip))
+                        .filter(entry -> entry.getKey() instanceof FlowCounterKey.Replied(FlowCounterKey.Reply reply)
+                                && reply.vip().equals(DualStackFixture.vip(family, vip))
                                 && reply.port() == 80)
                         .mapToLong(entry -> entry.getValue().packets())
                         .sum();
@@ -321,7 +321,7 @@ public class SharedPortPacketsTest {
         install(family, TwoNodes.pool(family), both(family));
         forget();
         try (var client = new Client()) {
-            assertEquals(0, client.does("open tcp %s 20", DualStackSite.vip(family, 1)));
+            assertEquals(0, client.does("open tcp %s 20", DualStackFixture.vip(family, 1)));
             for (int node : TwoNodes.BOTH) {
                 String known = lab.ovs(node).appctl("dpctl/dump-conntrack");
                 assertTrue(known.isBlank(), known);

@@ -57,9 +57,9 @@ class SwitchTraceTest {
             return SlotFormula.slot(
                     SlotFunction.MULTIPATH,
                     HashFields.FIVE_TUPLE,
-                    new Tuple(client, SiteIntent.VIP, Tuple.TCP, port, 80),
-                    SiteIntent.POOL,
-                    SiteIntent.SLOTS);
+                    new Tuple(client, LabIntent.VIP, Tuple.TCP, port, 80),
+                    LabIntent.POOL,
+                    LabIntent.SLOTS);
         }
     }
 
@@ -101,7 +101,7 @@ class SwitchTraceTest {
                 new OvsBridge(directory, PrivateSwitch.BRIDGE), OURS, SwitchWatcher.none(), Optional::empty)) {
             var desired = Pipeline.flows(intent);
             datapath.install(FlowDelta.between(datapath.readBack().ownFlows(), desired));
-            assertEquals(SiteIntent.byKey(desired), datapath.readBack().ownFlows(), "what is installed is read back");
+            assertEquals(LabIntent.byKey(desired), datapath.readBack().ownFlows(), "what is installed is read back");
         }
     }
 
@@ -121,7 +121,7 @@ class SwitchTraceTest {
 
     private static String request(Client tuple, String source, MacAddress destination) throws UnixControlException {
         return trace("in_port=%d,tcp,dl_src=%s,dl_dst=%s,nw_src=%s,nw_dst=%s,nw_ttl=64,tcp_src=%d,tcp_dst=80"
-                .formatted(SiteIntent.UPLINK, source, destination, tuple.client(), SiteIntent.VIP, tuple.port()));
+                .formatted(LabIntent.UPLINK, source, destination, tuple.client(), LabIntent.VIP, tuple.port()));
     }
 
     private static int number(Pattern pattern, String trace) {
@@ -132,10 +132,10 @@ class SwitchTraceTest {
 
     @Test
     void theSlotIsThatOfTheFormulaAndTheSameOnEveryNode() throws DatapathException, UnixControlException {
-        SlotTable table = SiteIntent.table(1, 1, 1, 1);
+        SlotTable table = LabIntent.table(1, 1, 1, 1);
         for (int node = 1; node <= 3; node++) {
-            install(SiteIntent.allUp(node));
-            MacAddress own = SiteIntent.ownMac(node, 10);
+            install(LabIntent.allUp(node));
+            MacAddress own = LabIntent.ownMac(node, 10);
             String router = "02:00:00:00:aa:0" + node;
             for (Client tuple : tuples(200)) {
                 String trace = request(tuple, router, own);
@@ -151,13 +151,13 @@ class SwitchTraceTest {
     void symmetricL4GivesOtherSlotsToOtherNodes() throws DatapathException, UnixControlException {
         int differ = 0;
         for (int node = 1; node <= 2; node++) {
-            install(SiteIntent.allUp(node));
+            install(LabIntent.allUp(node));
             ovs.ofctl(
                     "add-flow",
                     "table=10,priority=200,reg3=1,"
                             + "actions=multipath(symmetric_l4,1,modulo_n,1024,0,NXM_NX_REG1[]),goto_table:11");
             for (Client tuple : tuples(100)) {
-                int slot = number(SLOT, request(tuple, "02:00:00:00:aa:0" + node, SiteIntent.ownMac(node, 10)));
+                int slot = number(SLOT, request(tuple, "02:00:00:00:aa:0" + node, LabIntent.ownMac(node, 10)));
                 differ += slot == tuple.formula() ? 0 : 1;
             }
         }
@@ -166,50 +166,50 @@ class SwitchTraceTest {
 
     @Test
     void aRequestLeavesToItsMemberAndTheReplyToTheRouter() throws DatapathException, UnixControlException {
-        install(SiteIntent.allUp(1));
+        install(LabIntent.allUp(1));
         Client tuple = tuples(1).getFirst();
-        String request = request(tuple, "02:00:00:00:aa:01", SiteIntent.ownMac(1, 10));
+        String request = request(tuple, "02:00:00:00:aa:01", LabIntent.ownMac(1, 10));
         int member = number(MEMBER, request);
-        int out = member % 2 == 1 ? SiteIntent.P2 : SiteIntent.P3;
-        assertTrue(request.contains("set_field:" + SiteIntent.key(member).address() + "->ip_dst"), request);
+        int out = member % 2 == 1 ? LabIntent.P2 : LabIntent.P3;
+        assertTrue(request.contains("set_field:" + LabIntent.key(member).address() + "->ip_dst"), request);
         assertTrue(request.contains("output:" + out), request);
         String reply = trace(
                 "in_port=%d,tcp,dl_src=02:00:00:00:be:01,dl_dst=%s,nw_src=10.20.0.2,nw_dst=%s,nw_ttl=64,tcp_src=8080,tcp_dst=%d"
-                        .formatted(SiteIntent.P2, SiteIntent.ownMac(1, 20), tuple.client(), tuple.port()));
-        assertTrue(reply.contains("set_field:" + SiteIntent.VIP + "->ip_src"), reply);
-        assertTrue(reply.contains("set_field:" + SiteIntent.ROUTER + "->eth_dst"), reply);
-        assertTrue(reply.contains("output:" + SiteIntent.UPLINK), reply);
+                        .formatted(LabIntent.P2, LabIntent.ownMac(1, 20), tuple.client(), tuple.port()));
+        assertTrue(reply.contains("set_field:" + LabIntent.VIP + "->ip_src"), reply);
+        assertTrue(reply.contains("set_field:" + LabIntent.ROUTER + "->eth_dst"), reply);
+        assertTrue(reply.contains("output:" + LabIntent.UPLINK), reply);
     }
 
     @Test
     void floodedFramesFragmentsAndUnknownPortsAreDropped() throws DatapathException, UnixControlException {
-        install(SiteIntent.allUp(1));
+        install(LabIntent.allUp(1));
         Client tuple = tuples(1).getFirst();
-        String flooded = request(tuple, "02:00:00:00:aa:01", SiteIntent.ownMac(2, 10));
+        String flooded = request(tuple, "02:00:00:00:aa:01", LabIntent.ownMac(2, 10));
         assertTrue(flooded.contains("Datapath actions: drop"), flooded);
         String base =
                 "in_port=1,tcp,dl_src=02:00:00:00:aa:01,dl_dst=%s,nw_src=10.50.0.1,nw_dst=%s,nw_ttl=%d,tcp_src=4000,";
-        String own = SiteIntent.ownMac(1, 10).toString();
-        String fragment = trace(base.formatted(own, SiteIntent.VIP, 64) + "tcp_dst=80,nw_frag=first");
+        String own = LabIntent.ownMac(1, 10).toString();
+        String fragment = trace(base.formatted(own, LabIntent.VIP, 64) + "tcp_dst=80,nw_frag=first");
         assertTrue(fragment.contains("priority 930") && fragment.contains("Datapath actions: drop"), fragment);
-        String unknown = trace(base.formatted(own, SiteIntent.VIP, 64) + "tcp_dst=81");
+        String unknown = trace(base.formatted(own, LabIntent.VIP, 64) + "tcp_dst=81");
         assertTrue(unknown.contains("Datapath actions: drop"), unknown);
-        String expired = trace(base.formatted(own, SiteIntent.VIP, 1) + "tcp_dst=80");
+        String expired = trace(base.formatted(own, LabIntent.VIP, 1) + "tcp_dst=80");
         assertTrue(expired.contains("Datapath actions: drop"), expired);
     }
 
     @Test
     void arpForVipAndGatewayIsAnsweredAndForOthersIsNot() throws DatapathException, UnixControlException {
-        install(SiteIntent.allUp(1));
+        install(LabIntent.allUp(1));
         String request = "in_port=%d,arp,dl_src=02:00:00:00:aa:01,dl_dst=ff:ff:ff:ff:ff:ff,arp_op=1,arp_spa=10.0.0.9,"
                 + "arp_sha=02:00:00:00:aa:01,arp_tha=00:00:00:00:00:00,arp_tpa=%s";
-        String vip = trace(request.formatted(SiteIntent.UPLINK, SiteIntent.VIP));
+        String vip = trace(request.formatted(LabIntent.UPLINK, LabIntent.VIP));
         assertTrue(vip.contains("IN_PORT") && vip.contains("set_field:2->arp_op"), vip);
-        assertTrue(vip.contains("set_field:" + SiteIntent.ownMac(1, 10) + "->arp_sha"), vip);
-        assertTrue(trace(request.formatted(SiteIntent.P2, "10.20.0.251")).contains("IN_PORT"), "its own gateway");
+        assertTrue(vip.contains("set_field:" + LabIntent.ownMac(1, 10) + "->arp_sha"), vip);
+        assertTrue(trace(request.formatted(LabIntent.P2, "10.20.0.251")).contains("IN_PORT"), "its own gateway");
         assertTrue(
-                trace(request.formatted(SiteIntent.P2, "10.20.0.252")).contains("Datapath actions: drop"),
+                trace(request.formatted(LabIntent.P2, "10.20.0.252")).contains("Datapath actions: drop"),
                 "another node's gateway");
-        assertTrue(trace(request.formatted(SiteIntent.P2, "10.20.0.11")).contains("IN_PORT"), "its own address");
+        assertTrue(trace(request.formatted(LabIntent.P2, "10.20.0.11")).contains("IN_PORT"), "its own address");
     }
 }

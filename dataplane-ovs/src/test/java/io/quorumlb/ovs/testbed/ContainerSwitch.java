@@ -52,8 +52,8 @@ public final class ContainerSwitch implements RealSwitch {
     /** Starts one; the directory must be empty. */
     public ContainerSwitch(Path directory) {
         this.directory = directory;
-        SiteScript.run("cluster-compose/engine", "start");
-        SiteScript.run("cluster-compose/images");
+        LabScript.run("cluster-compose/engine", "start");
+        LabScript.run("cluster-compose/images");
         docker = DockerClientFactory.instance().client();
         container = docker.createContainerCmd(IMAGE)
                 // The shell stays, and takes away what was killed.

@@ -9,7 +9,7 @@ import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.Cookie;
-import io.quorumlb.ovs.testbed.DualStackSite.Role;
+import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The networks of {@link DualStackSite} around a real Open vSwitch. One namespace holds the switch and the node's
+ * The networks of {@link DualStackFixture} around a real Open vSwitch. One namespace holds the switch and the node's
  * internal ports, one the router, which is also the client, and one each segment's host.
  */
 public final class DualStackLab implements AutoCloseable {
@@ -69,12 +69,12 @@ public final class DualStackLab implements AutoCloseable {
         router = namespace("router");
         ovs = PrivateSwitch.inNamespace(directory, node);
         ends.addFirst(ovs::close);
-        attach(new Place(router, DualStackSite.UPLINK, 10), DualStackSite.ROUTER);
-        for (int port : List.of(DualStackSite.P2, DualStackSite.P3)) {
-            int network = port == DualStackSite.P2 ? 20 : 30;
+        attach(new Place(router, DualStackFixture.UPLINK, 10), DualStackFixture.ROUTER);
+        for (int port : List.of(DualStackFixture.P2, DualStackFixture.P3)) {
+            int network = port == DualStackFixture.P2 ? 20 : 30;
             var host = new Place(namespace("host" + network), port, network);
             segments.add(host);
-            attach(host, DualStackSite.host(port));
+            attach(host, DualStackFixture.host(port));
         }
         routes();
         script("client.py");
@@ -109,9 +109,9 @@ public final class DualStackLab implements AutoCloseable {
         String own = "own" + place.network;
         addPort(own, place.port + 1, "internal");
         node.ip("link", "set", own, "addrgenmode", "none");
-        up(node, own, DualStackSite.own(place.network));
+        up(node, own, DualStackFixture.own(place.network));
         for (IpFamily family : IpFamily.values()) {
-            address(node, own, DualStackSite.address(family, place.network, 11) + length(family));
+            address(node, own, DualStackFixture.address(family, place.network, 11) + length(family));
         }
         address(node, own, "fe80::%d/64".formatted(place.network));
     }
@@ -152,28 +152,28 @@ public final class DualStackLab implements AutoCloseable {
     /** The first VIP is on the router's link, so that it is asked for; the others are behind the node's own address. */
     private void routes() {
         for (IpFamily family : IpFamily.values()) {
-            address(router, "eth10", DualStackSite.address(family, 10, 1) + length(family));
-            address(router, "lo", DualStackSite.address(family, CLIENT_NETWORK, 1) + whole(family));
-            router.ip("route", "add", DualStackSite.vip(family, 1) + whole(family), "dev", "eth10");
+            address(router, "eth10", DualStackFixture.address(family, 10, 1) + length(family));
+            address(router, "lo", DualStackFixture.address(family, CLIENT_NETWORK, 1) + whole(family));
+            router.ip("route", "add", DualStackFixture.vip(family, 1) + whole(family), "dev", "eth10");
             for (int vip = 2; vip <= 3; vip++) {
                 router.ip(
                         "route",
                         "add",
-                        DualStackSite.vip(family, vip) + whole(family),
+                        DualStackFixture.vip(family, vip) + whole(family),
                         "via",
-                        DualStackSite.address(family, 10, 11).toString());
+                        DualStackFixture.address(family, 10, 11).toString());
             }
             for (Place place : segments) {
-                for (DualStackSite.Site member : DualStackSite.members()) {
+                for (DualStackFixture.Site member : DualStackFixture.members()) {
                     if (member.family() == family && member.network() == place.network) {
                         address(place.namespace, place.device(), member.address() + length(family));
                     }
                 }
-                var gateways = DualStackSite.gateways(family, place.network);
+                var gateways = DualStackFixture.gateways(family, place.network);
                 place.namespace.ip(
                         "route",
                         "add",
-                        DualStackSite.address(family, CLIENT_NETWORK, 0) + length(family),
+                        DualStackFixture.address(family, CLIENT_NETWORK, 0) + length(family),
                         "via",
                         // Its own in one segment, the one it took over in the other.
                         gateways.get(place.network == 20 ? 0 : 1).toString());
@@ -198,7 +198,7 @@ public final class DualStackLab implements AutoCloseable {
 
     private void serve(Place place) {
         var command = new ArrayList<>(List.of(PYTHON, script("member.py")));
-        DualStackSite.members().stream()
+        DualStackFixture.members().stream()
                 .filter(member -> member.network() == place.network)
                 .map(member -> member.address() + (member.role() == Role.EVERYTHING ? "=" + PROTOCOL : ""))
                 .forEach(command::add);
@@ -231,7 +231,7 @@ public final class DualStackLab implements AutoCloseable {
                         Duration.ofSeconds(2).multipliedBy(SLOWNESS)),
                 new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
                 SwitchWatcher.none(),
-                () -> Optional.of(DualStackSite.intent())));
+                () -> Optional.of(DualStackFixture.intent())));
     }
 
     /** Asks again as a node does: the first answer to a cold JVM on a slow machine may come too late. */

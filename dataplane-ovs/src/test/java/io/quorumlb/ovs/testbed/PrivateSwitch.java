@@ -26,13 +26,13 @@ public final class PrivateSwitch implements AutoCloseable {
 
     /** Returns true if tests with real packets are to run on the kernel's datapath: in an emulated machine, see verify/tools/vm. */
     public static boolean onKernel() {
-        return DatapathType.SYSTEM.word().equals(System.getProperty("quorumlb.datapath"));
+        return DatapathType.SYSTEM.ovsName().equals(System.getProperty("quorumlb.datapath"));
     }
 
     /** Starts one that forwards real packets within a namespace, without ports; the directory must be empty. */
     public static PrivateSwitch inNamespace(Path directory, Namespace namespace) {
         DatapathType type = onKernel() ? DatapathType.SYSTEM : DatapathType.NETDEV;
-        return new PrivateSwitch(directory, namespace.inside("ovs-vswitchd"), type.word());
+        return new PrivateSwitch(directory, namespace.inside("ovs-vswitchd"), type.ovsName());
     }
 
     private PrivateSwitch(Path directory, List<String> vswitchdCommand, String datapathType) {

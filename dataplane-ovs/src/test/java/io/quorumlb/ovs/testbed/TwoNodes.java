@@ -14,13 +14,13 @@ import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.Cookie;
-import io.quorumlb.ovs.pipeline.Served;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
@@ -112,7 +112,7 @@ public final class TwoNodes implements AutoCloseable {
 
     /** Nobody asks for MAC addresses here. */
     private void addresses(IpFamily family) {
-        client.ip("address", "add", DualStackSite.address(family, DualStackLab.CLIENT_NETWORK, 1) + "", "dev", "lo");
+        client.ip("address", "add", DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1) + "", "dev", "lo");
         for (int node : BOTH) {
             neighbour(client, family, next(family, node), own(UPLINK, node), "to" + node);
             neighbour(host, family, gateway(family, node), own(SEGMENT, node), "eth0");
@@ -170,16 +170,16 @@ public final class TwoNodes implements AutoCloseable {
     }
 
     private static IpAddress next(IpFamily family, int node) {
-        return DualStackSite.address(family, 10 + node, 11);
+        return DualStackFixture.address(family, 10 + node, 11);
     }
 
     private static IpAddress gateway(IpFamily family, int node) {
-        return DualStackSite.address(family, 20, 250 + node);
+        return DualStackFixture.address(family, 20, 250 + node);
     }
 
     /** Returns the address of a member. */
     public static IpAddress member(IpFamily family, int member) {
-        return DualStackSite.address(family, 20, 100 + member);
+        return DualStackFixture.address(family, 20, 100 + member);
     }
 
     private static MacAddress own(int port, int node) {
@@ -197,14 +197,14 @@ public final class TwoNodes implements AutoCloseable {
                 family,
                 "route",
                 "replace",
-                DualStackSite.address(family, 99, 0) + (family == IpFamily.IPV4 ? "/24" : "/64"),
+                DualStackFixture.address(family, 99, 0) + (family == IpFamily.IPV4 ? "/24" : "/64"),
                 "via",
                 next(family, node).toString(),
                 "dev",
                 "to" + node,
                 "onlink",
                 "src",
-                DualStackSite.address(family, DualStackLab.CLIENT_NETWORK, 1).toString());
+                DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1).toString());
     }
 
     /** Returns the pool of both members. */
@@ -213,7 +213,7 @@ public final class TwoNodes implements AutoCloseable {
                 .map(member -> TableMember.full(member, new MemberKey(member(family, member), 8080), 10))
                 .toList();
         SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, POOL, SLOTS, members));
-        return Served.pool(
+        return TestIntents.pool(
                 POOL,
                 1,
                 table.digest(),
@@ -230,7 +230,7 @@ public final class TwoNodes implements AutoCloseable {
         segments.put("lan", new SegmentPort(port(SEGMENT, node), new TreeSet<>(List.of(gateway(family, node)))));
         SortedMap<IpFamily, MacAddress> nextHops = new TreeMap<>();
         nextHops.put(family, router(node));
-        return Served.intent(
+        return TestIntents.intent(
                 port(UPLINK, node),
                 nextHops,
                 segments,

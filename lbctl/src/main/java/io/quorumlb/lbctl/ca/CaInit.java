@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.ca;
 
-import io.quorumlb.lbctl.file.WholeFiles;
+import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -30,8 +30,8 @@ public final class CaInit implements SessionCommand {
     @Option(
             names = "--ca",
             paramLabel = "DIR",
-            description = "Directory to create. Default: " + AuthorityFolder.USUAL + ".")
-    private Path folder = Path.of(AuthorityFolder.USUAL);
+            description = "Directory to create. Default: " + CaDirectory.DEFAULT + ".")
+    private Path directory = Path.of(CaDirectory.DEFAULT);
 
     @Option(names = "--name", paramLabel = "NAME", description = "Common name of the CA. Default: quorumlb authority.")
     private String name = "quorumlb authority";
@@ -51,18 +51,19 @@ public final class CaInit implements SessionCommand {
                     "--name '%s': expected 2..64 letters, digits, spaces and . _ -, starting and ending with a letter or digit"
                             .formatted(name));
         }
-        var place = new AuthorityFolder(folder);
-        KeyPair pair = AuthorityFolder.newKey();
-        Authority made = Authority.make(pair, new X500Principal("CN=" + name), Period.days(Instant.now(), days));
-        WholeFiles.write(
+        var caDirectory = new CaDirectory(directory);
+        KeyPair pair = CaDirectory.newKey();
+        CertificateAuthority ca = CertificateAuthority.createSelfSigned(
+                pair, new X500Principal("CN=" + name), Validity.ofDays(Instant.now(), days));
+        AtomicFiles.write(
                 List.of(
-                        AuthorityFolder.file(place.key(), pair.getPrivate()),
-                        AuthorityFolder.file(place.certificate(), List.of(made.certificate()))),
-                WholeFiles.Existing.KEPT);
-        var view = new CertificatesView(Map.of(place.certificate(), made.certificate()));
-        session.print(view.data(), view);
-        session.say("keep %s secret; next, for each node: lbctl ca issue NODE --for node --address ADDRESS"
-                .formatted(place.key()));
-        return ExitCode.YES;
+                        CaDirectory.file(caDirectory.key(), pair.getPrivate()),
+                        CaDirectory.file(caDirectory.certificate(), List.of(ca.certificate()))),
+                AtomicFiles.Existing.KEPT);
+        var view = new CertificatesView(Map.of(caDirectory.certificate(), ca.certificate()));
+        session.print(view.toStruct(), view);
+        session.report("keep %s secret; next, for each node: lbctl ca issue NODE --for node --address ADDRESS"
+                .formatted(caDirectory.key()));
+        return ExitCode.SUCCESS;
     }
 }

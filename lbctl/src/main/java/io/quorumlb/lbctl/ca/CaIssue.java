@@ -1,8 +1,8 @@
 package io.quorumlb.lbctl.ca;
 
+import io.quorumlb.lbctl.file.AtomicFiles;
+import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
 import io.quorumlb.lbctl.file.InputFile;
-import io.quorumlb.lbctl.file.WholeFiles;
-import io.quorumlb.lbctl.file.WholeFiles.NewFile;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -32,8 +32,8 @@ public final class CaIssue implements SessionCommand {
     @Mixin
     private SubjectOptions subject = new SubjectOptions();
 
-    @Option(names = "--ca", paramLabel = "DIR", description = AuthorityFolder.OPTION)
-    private Path folder = Path.of(AuthorityFolder.USUAL);
+    @Option(names = "--ca", paramLabel = "DIR", description = CaDirectory.OPTION_HELP)
+    private Path caDirectory = Path.of(CaDirectory.DEFAULT);
 
     @Option(
             names = "--out",
@@ -61,41 +61,44 @@ public final class CaIssue implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        Subject wanted = subject.read();
-        Authority authority = new AuthorityFolder(folder).read();
+        Subject requested = subject.read();
+        CertificateAuthority authority = new CaDirectory(caDirectory).read();
         Instant now = Instant.now();
-        authority.requireGood(now);
-        Path place = out.orElseGet(() -> folder.resolve(wanted.name()));
-        Path certificate = place.resolve(wanted.use().fileName() + ".crt");
-        Path key = place.resolve(wanted.use().fileName() + ".key");
+        authority.requireNotExpired(now);
+        Path directory = out.orElseGet(() -> caDirectory.resolve(requested.name()));
+        Path certificate = directory.resolve(requested.use().fileName() + ".crt");
+        Path key = directory.resolve(requested.use().fileName() + ".key");
 
         List<NewFile> files = new ArrayList<>();
-        PublicKey owner;
+        PublicKey publicKey;
         if (request.isPresent()) {
-            owner = SigningRequest.owner(new InputFile("--csr", request.get()));
+            publicKey = SigningRequest.readPublicKey(new InputFile("--csr", request.get()));
         } else {
-            KeyPair pair = AuthorityFolder.newKey();
-            files.add(AuthorityFolder.file(key, pair.getPrivate()));
-            owner = pair.getPublic();
+            KeyPair pair = CaDirectory.newKey();
+            files.add(CaDirectory.file(key, pair.getPrivate()));
+            publicKey = pair.getPublic();
         }
-        X509Certificate made = authority.certify(wanted, owner, Period.days(now, days));
-        files.add(AuthorityFolder.file(certificate, authority.chain(made)));
-        NewFile trusted = AuthorityFolder.file(place.resolve("ca.crt"), List.of(authority.certificate()));
-        if (!WholeFiles.isThere(trusted)) {
+        X509Certificate issued = authority.issue(requested, publicKey, Validity.ofDays(now, days));
+        files.add(CaDirectory.file(certificate, authority.chain(issued)));
+        NewFile trusted = CaDirectory.file(directory.resolve("ca.crt"), List.of(authority.certificate()));
+        if (!AtomicFiles.existsWithSameContent(trusted)) {
             files.add(trusted);
         }
-        WholeFiles.write(files, replace ? WholeFiles.Existing.REPLACED : WholeFiles.Existing.KEPT);
-        var view = new CertificatesView(Map.of(certificate, made));
-        session.print(view.data(), view);
-        session.say(next(wanted, place));
-        return ExitCode.YES;
+        AtomicFiles.write(files, replace ? AtomicFiles.Existing.REPLACED : AtomicFiles.Existing.KEPT);
+        var view = new CertificatesView(Map.of(certificate, issued));
+        session.print(view.toStruct(), view);
+        session.report(nextStep(requested, directory));
+        return ExitCode.SUCCESS;
     }
 
-    private static String next(Subject wanted, Path place) {
-        return wanted.use() == CertificateUse.NODE
+    private static String nextStep(Subject requested, Path directory) {
+        return requested.use() == CertificateUse.NODE
                 ? "next: copy the files in %s to /etc/quorumlb/access on node %s, where 'lbnode init' expects them"
-                        .formatted(place, wanted.name())
+                        .formatted(directory, requested.name())
                 : "next: lbctl config set-context NAME --endpoints https://NODE:7403,... --tls-ca %1$s --tls-cert %2$s --tls-key %3$s"
-                        .formatted(place.resolve("ca.crt"), place.resolve("client.crt"), place.resolve("client.key"));
+                        .formatted(
+                                directory.resolve("ca.crt"),
+                                directory.resolve("client.crt"),
+                                directory.resolve("client.key"));
     }
 }

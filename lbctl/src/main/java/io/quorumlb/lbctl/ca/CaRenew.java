@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.ca;
 
+import io.quorumlb.lbctl.file.AtomicFiles;
+import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
 import io.quorumlb.lbctl.file.InputFile;
 import io.quorumlb.lbctl.file.PemFile;
-import io.quorumlb.lbctl.file.WholeFiles;
-import io.quorumlb.lbctl.file.WholeFiles.NewFile;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -34,8 +34,8 @@ public final class CaRenew implements SessionCommand {
             description = "Certificate files, for example quorumlb-ca/*/node.crt.")
     private List<Path> files = new ArrayList<>();
 
-    @Option(names = "--ca", paramLabel = "DIR", description = AuthorityFolder.OPTION)
-    private Path folder = Path.of(AuthorityFolder.USUAL);
+    @Option(names = "--ca", paramLabel = "DIR", description = CaDirectory.OPTION_HELP)
+    private Path caDirectory = Path.of(CaDirectory.DEFAULT);
 
     @Option(
             names = "--days",
@@ -46,7 +46,7 @@ public final class CaRenew implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        Authority authority = new AuthorityFolder(folder).read();
+        CertificateAuthority authority = new CaDirectory(caDirectory).read();
         Instant now = Instant.now();
         Map<Path, X509Certificate> renewed = new LinkedHashMap<>();
         List<NewFile> written = new ArrayList<>();
@@ -54,23 +54,22 @@ public final class CaRenew implements SessionCommand {
             var input = new InputFile("FILE", file.toString());
             List<X509Certificate> chain = new ArrayList<>(PemFile.certificates(input));
             X509Certificate before = chain.getFirst();
-            boolean itself = before.getBasicConstraints() >= 0;
-            if (!itself) {
-                authority.requireGood(now);
+            boolean isCa = before.getBasicConstraints() >= 0;
+            if (!isCa) {
+                authority.requireNotExpired(now);
             }
-            int good = days > 0 ? days : itself ? 3650 : 365;
-            chain.set(0, authority.renew(input, before, Period.days(now, good)));
+            int validDays = days > 0 ? days : isCa ? 3650 : 365;
+            chain.set(0, authority.renew(input, before, Validity.ofDays(now, validDays)));
             renewed.put(file, chain.getFirst());
-            written.add(
-                    AuthorityFolder.file(file, itself || chain.size() > 1 ? chain : authority.chain(chain.getFirst())));
+            written.add(CaDirectory.file(file, isCa || chain.size() > 1 ? chain : authority.chain(chain.getFirst())));
         }
-        WholeFiles.write(written, WholeFiles.Existing.REPLACED);
+        AtomicFiles.write(written, AtomicFiles.Existing.REPLACED);
         var view = new CertificatesView(renewed);
-        session.print(view.data(), view);
-        session.say(
-                renewed.values().stream().anyMatch(one -> one.getBasicConstraints() >= 0)
+        session.print(view.toStruct(), view);
+        session.report(
+                renewed.values().stream().anyMatch(certificate -> certificate.getBasicConstraints() >= 0)
                         ? "next: replace the old CA certificate on all nodes and clients"
                         : "next: replace the old certificate on each node or client; a running node reloads it automatically");
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 }

@@ -1,8 +1,8 @@
 package io.quorumlb.lbctl.ca;
 
-import io.quorumlb.lbctl.file.WholeFiles;
-import io.quorumlb.lbctl.file.WholeFiles.NewFile;
-import io.quorumlb.lbctl.file.WholeFiles.Readers;
+import io.quorumlb.lbctl.file.AtomicFiles;
+import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
+import io.quorumlb.lbctl.file.AtomicFiles.Readers;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -31,20 +31,20 @@ public final class CaRequest implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        Subject wanted = subject.read();
-        Path place = out.orElseGet(() -> Path.of(wanted.name()));
-        Path request = place.resolve(wanted.use().fileName() + ".csr");
-        Path key = place.resolve(wanted.use().fileName() + ".key");
-        KeyPair pair = AuthorityFolder.newKey();
-        WholeFiles.write(
+        Subject requested = subject.read();
+        Path directory = out.orElseGet(() -> Path.of(requested.name()));
+        Path request = directory.resolve(requested.use().fileName() + ".csr");
+        Path key = directory.resolve(requested.use().fileName() + ".key");
+        KeyPair pair = CaDirectory.newKey();
+        AtomicFiles.write(
                 List.of(
-                        AuthorityFolder.file(key, pair.getPrivate()),
-                        new NewFile(request, SigningRequest.text(wanted, pair), Readers.ALL)),
-                WholeFiles.Existing.KEPT);
-        session.copy(request + "\n");
-        session.say(
+                        CaDirectory.file(key, pair.getPrivate()),
+                        new NewFile(request, SigningRequest.create(requested, pair), Readers.ALL)),
+                AtomicFiles.Existing.KEPT);
+        session.printRaw(request + "\n");
+        session.report(
                 "next: have %s signed with subject %s (a node needs both serverAuth and clientAuth); save the certificate, followed by its chain, next to the key"
-                        .formatted(request, wanted.principal().getName()));
-        return ExitCode.YES;
+                        .formatted(request, requested.principal().getName()));
+        return ExitCode.SUCCESS;
     }
 }

@@ -13,34 +13,34 @@ enum CertificateUse {
     private static final String UNIT_PREFIX = "quorumlb-";
 
     private final Pattern name;
-    private final String nameInWords;
+    private final String nameRule;
 
     CertificateUse() {
         this("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}", "1..64 letters, digits and . _ @ -, starting with a letter or digit");
     }
 
-    CertificateUse(String name, String nameInWords) {
+    CertificateUse(String name, String nameRule) {
         this.name = Pattern.compile(name);
-        this.nameInWords = nameInWords;
+        this.nameRule = nameRule;
     }
 
     /** Returns the value of {@code --for}. */
-    String word() {
+    String optionValue() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns the organisational unit. */
     String unit() {
-        return UNIT_PREFIX + word();
+        return UNIT_PREFIX + optionValue();
     }
 
-    boolean allows(String common) {
-        return name.matcher(common).matches();
+    boolean allows(String commonName) {
+        return name.matcher(commonName).matches();
     }
 
     /** Describes the valid names. */
-    String nameInWords() {
-        return nameInWords;
+    String nameRule() {
+        return nameRule;
     }
 
     /** Returns the base name of the certificate and key files. */

@@ -27,18 +27,18 @@ import java.util.regex.Pattern;
  */
 record CertificatesView(Map<Path, X509Certificate> byFile) implements View<Struct> {
     /** The subject alternative name type of an IP address. */
-    private static final Integer ADDRESS = 7;
+    private static final Integer SAN_IP_ADDRESS = 7;
 
     private static final Pattern NAME = Pattern.compile("(?:^|,)CN=([^,]+)");
     private static final Pattern USE = Pattern.compile("(?:^|,)OU=quorumlb-(node|viewer|operator|admin)(?:,|$)");
 
     /** Returns the same data for JSON and YAML output. */
-    Struct data() {
+    Struct toStruct() {
         var all = ListValue.newBuilder();
         byFile.forEach((file, certificate) -> all.addValues(Value.newBuilder()
                 .setStructValue(Struct.newBuilder()
                         .putFields("file", text(file.toString()))
-                        .putFields("for", text(owner(certificate)))
+                        .putFields("for", text(holder(certificate)))
                         .putFields(
                                 "subject",
                                 text(certificate.getSubjectX500Principal().getName()))
@@ -69,14 +69,14 @@ record CertificatesView(Map<Path, X509Certificate> byFile) implements View<Struc
         var table = new Table("FILE", "FOR", "CALLED", "GOOD UNTIL");
         byFile.forEach((file, certificate) -> table.row(
                 Cell.of(file.toString()),
-                Cell.of(owner(certificate)),
+                Cell.of(holder(certificate)),
                 Cell.of(String.join(" ", names(certificate))),
                 Cell.of(LocalDate.ofInstant(certificate.getNotAfter().toInstant(), ZoneOffset.UTC)
                         .toString())));
         page.table(table);
     }
 
-    private static String owner(X509Certificate certificate) {
+    private static String holder(X509Certificate certificate) {
         String subject = certificate.getSubjectX500Principal().getName();
         String name = first(NAME, subject).orElse(subject);
         if (certificate.getBasicConstraints() >= 0) {
@@ -104,6 +104,6 @@ record CertificatesView(Map<Path, X509Certificate> byFile) implements View<Struc
     /** Compresses IPv6 addresses, which the JDK prints with all zeros. */
     private static String host(List<?> name) {
         String text = String.valueOf(name.getLast());
-        return name.getFirst().equals(ADDRESS) ? IpAddress.parse(text).toString() : text;
+        return name.getFirst().equals(SAN_IP_ADDRESS) ? IpAddress.parse(text).toString() : text;
     }
 }

@@ -17,7 +17,7 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /** Reads and creates certificate signing requests (PKCS #10), which keep the private key with its owner. */
 final class SigningRequest {
-    private static final String KIND = "CERTIFICATE REQUEST";
+    private static final String PEM_LABEL = "CERTIFICATE REQUEST";
 
     private SigningRequest() {}
 
@@ -26,34 +26,34 @@ final class SigningRequest {
      *
      * @throws io.quorumlb.lbctl.run.CommandFailure if the request is unreadable or its signature is invalid
      */
-    static PublicKey owner(InputFile file) {
+    static PublicKey readPublicKey(InputFile file) {
         byte[] encoded = PemFile.block(
-                file, KIND, "the file contains no certificate request (-----BEGIN %s-----)".formatted(KIND));
+                file, PEM_LABEL, "the file contains no certificate request (-----BEGIN %s-----)".formatted(PEM_LABEL));
         try {
             var request = new JcaPKCS10CertificationRequest(encoded);
-            PublicKey owner = request.getPublicKey();
-            if (request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(owner))) {
-                return owner;
+            PublicKey publicKey = request.getPublicKey();
+            if (request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(publicKey))) {
+                return publicKey;
             }
         } catch (IOException | GeneralSecurityException | OperatorCreationException | PKCSException e) {
-            throw file.unfit("cannot parse the certificate request: " + e.getMessage());
+            throw file.invalid("cannot parse the certificate request: " + e.getMessage());
         }
-        throw file.unfit("the certificate request is not signed by its own key");
+        throw file.invalid("the certificate request is not signed by its own key");
     }
 
     /** Returns a PEM request with the subject and all extensions. */
-    static String text(Subject subject, KeyPair pair) {
-        return Authority.attempt(() -> {
-            var wanted = new ExtensionsGenerator();
-            wanted.addExtension(Extension.extendedKeyUsage, false, Authority.purposes(subject.use()));
+    static String create(Subject subject, KeyPair pair) {
+        return CertificateAuthority.attempt(() -> {
+            var extensions = new ExtensionsGenerator();
+            extensions.addExtension(Extension.extendedKeyUsage, false, CertificateAuthority.purposes(subject.use()));
             if (!subject.hosts().isEmpty()) {
-                wanted.addExtension(Extension.subjectAlternativeName, false, Authority.hosts(subject));
+                extensions.addExtension(Extension.subjectAlternativeName, false, CertificateAuthority.hosts(subject));
             }
             return PemFile.text(
-                    KIND,
+                    PEM_LABEL,
                     new JcaPKCS10CertificationRequestBuilder(subject.principal(), pair.getPublic())
-                            .addAttribute(PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, wanted.generate())
-                            .build(Authority.signer(pair.getPrivate()))
+                            .addAttribute(PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, extensions.generate())
+                            .build(CertificateAuthority.signer(pair.getPrivate()))
                             .getEncoded());
         });
     }

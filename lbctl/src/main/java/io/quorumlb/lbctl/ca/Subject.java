@@ -17,7 +17,7 @@ import javax.security.auth.x500.X500Principal;
 record Subject(String name, CertificateUse use, List<String> hosts) {
     private static final Pattern HOST = Pattern.compile(
             "(?=.{1,253}$)([A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9])?\\.)*[A-Za-z]([A-Za-z0-9-]*[A-Za-z0-9])?");
-    private static final List<String> OF_EVERY_NODE = List.of("localhost", "127.0.0.1", "::1");
+    private static final List<String> LOOPBACK_HOSTS = List.of("localhost", "127.0.0.1", "::1");
 
     /**
      * Creates a subject. A node's hosts always include its ID and the loopback names.
@@ -28,16 +28,16 @@ record Subject(String name, CertificateUse use, List<String> hosts) {
         if (!use.allows(name)) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "NAME '%s': expected %s with --for %s".formatted(name, use.nameInWords(), use.word()));
+                    "NAME '%s': expected %s with --for %s".formatted(name, use.nameRule(), use.optionValue()));
         }
         if (use != CertificateUse.NODE) {
             if (!addresses.isEmpty()) {
                 throw new CommandFailure(
-                        ExitCode.USAGE, "--address applies only to nodes; omit it with --for " + use.word());
+                        ExitCode.USAGE, "--address applies only to nodes; omit it with --for " + use.optionValue());
             }
             return new Subject(name, use, List.of());
         }
-        var hosts = new TreeSet<String>(OF_EVERY_NODE);
+        var hosts = new TreeSet<String>(LOOPBACK_HOSTS);
         hosts.add(name);
         addresses.stream().map(Subject::host).forEach(hosts::add);
         return new Subject(name, use, List.copyOf(hosts));

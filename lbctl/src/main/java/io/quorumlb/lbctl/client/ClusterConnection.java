@@ -34,18 +34,18 @@ public final class ClusterConnection {
      * @throws CommandFailure if the settings are inconsistent or a file is unusable
      */
     public static ClusterConnection of(List<Endpoint> endpoints, ConnectionSettings settings) {
-        boolean authority = settings.get(ConnectionSettings.TLS_CA).isPresent();
-        List<Endpoint> known = endpoints.stream()
-                .map(endpoint -> endpoint.decided(authority ? Endpoint.Scheme.HTTPS : Endpoint.Scheme.HTTP))
+        boolean hasCa = settings.get(ConnectionSettings.TLS_CA).isPresent();
+        List<Endpoint> resolved = endpoints.stream()
+                .map(endpoint -> endpoint.withDefaultScheme(hasCa ? Endpoint.Scheme.HTTPS : Endpoint.Scheme.HTTP))
                 .toList();
         Optional<String> cert = settings.get(ConnectionSettings.TLS_CERT);
         if (cert.isPresent() != settings.get(ConnectionSettings.TLS_KEY).isPresent()) {
             throw new CommandFailure(ExitCode.USAGE, "--tls-cert and --tls-key must be used together");
         }
-        boolean secured = known.stream().anyMatch(Endpoint::secured);
+        boolean secured = resolved.stream().anyMatch(Endpoint::secured);
         Optional<String> token =
-                settings.get(ConnectionSettings.TOKEN_FILE).map(file -> token(new InputFile("token file", file)));
-        known.stream()
+                settings.get(ConnectionSettings.TOKEN_FILE).map(file -> readToken(new InputFile("token file", file)));
+        resolved.stream()
                 .filter(endpoint -> token.isPresent()
                         && !endpoint.secured()
                         && endpoint.socket().isEmpty())
@@ -55,15 +55,15 @@ public final class ClusterConnection {
                             ExitCode.USAGE, "a token requires TLS: use https://%s or set --tls-ca".formatted(endpoint));
                 });
         // The endpoints after the local socket are rarely used, so their TLS files are loaded on demand.
-        boolean now = secured && known.getFirst().socket().isEmpty();
+        boolean loadTlsNow = secured && resolved.getFirst().socket().isEmpty();
         return new ClusterConnection(
-                known, settings, now ? Optional.of(new TlsDialer(settings)) : Optional.empty(), token);
+                resolved, settings, loadTlsNow ? Optional.of(new TlsDialer(settings)) : Optional.empty(), token);
     }
 
-    private static String token(InputFile file) {
+    private static String readToken(InputFile file) {
         String token = file.text(2 * TOKEN_MAX).strip();
         if (token.isEmpty() || token.length() > TOKEN_MAX || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-            throw file.unfit(
+            throw file.invalid(
                     "expected one line of 1..%d printable ASCII characters without spaces".formatted(TOKEN_MAX));
         }
         return token;
@@ -85,8 +85,8 @@ public final class ClusterConnection {
     }
 
     /** Returns why the client certificate was not presented to a node; empty if it was. */
-    public Optional<String> withheld() {
-        return tls.flatMap(TlsDialer::withheld);
+    public Optional<String> withheldReason() {
+        return tls.flatMap(TlsDialer::withheldReason);
     }
 
     /** Connects to a node and, for TLS, completes the handshake. */

@@ -27,10 +27,10 @@ public record Endpoint(String host, int port, Scheme scheme) {
         /** HTTP over a unix socket. */
         UNIX,
         /** HTTPS if a CA is configured, otherwise HTTP. */
-        UNSAID
+        UNSPECIFIED
     }
 
-    private static final Pattern FORM =
+    private static final Pattern SYNTAX =
             Pattern.compile("(https?://)?(?:\\[([^\\]]+)\\]|([^:\\[\\]\\s]+)):(\\d{1,5})/?");
     private static final int PORT_MAX = 65_535;
     private static final String UNIX = "unix:";
@@ -63,7 +63,7 @@ public record Endpoint(String host, int port, Scheme scheme) {
         if (text.startsWith(UNIX + "/")) {
             return local(Path.of(text.substring(UNIX.length())));
         }
-        Matcher matcher = FORM.matcher(text);
+        Matcher matcher = SYNTAX.matcher(text);
         if (matcher.matches()) {
             int port = Integer.parseInt(matcher.group(4));
             String host = matcher.group(2) == null ? matcher.group(3) : matcher.group(2);
@@ -76,16 +76,16 @@ public record Endpoint(String host, int port, Scheme scheme) {
                 .formatted(text, host ? text : "127.0.0.1"));
     }
 
-    private static Scheme scheme(@Nullable String written) {
-        if (written == null) {
-            return Scheme.UNSAID;
+    private static Scheme scheme(@Nullable String prefix) {
+        if (prefix == null) {
+            return Scheme.UNSPECIFIED;
         }
-        return written.equals("https://") ? Scheme.HTTPS : Scheme.HTTP;
+        return prefix.equals("https://") ? Scheme.HTTPS : Scheme.HTTP;
     }
 
     /** Returns this endpoint with the given scheme, unless it already has one. */
-    Endpoint decided(Scheme said) {
-        return scheme == Scheme.UNSAID ? new Endpoint(host, port, said) : this;
+    Endpoint withDefaultScheme(Scheme fallback) {
+        return scheme == Scheme.UNSPECIFIED ? new Endpoint(host, port, fallback) : this;
     }
 
     /** Returns true if the endpoint uses TLS. */

@@ -24,15 +24,15 @@ final class HttpChannel extends Channel {
     private static final int OK = 200;
 
     private final HttpConnection connection;
-    private final Duration connectLimit;
-    private final Supplier<Duration> answerLimit;
+    private final Duration connectTimeout;
+    private final Supplier<Duration> responseTimeout;
     private Optional<CallAttempt<HttpReply>> attempt = Optional.empty();
 
     /** Creates a channel for one call. See {@link HttpConnection#exchange} for the timeouts. */
-    HttpChannel(HttpConnection connection, Duration connectLimit, Supplier<Duration> answerLimit) {
+    HttpChannel(HttpConnection connection, Duration connectTimeout, Supplier<Duration> responseTimeout) {
         this.connection = connection;
-        this.connectLimit = connectLimit;
-        this.answerLimit = answerLimit;
+        this.connectTimeout = connectTimeout;
+        this.responseTimeout = responseTimeout;
     }
 
     /** Returns the outcome of the finished call. The gRPC status alone does not show whether the node produced it. */
@@ -88,19 +88,19 @@ final class HttpChannel extends Channel {
 
         @Override
         public void halfClose() {
-            CallAttempt<HttpReply> made =
-                    connection.exchange(method.getFullMethodName(), request, connectLimit, answerLimit);
-            attempt = Optional.of(made);
-            Listener<R> waiting = listener.orElseThrow();
-            if (made instanceof CallAttempt.Answered<HttpReply>(HttpReply reply)) {
+            CallAttempt<HttpReply> result =
+                    connection.exchange(method.getFullMethodName(), request, connectTimeout, responseTimeout);
+            attempt = Optional.of(result);
+            Listener<R> responseListener = listener.orElseThrow();
+            if (result instanceof CallAttempt.Responded<HttpReply>(HttpReply reply)) {
                 if (reply.status() == OK) {
-                    waiting.onMessage(method.parseResponse(reply.body().newInput()));
-                    waiting.onClose(Status.OK, new Metadata());
+                    responseListener.onMessage(method.parseResponse(reply.body().newInput()));
+                    responseListener.onClose(Status.OK, new Metadata());
                 } else {
-                    waiting.onClose(status(reply), new Metadata());
+                    responseListener.onClose(status(reply), new Metadata());
                 }
             } else {
-                waiting.onClose(Status.UNAVAILABLE, new Metadata());
+                responseListener.onClose(Status.UNAVAILABLE, new Metadata());
             }
         }
     }

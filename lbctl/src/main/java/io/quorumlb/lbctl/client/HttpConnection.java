@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.client;
 
 import com.google.protobuf.ByteString;
-import io.quorumlb.lbctl.output.Age;
+import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.TimeBudget;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -49,54 +49,54 @@ final class HttpConnection implements AutoCloseable {
     }
 
     /** A socket on which the server has responded to the request headers. */
-    private record Reached(HttpWire wire, HttpWire.Head greeting) {}
+    private record Established(HttpWire wire, HttpWire.Head firstHead) {}
 
     /**
      * Sends one request and waits for the response.
      *
      * @param path the full method name
      * @param message the serialized request
-     * @param connectLimit the time allowed to reach the node
-     * @param answerLimit the time allowed for the response, evaluated after the node is reached
+     * @param connectTimeout the time allowed to reach the node
+     * @param responseTimeout the time allowed for the response, evaluated after the node is reached
      * @return the node's response, or the reason why there is none
      */
     CallAttempt<HttpReply> exchange(
-            String path, ByteString message, Duration connectLimit, Supplier<Duration> answerLimit) {
-        TimeBudget connect = new TimeBudget(connectLimit);
-        Reached reached;
+            String path, ByteString message, Duration connectTimeout, Supplier<Duration> responseTimeout) {
+        TimeBudget connect = new TimeBudget(connectTimeout);
+        Established established;
         try {
-            reached = reach(head(path, answerLimit.get()), connect);
+            established = establish(head(path, responseTimeout.get()), connect);
         } catch (IOException e) {
-            return new CallAttempt.NotDone<>(notReached(e, connectLimit));
+            return new CallAttempt.NotExecuted<>(describeConnectFailure(e, connectTimeout));
         }
-        return reached.greeting().status() == CONTINUE
-                ? tell(reached.wire(), message, answerLimit.get())
-                : unasked(reached, connect);
+        return established.firstHead().status() == CONTINUE
+                ? sendBody(established.wire(), message, responseTimeout.get())
+                : earlyResponse(established, connect);
     }
 
-    private byte[] head(String path, Duration answerLimit) {
+    private byte[] head(String path, Duration responseTimeout) {
         return HttpWire.ascii("POST /%s HTTP/1.1\r\nHost: %s\r\nContent-Type: %s\r\nGrpc-Timeout: %dm\r\n"
                         .formatted(
                                 path,
                                 endpoint.hostHeader(),
                                 HttpReply.PROTOBUF,
-                                answerLimit.plus(GRACE).toMillis())
+                                responseTimeout.plus(GRACE).toMillis())
                 + connection.authorization(endpoint)
                 + "Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n");
     }
 
-    private Reached reach(byte[] head, TimeBudget connect) throws IOException {
-        Optional<HttpWire> kept = idle;
+    private Established establish(byte[] head, TimeBudget connect) throws IOException {
+        Optional<HttpWire> reused = idle;
         idle = Optional.empty();
-        if (kept.isPresent()) {
+        if (reused.isPresent()) {
             try {
-                return greet(kept.get(), head, connect);
+                return sendHead(reused.get(), head, connect);
             } catch (IOException _) {
                 // The node closed the idle connection. The request body was not sent, so reconnecting is safe.
             }
         }
         if (endpoint.socket().isPresent()) {
-            return greet(HttpWire.open(endpoint.socket().get()), head, connect);
+            return sendHead(HttpWire.open(endpoint.socket().get()), head, connect);
         }
         if (addresses.isEmpty()) {
             addresses.addAll(List.of(InetAddress.getAllByName(endpoint.host())));
@@ -106,9 +106,9 @@ final class HttpConnection implements AutoCloseable {
             var share = new TimeBudget(connect.remaining().dividedBy(left));
             try {
                 var address = new InetSocketAddress(addresses.getFirst(), endpoint.port());
-                return greet(connection.open(endpoint, address, share), head, share);
+                return sendHead(connection.open(endpoint, address, share), head, share);
             } catch (IOException e) {
-                next();
+                nextAddress();
                 if (left == 1) {
                     throw e;
                 }
@@ -122,65 +122,65 @@ final class HttpConnection implements AutoCloseable {
     }
 
     /** Switches to the next address, also for later calls. */
-    void next() {
+    void nextAddress() {
         close();
         addresses.addLast(addresses.removeFirst());
     }
 
-    private static Reached greet(HttpWire wire, byte[] head, TimeBudget connect) throws IOException {
+    private static Established sendHead(HttpWire wire, byte[] head, TimeBudget connect) throws IOException {
         try {
             wire.send(head);
-            return new Reached(wire, wire.head(connect));
+            return new Established(wire, wire.readHead(connect));
         } catch (IOException e) {
             wire.close();
             throw e;
         }
     }
 
-    private String notReached(IOException e, Duration limit) {
+    private String describeConnectFailure(IOException e, Duration limit) {
         return switch (e) {
-            case SocketTimeoutException _ -> "no response within " + Age.exact(limit.toMillis());
+            case SocketTimeoutException _ -> "no response within " + DurationText.exact(limit.toMillis());
             case ConnectException _ -> "connection refused";
             case SocketException _ when endpoint.socket().isPresent() -> "cannot open the socket: " + e.getMessage();
             case UnknownHostException _ -> "unknown host";
-            case TlsFailure tls -> tls.sentence();
-            case ProtocolException _ -> notAJsonPort(String.valueOf(e.getMessage()));
+            case TlsFailure tls -> tls.describe();
+            case ProtocolException _ -> wrongPortHint(String.valueOf(e.getMessage()));
             default ->
                 // With TLS 1.3 a node rejects the client certificate only after the handshake.
                 String.valueOf(e.getMessage()).startsWith("Received fatal alert")
-                        ? new TlsFailure(String.valueOf(e.getMessage())).sentence()
+                        ? new TlsFailure(String.valueOf(e.getMessage())).describe()
                         : "connection closed before the request was sent";
         };
     }
 
-    private static String notAJsonPort(String what) {
-        return what + ": is this a node's HTTP API port (default 7403)?";
+    private static String wrongPortHint(String problem) {
+        return problem + ": is this a node's HTTP API port (default 7403)?";
     }
 
     /** Reads a response that arrived before the body was sent; the request cannot have been executed. */
-    private static CallAttempt<HttpReply> unasked(Reached reached, TimeBudget connect) {
-        try (HttpWire wire = reached.wire()) {
-            HttpReply reply = reply(wire, reached.greeting(), connect);
-            return reply.fromNode() ? new CallAttempt.Answered<>(reply) : foreign(reply.status());
+    private static CallAttempt<HttpReply> earlyResponse(Established established, TimeBudget connect) {
+        try (HttpWire wire = established.wire()) {
+            HttpReply reply = reply(wire, established.firstHead(), connect);
+            return reply.fromNode() ? new CallAttempt.Responded<>(reply) : unexpectedStatus(reply.status());
         } catch (IOException _) {
-            return foreign(reached.greeting().status());
+            return unexpectedStatus(established.firstHead().status());
         }
     }
 
-    private static CallAttempt<HttpReply> foreign(int status) {
-        return new CallAttempt.NotDone<>(
+    private static CallAttempt<HttpReply> unexpectedStatus(int status) {
+        return new CallAttempt.NotExecuted<>(
                 status == UPGRADE_REQUIRED
-                        ? new TlsFailure(TlsFailure.ASKED_WITHOUT).sentence()
-                        : notAJsonPort("responded with HTTP %d".formatted(status)));
+                        ? new TlsFailure(TlsFailure.TLS_REQUIRED).describe()
+                        : wrongPortHint("responded with HTTP %d".formatted(status)));
     }
 
-    private CallAttempt<HttpReply> tell(HttpWire wire, ByteString message, Duration answerLimit) {
-        TimeBudget budget = new TimeBudget(answerLimit);
+    private CallAttempt<HttpReply> sendBody(HttpWire wire, ByteString message, Duration responseTimeout) {
+        TimeBudget budget = new TimeBudget(responseTimeout);
         try {
             wire.send(chunks(message));
-            HttpWire.Head head = wire.head(budget);
+            HttpWire.Head head = wire.readHead(budget);
             while (head.interim()) {
-                head = wire.head(budget);
+                head = wire.readHead(budget);
             }
             HttpReply reply = reply(wire, head, budget);
             if (head.header("connection").equalsIgnoreCase("close")) {
@@ -189,15 +189,15 @@ final class HttpConnection implements AutoCloseable {
                 idle = Optional.of(wire);
             }
             if (reply.fromNode()) {
-                return new CallAttempt.Answered<>(reply);
+                return new CallAttempt.Responded<>(reply);
             }
             // A proxy may have forwarded the request before it failed.
             return reply.status() >= SERVER_ERROR
                     ? new CallAttempt.Lost<>("responded with HTTP %d".formatted(reply.status()))
-                    : foreign(reply.status());
+                    : unexpectedStatus(reply.status());
         } catch (SocketTimeoutException _) {
             wire.close();
-            return new CallAttempt.Lost<>("no response within " + Age.exact(answerLimit.toMillis()));
+            return new CallAttempt.Lost<>("no response within " + DurationText.exact(responseTimeout.toMillis()));
         } catch (IOException _) {
             wire.close();
             return new CallAttempt.Lost<>("connection closed before the response arrived");
@@ -216,7 +216,7 @@ final class HttpConnection implements AutoCloseable {
     }
 
     private static HttpReply reply(HttpWire wire, HttpWire.Head head, TimeBudget budget) throws IOException {
-        return new HttpReply(head.status(), head.header("content-type"), wire.body(head, budget));
+        return new HttpReply(head.status(), head.header("content-type"), wire.readBody(head, budget));
     }
 
     @Override

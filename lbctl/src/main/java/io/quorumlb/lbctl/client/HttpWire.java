@@ -24,13 +24,13 @@ final class HttpWire implements AutoCloseable {
     /** The first byte of a TLS alert, which a TLS server sends in response to plain text. */
     private static final char TLS_ALERT = 0x15;
 
-    private final ByteLink link;
+    private final ByteTransport transport;
     private final byte[] buffer = new byte[16 << 10];
-    private int at;
+    private int position;
     private int end;
 
-    private HttpWire(ByteLink link) {
-        this.link = link;
+    private HttpWire(ByteTransport transport) {
+        this.transport = transport;
     }
 
     /** Opens a plain TCP connection. */
@@ -40,12 +40,12 @@ final class HttpWire implements AutoCloseable {
 
     /** Connects to the local node's unix socket. */
     static HttpWire open(Path socket) throws IOException {
-        return new HttpWire(new LocalLink(socket));
+        return new HttpWire(new UnixSocketTransport(socket));
     }
 
     /** Wraps a connected socket. */
     static HttpWire over(Socket socket) throws IOException {
-        return new HttpWire(new TcpLink(socket));
+        return new HttpWire(new TcpTransport(socket));
     }
 
     /** Returns a connected socket. */
@@ -63,7 +63,7 @@ final class HttpWire implements AutoCloseable {
 
     /** Writes all the bytes. */
     void send(byte[] bytes) throws IOException {
-        link.write(bytes);
+        transport.write(bytes);
     }
 
     /** The status line and headers of a response. */
@@ -83,14 +83,14 @@ final class HttpWire implements AutoCloseable {
      *
      * @throws ProtocolException if the data is not HTTP/1.1
      */
-    Head head(TimeBudget budget) throws IOException {
-        String line = line(budget);
+    Head readHead(TimeBudget budget) throws IOException {
+        String line = readLine(budget);
         if (!line.matches("HTTP/1\\.[01] [1-5]\\d\\d( .*)?")) {
-            throw foreign(line);
+            throw notHttp(line);
         }
         int status = Integer.parseInt(line.substring("HTTP/1.1 ".length(), "HTTP/1.1 200".length()));
         SortedMap<String, String> headers = new TreeMap<>();
-        for (String header = line(budget); !header.isEmpty(); header = line(budget)) {
+        for (String header = readLine(budget); !header.isEmpty(); header = readLine(budget)) {
             int colon = header.indexOf(':');
             if (colon < 1 || headers.size() == HEADERS_MAX) {
                 throw new ProtocolException("sent malformed HTTP headers");
@@ -103,20 +103,20 @@ final class HttpWire implements AutoCloseable {
     }
 
     /** Reads the response body that follows the headers. */
-    ByteString body(Head head, TimeBudget budget) throws IOException {
+    ByteString readBody(Head head, TimeBudget budget) throws IOException {
         if (head.header("transfer-encoding").equalsIgnoreCase("chunked")) {
-            return chunks(budget);
+            return readChunks(budget);
         }
         String length = head.header("content-length");
-        return length.isEmpty() ? rest(budget) : exactly(number(length, 10), budget);
+        return length.isEmpty() ? readToEnd(budget) : readExactly(parseLength(length, 10), budget);
     }
 
-    private ByteString chunks(TimeBudget budget) throws IOException {
+    private ByteString readChunks(TimeBudget budget) throws IOException {
         ByteString.Output body = ByteString.newOutput();
         while (true) {
-            int length = number(line(budget).split(";", 2)[0].strip(), HEX);
+            int length = parseLength(readLine(budget).split(";", 2)[0].strip(), HEX);
             if (length == 0) {
-                while (!line(budget).isEmpty()) {
+                while (!readLine(budget).isEmpty()) {
                     // Trailers are ignored.
                 }
                 return body.toByteString();
@@ -124,32 +124,32 @@ final class HttpWire implements AutoCloseable {
             if (body.size() + length > BODY_MAX) {
                 throw tooLong();
             }
-            exactly(length, budget).writeTo(body);
-            if (!line(budget).isEmpty()) {
+            readExactly(length, budget).writeTo(body);
+            if (!readLine(budget).isEmpty()) {
                 throw new ProtocolException("sent an unterminated HTTP chunk");
             }
         }
     }
 
-    private ByteString exactly(int length, TimeBudget budget) throws IOException {
+    private ByteString readExactly(int length, TimeBudget budget) throws IOException {
         byte[] body = new byte[length];
         for (int read = 0; read < length; ) {
-            if (at == end && !fill(budget)) {
+            if (position == end && !fill(budget)) {
                 throw new IOException("response body is truncated");
             }
-            int part = Math.min(length - read, end - at);
-            System.arraycopy(buffer, at, body, read, part);
-            at += part;
+            int part = Math.min(length - read, end - position);
+            System.arraycopy(buffer, position, body, read, part);
+            position += part;
             read += part;
         }
         return ByteString.copyFrom(body);
     }
 
-    private ByteString rest(TimeBudget budget) throws IOException {
+    private ByteString readToEnd(TimeBudget budget) throws IOException {
         ByteString.Output body = ByteString.newOutput();
-        while (at < end || fill(budget)) {
-            body.write(buffer, at, end - at);
-            at = end;
+        while (position < end || fill(budget)) {
+            body.write(buffer, position, end - position);
+            position = end;
             if (body.size() > BODY_MAX) {
                 throw tooLong();
             }
@@ -157,7 +157,7 @@ final class HttpWire implements AutoCloseable {
         return body.toByteString();
     }
 
-    private static int number(String digits, int radix) throws IOException {
+    private static int parseLength(String digits, int radix) throws IOException {
         try {
             int number = Integer.parseInt(digits, radix);
             if (number >= 0 && number <= BODY_MAX) {
@@ -173,32 +173,32 @@ final class HttpWire implements AutoCloseable {
         return new ProtocolException("sent more than %d bytes".formatted(BODY_MAX));
     }
 
-    private String line(TimeBudget budget) throws IOException {
+    private String readLine(TimeBudget budget) throws IOException {
         var line = new StringBuilder();
         while (line.length() < LINE_MAX) {
-            if (at == end && !fill(budget)) {
-                throw line.isEmpty() ? new IOException("connection closed") : foreign(line);
+            if (position == end && !fill(budget)) {
+                throw line.isEmpty() ? new IOException("connection closed") : notHttp(line);
             }
-            char next = (char) (buffer[at++] & 0xff);
+            char next = (char) (buffer[position++] & 0xff);
             if (next == '\n') {
                 int length = line.length();
                 return length > 0 && line.charAt(length - 1) == '\r' ? line.substring(0, length - 1) : line.toString();
             }
             line.append(next);
         }
-        throw foreign(line);
+        throw notHttp(line);
     }
 
-    private static IOException foreign(CharSequence line) {
+    private static IOException notHttp(CharSequence line) {
         return !line.isEmpty() && line.charAt(0) == TLS_ALERT
-                ? new TlsFailure(TlsFailure.ASKED_WITHOUT)
+                ? new TlsFailure(TlsFailure.TLS_REQUIRED)
                 : new ProtocolException("does not speak HTTP/1.1");
     }
 
     /** Refills the buffer with at least one byte. Returns false at the end of the stream. */
     private boolean fill(TimeBudget budget) throws IOException {
-        int read = link.read(buffer, budget);
-        at = 0;
+        int read = transport.read(buffer, budget);
+        position = 0;
         end = Math.max(0, read);
         return read > 0;
     }
@@ -219,7 +219,7 @@ final class HttpWire implements AutoCloseable {
     @Override
     public void close() {
         try {
-            link.close();
+            transport.close();
         } catch (IOException _) {
             // The connection is discarded either way.
         }

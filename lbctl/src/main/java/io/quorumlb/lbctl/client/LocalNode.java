@@ -18,9 +18,9 @@ public record LocalNode(Path socket) {
     /** The default path of the API socket. */
     public static final String SOCKET = "/run/quorumlb/api.sock";
 
-    public static final LocalNode OF_MACHINE = new LocalNode(Path.of(SOCKET));
+    public static final LocalNode DEFAULT = new LocalNode(Path.of(SOCKET));
 
-    private static final String OTHERS = ".others";
+    private static final String OTHERS_SUFFIX = ".others";
     private static final int BYTES_MAX = 64 << 10;
 
     /** Returns true if the socket exists and this user may open it. Does not check that the node is listening. */
@@ -32,7 +32,7 @@ public record LocalNode(Path socket) {
     public List<Endpoint> endpoints() {
         List<Endpoint> endpoints = new ArrayList<>();
         endpoints.add(Endpoint.local(socket));
-        Path others = socket.resolveSibling(socket.getFileName() + OTHERS);
+        Path others = socket.resolveSibling(socket.getFileName() + OTHERS_SUFFIX);
         if (Files.isReadable(others)) {
             try {
                 String text = new InputFile("nodes", others.toString())

@@ -2,10 +2,10 @@ package io.quorumlb.lbctl.client;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.lbctl.client.CallAttempt.Answered;
 import io.quorumlb.lbctl.client.CallAttempt.Lost;
-import io.quorumlb.lbctl.client.CallAttempt.NotDone;
-import io.quorumlb.lbctl.client.CallAttempt.Refused;
+import io.quorumlb.lbctl.client.CallAttempt.NotExecuted;
+import io.quorumlb.lbctl.client.CallAttempt.Rejected;
+import io.quorumlb.lbctl.client.CallAttempt.Responded;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import java.time.Duration;
@@ -30,41 +30,41 @@ public final class NodeClient implements AutoCloseable {
     /**
      * Sends one request. If the host name has several addresses, skips those that are unreachable or unavailable.
      *
-     * @param connectLimit the time allowed to reach the node; a frozen node accepts TCP but does not count as reached
-     * @param answerLimit the time allowed for the response, evaluated after the node is reached
+     * @param connectTimeout the time allowed to reach the node; a frozen node accepts TCP but does not count as reached
+     * @param responseTimeout the time allowed for the response, evaluated after the node is reached
      */
-    public <R> CallAttempt<R> ask(
-            Function<ControlServiceBlockingStub, R> call, Duration connectLimit, Supplier<Duration> answerLimit) {
-        for (int asked = 1; ; asked++) {
-            HttpChannel channel = new HttpChannel(connection, connectLimit, answerLimit);
+    public <R> CallAttempt<R> call(
+            Function<ControlServiceBlockingStub, R> rpc, Duration connectTimeout, Supplier<Duration> responseTimeout) {
+        for (int attempts = 1; ; attempts++) {
+            HttpChannel channel = new HttpChannel(connection, connectTimeout, responseTimeout);
             try {
-                return new Answered<>(call.apply(ControlServiceGrpc.newBlockingStub(channel)));
+                return new Responded<>(rpc.apply(ControlServiceGrpc.newBlockingStub(channel)));
             } catch (StatusRuntimeException e) {
                 CallAttempt<HttpReply> attempt = channel.attempt();
-                boolean cannotServe =
-                        attempt instanceof Answered<HttpReply> && e.getStatus().getCode() == Status.Code.UNAVAILABLE;
-                if (!cannotServe || asked >= connection.addresses()) {
+                boolean unavailable =
+                        attempt instanceof Responded<HttpReply> && e.getStatus().getCode() == Status.Code.UNAVAILABLE;
+                if (!unavailable || attempts >= connection.addresses()) {
                     return failed(attempt, e.getStatus());
                 }
-                connection.next();
+                connection.nextAddress();
             }
         }
     }
 
     private static <R> CallAttempt<R> failed(CallAttempt<HttpReply> attempt, Status status) {
         return switch (attempt) {
-            case Answered<HttpReply> _ -> refused(status);
-            case Refused<HttpReply>(var refusal) -> refused(refusal);
-            case NotDone<HttpReply>(String reason) -> new NotDone<>(reason);
+            case Responded<HttpReply> _ -> fromErrorStatus(status);
+            case Rejected<HttpReply>(var rejection) -> fromErrorStatus(rejection);
+            case NotExecuted<HttpReply>(String reason) -> new NotExecuted<>(reason);
             case Lost<HttpReply>(String reason) -> new Lost<>(reason);
         };
     }
 
     /** Classifies an error status that the node itself returned. */
-    private static <R> CallAttempt<R> refused(Status status) {
+    private static <R> CallAttempt<R> fromErrorStatus(Status status) {
         return status.getCode() == Status.Code.UNAVAILABLE
-                ? new NotDone<>(StatusSentence.description(status))
-                : new Refused<>(status);
+                ? new NotExecuted<>(StatusMessages.description(status))
+                : new Rejected<>(status);
     }
 
     @Override

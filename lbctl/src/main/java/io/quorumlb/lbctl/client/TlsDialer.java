@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Opens TLS connections. It is a separate class so that plain-text clients never load the TLS classes. */
 final class TlsDialer {
     private final SSLContext context;
-    private final Optional<ClientIdentity> identity;
+    private final Optional<ClientKeyManager> keyManager;
     private final Optional<String> serverName;
 
     /**
@@ -37,41 +37,42 @@ final class TlsDialer {
      */
     TlsDialer(ConnectionSettings settings) {
         this.serverName = settings.get(ConnectionSettings.TLS_SERVER_NAME);
-        this.identity = identity(settings);
+        this.keyManager = loadKeyManager(settings);
         try {
             this.context = SSLContext.getInstance("TLS");
-            context.init(identity.map(one -> new KeyManager[] {one}).orElse(null), trust(settings), null);
+            context.init(keyManager.map(one -> new KeyManager[] {one}).orElse(null), trustManagers(settings), null);
         } catch (GeneralSecurityException e) {
             throw new CommandFailure(ExitCode.USAGE, "cannot set up TLS: " + e.getMessage());
         }
     }
 
-    private static TrustManager @Nullable [] trust(ConnectionSettings settings) throws GeneralSecurityException {
+    private static TrustManager @Nullable [] trustManagers(ConnectionSettings settings)
+            throws GeneralSecurityException {
         Optional<String> file = settings.get(ConnectionSettings.TLS_CA);
         if (file.isEmpty()) {
             return null;
         }
         KeyStore store = emptyStore();
-        List<X509Certificate> authorities = PemFile.certificates(new InputFile("--tls-ca", file.get()));
-        for (int i = 0; i < authorities.size(); i++) {
-            store.setCertificateEntry("ca-" + i, authorities.get(i));
+        List<X509Certificate> caCertificates = PemFile.certificates(new InputFile("--tls-ca", file.get()));
+        for (int i = 0; i < caCertificates.size(); i++) {
+            store.setCertificateEntry("ca-" + i, caCertificates.get(i));
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(store);
         return factory.getTrustManagers();
     }
 
-    private static Optional<ClientIdentity> identity(ConnectionSettings settings) {
+    private static Optional<ClientKeyManager> loadKeyManager(ConnectionSettings settings) {
         return settings.get(ConnectionSettings.TLS_CERT)
                 .flatMap(cert -> settings.get(ConnectionSettings.TLS_KEY)
-                        .map(key -> new ClientIdentity(
+                        .map(key -> new ClientKeyManager(
                                 PemFile.key(new InputFile("--tls-key", key)),
                                 PemFile.certificates(new InputFile("--tls-cert", cert)))));
     }
 
     /** Returns why the client certificate was not presented; empty if it was. */
-    Optional<String> withheld() {
-        return identity.flatMap(ClientIdentity::withheld);
+    Optional<String> withheldReason() {
+        return keyManager.flatMap(ClientKeyManager::withheldReason);
     }
 
     private static KeyStore emptyStore() throws GeneralSecurityException {
@@ -105,11 +106,11 @@ final class TlsDialer {
             // The JDK reports a timeout during the handshake as an SSLException.
             throw new TlsFailure(
                     e.getCause() instanceof SocketTimeoutException
-                            ? TlsFailure.SILENT
+                            ? TlsFailure.HANDSHAKE_TIMEOUT
                             : String.valueOf(e.getMessage()));
         } catch (SocketTimeoutException _) {
             plain.close();
-            throw new TlsFailure(TlsFailure.SILENT);
+            throw new TlsFailure(TlsFailure.HANDSHAKE_TIMEOUT);
         } catch (IOException e) {
             plain.close();
             throw e;

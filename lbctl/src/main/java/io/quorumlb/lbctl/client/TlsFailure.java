@@ -7,37 +7,37 @@ final class TlsFailure extends IOException {
     private static final long serialVersionUID = 1L;
 
     /** The message used when the node requires TLS and the client sent plain text. */
-    static final String ASKED_WITHOUT = "TLS is required";
+    static final String TLS_REQUIRED = "TLS is required";
 
     /** The message used when the node accepted the connection but did not complete the handshake. */
-    static final String SILENT = "TLS handshake timed out";
+    static final String HANDSHAKE_TIMEOUT = "TLS handshake timed out";
 
     /** Creates the failure from the JDK's message. */
-    TlsFailure(String what) {
-        super(what.replaceAll("\\p{Cntrl}", " "));
+    TlsFailure(String message) {
+        super(message.replaceAll("\\p{Cntrl}", " "));
     }
 
     /** Returns the cause and a next step, to follow the endpoint in an error message. */
-    String sentence() {
-        String what = String.valueOf(getMessage());
-        if (what.equals(ASKED_WITHOUT)) {
+    String describe() {
+        String message = String.valueOf(getMessage());
+        if (message.equals(TLS_REQUIRED)) {
             return "requires TLS: prefix the endpoint with https://, or set --tls-ca";
         }
-        if (what.equals(SILENT)) {
+        if (message.equals(HANDSHAKE_TIMEOUT)) {
             return "accepted the connection, but the TLS handshake timed out: the node is busy or frozen, or it does not use TLS (then prefix the endpoint with http://)";
         }
-        if (what.startsWith("Unsupported or unrecognized SSL message")) {
+        if (message.startsWith("Unsupported or unrecognized SSL message")) {
             return "does not use TLS: prefix the endpoint with http:// if that is intended";
         }
-        if (what.startsWith("Received fatal alert")) {
-            return "rejected the client certificate, or requires another TLS version (%s)".formatted(what);
+        if (message.startsWith("Received fatal alert")) {
+            return "rejected the client certificate, or requires another TLS version (%s)".formatted(message);
         }
-        if (what.contains("path building failed") || what.contains("PKIX")) {
-            return "presented a certificate that --tls-ca does not trust (%s)".formatted(what);
+        if (message.contains("path building failed") || message.contains("PKIX")) {
+            return "presented a certificate that --tls-ca does not trust (%s)".formatted(message);
         }
-        if (what.contains("subject alternative") || what.contains("No name matching")) {
-            return "presented a certificate for another host name: see --tls-server-name (%s)".formatted(what);
+        if (message.contains("subject alternative") || message.contains("No name matching")) {
+            return "presented a certificate for another host name: see --tls-server-name (%s)".formatted(message);
         }
-        return "failed the TLS handshake (%s)".formatted(what);
+        return "failed the TLS handshake (%s)".formatted(message);
     }
 }

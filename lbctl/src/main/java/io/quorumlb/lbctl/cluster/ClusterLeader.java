@@ -18,11 +18,11 @@ public final class ClusterLeader implements SessionCommand {
         var request = GetClusterStatusRequest.getDefaultInstance();
         var status = session.show(
                 stub -> stub.getClusterStatus(request),
-                (answer, page) -> page.line(leader(answer)
+                (response, page) -> page.line(leader(response)
                         .map(node -> "%s is the leader in term %d"
                                 .formatted(node.getNode(), node.getReport().getTerm()))
-                        .orElse("node %s knows of no leader".formatted(answer.getAnsweredBy()))));
-        return leader(status).isPresent() ? ExitCode.YES : ExitCode.UNKNOWN;
+                        .orElse("node %s knows of no leader".formatted(response.getAnsweredBy()))));
+        return leader(status).isPresent() ? ExitCode.SUCCESS : ExitCode.UNKNOWN;
     }
 
     /** Picks the highest term, because a deposed leader may not know its successor yet. */

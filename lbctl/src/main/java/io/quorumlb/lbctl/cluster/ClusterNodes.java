@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.cluster;
 
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.NodeRows;
+import io.quorumlb.lbctl.output.NodeTable;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -26,19 +26,19 @@ public final class ClusterNodes implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        boolean all = node.map(name -> one(session, name)).orElseGet(() -> all(session));
-        return all ? ExitCode.YES : ExitCode.NO;
+        boolean reachable = node.map(name -> showOne(session, name)).orElseGet(() -> showAll(session));
+        return reachable ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 
-    private boolean all(Session session) {
+    private boolean showAll(Session session) {
         var request = GetClusterStatusRequest.getDefaultInstance();
         var status = session.show(
                 stub -> stub.getClusterStatus(request),
-                (answer, page) -> page.table(NodeRows.withCertificates(answer.getNodesList())));
+                (response, page) -> page.table(NodeTable.withCertificates(response.getNodesList())));
         return status.getNodesList().stream().allMatch(node -> node.getReachable() || node.hasMaintenance());
     }
 
-    private boolean one(Session session, String name) {
+    private boolean showOne(Session session, String name) {
         var request = GetNodeStatusRequest.newBuilder().setNode(name).build();
         NodeStatus shown = session.show(stub -> stub.getNodeStatus(request), ClusterNodes::view)
                 .getStatus();
@@ -46,10 +46,10 @@ public final class ClusterNodes implements SessionCommand {
     }
 
     private static void view(GetNodeStatusResponse response, Page page) {
-        page.table(NodeRows.withCertificates(List.of(response.getStatus())));
+        page.table(NodeTable.withCertificates(List.of(response.getStatus())));
         response.getStatus()
                 .getReport()
                 .getProblemsList()
-                .forEach(problem -> page.line(new Cell("problem: " + problem, Cell.Tone.DOUBTFUL)));
+                .forEach(problem -> page.line(new Cell("problem: " + problem, Cell.Tone.WARNING)));
     }
 }

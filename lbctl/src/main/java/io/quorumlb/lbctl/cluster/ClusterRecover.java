@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.cluster;
 
-import io.quorumlb.lbctl.output.Age;
 import io.quorumlb.lbctl.output.Cell;
+import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -27,21 +27,21 @@ public final class ClusterRecover implements SessionCommand {
     public ExitCode run(Session session) {
         var request = GetClusterStatusRequest.getDefaultInstance();
         var status = session.show(stub -> stub.getClusterStatus(request), ClusterRecover::view);
-        return frozen(status) ? ExitCode.YES : ExitCode.NO;
+        return isLeaderless(status) ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 
-    private static boolean frozen(GetClusterStatusResponse status) {
+    private static boolean isLeaderless(GetClusterStatusResponse status) {
         return status.getLeaderlessMillis() > 0;
     }
 
     private static void view(GetClusterStatusResponse status, Page page) {
-        if (!frozen(status)) {
+        if (!isLeaderless(status)) {
             page.line("Nothing to recover: the cluster has a leader or is electing one. See 'lbctl cluster status'.");
             return;
         }
         page.line(new Cell(
                 "No quorum for %s. Forwarding continues, but the configuration cannot change."
-                        .formatted(Age.ofMillis(status.getLeaderlessMillis())),
+                        .formatted(DurationText.ofMillis(status.getLeaderlessMillis())),
                 Cell.Tone.BAD));
         Table table = new Table("NODE", "HEARD", ">ENTRY");
         status.getNodesList()
@@ -49,14 +49,14 @@ public final class ClusterRecover implements SessionCommand {
                         Cell.of(node.getNode()),
                         node.getReachable() ? Cell.of("yes") : new Cell("no", Cell.Tone.BAD),
                         Cell.of(node.getHeard() ? Long.toString(node.getReport().getAppliedIndex()) : "")));
-        page.gap().table(table);
-        page.gap()
+        page.blankLine().table(table);
+        page.blankLine()
                 .line(
                         "If a lost node still has its disk, start it: the cluster resumes without data loss once it has quorum.");
-        Optional<NodeStatus> most = status.getNodesList().stream()
+        Optional<NodeStatus> mostRecent = status.getNodesList().stream()
                 .filter(NodeStatus::getReachable)
                 .max(Comparator.comparingLong(node -> node.getReport().getAppliedIndex()));
-        most.ifPresent(node -> {
+        mostRecent.ifPresent(node -> {
             page.line(
                     "If quorum is lost permanently, node %s has the most recent state. Stop the other surviving nodes, then run on it:"
                             .formatted(node.getNode()));

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.cluster;
 
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -24,7 +24,7 @@ public final class ClusterSlotFunction implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         var request = SetSlotFunctionRequest.newBuilder()
-                .setSlotFunction(EnumWord.parse(SlotFunction.values(), function.replace('-', '_'), "FUNCTION"))
+                .setSlotFunction(EnumNames.parse(SlotFunction.values(), function.replace('-', '_'), "FUNCTION"))
                 .build();
         return session.write(
                 stub -> stub.setSlotFunction(request),

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.cluster;
 
-import io.quorumlb.lbctl.output.StatusView;
+import io.quorumlb.lbctl.output.ClusterStatusView;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -17,7 +17,7 @@ public final class ClusterStatus implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         var request = GetClusterStatusRequest.getDefaultInstance();
-        return exitCode(session.show(stub -> stub.getClusterStatus(request), new StatusView()));
+        return exitCode(session.show(stub -> stub.getClusterStatus(request), new ClusterStatusView()));
     }
 
     private static ExitCode exitCode(GetClusterStatusResponse status) {
@@ -26,6 +26,6 @@ public final class ClusterStatus implements SessionCommand {
         if (reachable * 2 <= status.getNodesCount()) {
             return ExitCode.UNKNOWN;
         }
-        return status.getConverged() ? ExitCode.YES : ExitCode.NO;
+        return status.getConverged() ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 }

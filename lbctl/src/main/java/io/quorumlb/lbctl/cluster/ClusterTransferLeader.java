@@ -18,10 +18,10 @@ public final class ClusterTransferLeader implements SessionCommand {
         var request = TransferLeadershipRequest.newBuilder().setTo(node).build();
         session.show(
                 stub -> stub.transferLeadership(request),
-                (answer, page) -> page.line(
-                        answer.getLeader().isEmpty()
+                (response, page) -> page.line(
+                        response.getLeader().isEmpty()
                                 ? "no leader yet: an election is in progress"
-                                : "%s is the leader".formatted(answer.getLeader())));
-        return ExitCode.YES;
+                                : "%s is the leader".formatted(response.getLeader())));
+        return ExitCode.SUCCESS;
     }
 }

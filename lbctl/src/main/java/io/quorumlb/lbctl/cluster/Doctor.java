@@ -30,9 +30,9 @@ public final class Doctor implements SessionCommand {
 
     private static ExitCode exitCode(DiagnoseResponse response) {
         if (response.getFindingsCount() > 0) {
-            return ExitCode.NO;
+            return ExitCode.FAILURE;
         }
-        return response.getUnexaminedCount() > 0 ? ExitCode.UNKNOWN : ExitCode.YES;
+        return response.getUnexaminedCount() > 0 ? ExitCode.UNKNOWN : ExitCode.SUCCESS;
     }
 
     private static void view(DiagnoseResponse response, Page page) {
@@ -52,10 +52,9 @@ public final class Doctor implements SessionCommand {
         }
         response.getUnexaminedList()
                 .forEach(node -> page.line(new Cell(
-                        "node %s was not checked: %s".formatted(node.getNode(), node.getReason()),
-                        Cell.Tone.DOUBTFUL)));
-        MaintenanceText.lines(response.getMaintenanceList(), page);
-        if (exitCode(response) == ExitCode.YES) {
+                        "node %s was not checked: %s".formatted(node.getNode(), node.getReason()), Cell.Tone.WARNING)));
+        MaintenanceText.show(response.getMaintenanceList(), page);
+        if (exitCode(response) == ExitCode.SUCCESS) {
             page.line(new Cell("healthy", Cell.Tone.GOOD));
         }
     }
@@ -63,6 +62,6 @@ public final class Doctor implements SessionCommand {
     private static Cell severity(Finding finding) {
         return finding.getSeverity() == FindingSeverity.FINDING_SEVERITY_ERROR
                 ? new Cell("ERROR", Cell.Tone.BAD)
-                : new Cell("WARNING", Cell.Tone.DOUBTFUL);
+                : new Cell("WARNING", Cell.Tone.WARNING);
     }
 }

@@ -2,7 +2,7 @@ package io.quorumlb.lbctl.cluster;
 
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.CounterTable;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -28,33 +28,33 @@ public final class NodeDrops implements SessionCommand {
     private static void view(GetCountersResponse response, Page page) {
         var counters = new CounterTable(response);
         Table table = new Table("CAUSE", "POOL", "MEMBER", ">TABLE", "NODE", ">PACKETS", ">PACKETS/S", ">BYTES");
-        counters.each(
-                NodeDrops::occurred,
+        counters.forEach(
+                NodeDrops::nonZeroDrops,
                 NodeDrops::identity,
-                (node, of) -> CounterTable.row(
+                (node, drop) -> CounterTable.row(
                         table,
                         List.of(
-                                cause(of),
-                                Cell.of(of.getPool()),
-                                Cell.of(of.getMember()),
-                                Cell.of(of.getTable()),
+                                cause(drop),
+                                Cell.of(drop.getPool()),
+                                Cell.of(drop.getMember()),
+                                Cell.of(drop.getTable()),
                                 Cell.of(node)),
-                        of.getDropped()));
+                        drop.getDropped()));
         page.table(table);
-        counters.doubts(page);
+        counters.showWarnings(page);
     }
 
-    private static List<DropCounters> occurred(NodeCounters node) {
+    private static List<DropCounters> nonZeroDrops(NodeCounters node) {
         return node.getDropsList().stream()
                 .filter(drop -> drop.getDropped().getPackets() != 0)
                 .toList();
     }
 
-    private static List<Object> identity(DropCounters of) {
-        return List.of(of.getCauseValue(), of.getTable(), of.getPool(), of.getMember());
+    private static List<Object> identity(DropCounters drop) {
+        return List.of(drop.getCauseValue(), drop.getTable(), drop.getPool(), drop.getMember());
     }
 
-    private static Cell cause(DropCounters of) {
-        return Cell.of(EnumWord.lower(DropCause.class, of.getCauseValue()).replace('_', '-'));
+    private static Cell cause(DropCounters drop) {
+        return Cell.of(EnumNames.lower(DropCause.class, drop.getCauseValue()).replace('_', '-'));
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.cluster;
 
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -36,45 +36,45 @@ public final class Trace implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         var request = TracePacketRequest.newBuilder()
-                .setPacket(TracedEnds.packet(protocol, client, vip))
+                .setPacket(TraceArguments.parse(protocol, client, vip))
                 .build();
         return exitCode(session.show(stub -> stub.tracePacket(request), Trace::view));
     }
 
     private static ExitCode exitCode(TracePacketResponse response) {
         if (response.getDisagreementsCount() > 0) {
-            return ExitCode.NO;
+            return ExitCode.FAILURE;
         }
         boolean all = response.getTracesCount() > 0
                 && response.getTracesList().stream().allMatch(NodeTrace::hasFound);
-        return all ? ExitCode.YES : ExitCode.UNKNOWN;
+        return all ? ExitCode.SUCCESS : ExitCode.UNKNOWN;
     }
 
     private static void view(TracePacketResponse response, Page page) {
         Table table = new Table(
                 "NODE", "LISTENER", "POOL", ">GENERATION", ">SLOT", "BY", "MEMBER", "SEGMENT", "MAC", "DROPPED");
-        response.getTracesList().forEach(trace -> row(trace, table));
+        response.getTracesList().forEach(trace -> addRow(trace, table));
         page.table(table);
         response.getTracesList().stream()
                 .filter(trace -> !trace.hasFound())
                 .forEach(trace -> page.line(new Cell(
                         "node %s could not query its switch: %s".formatted(trace.getNode(), trace.getTrouble()),
-                        Cell.Tone.DOUBTFUL)));
-        response.getDisagreementsList().forEach(sentence -> page.line(new Cell("DISAGREE " + sentence, Cell.Tone.BAD)));
+                        Cell.Tone.WARNING)));
+        response.getDisagreementsList().forEach(message -> page.line(new Cell("DISAGREE " + message, Cell.Tone.BAD)));
     }
 
-    private static void row(NodeTrace trace, Table table) {
-        PacketWay way = trace.hasFound() ? trace.getFound() : trace.getPredicted();
+    private static void addRow(NodeTrace trace, Table table) {
+        PacketWay path = trace.hasFound() ? trace.getFound() : trace.getPredicted();
         table.row(
                 Cell.of(trace.getNode()),
                 Cell.of(trace.getListener()),
                 Cell.of(trace.getPool()),
                 Cell.of(trace.getGeneration() == 0 ? "" : Long.toUnsignedString(trace.getGeneration())),
-                Cell.of(way.hasSlot() ? Integer.toString(way.getSlot()) : ""),
-                Cell.of(way.hasSlot() ? EnumWord.lower(SlotSource.class, way.getSourceValue()) : ""),
+                Cell.of(path.hasSlot() ? Integer.toString(path.getSlot()) : ""),
+                Cell.of(path.hasSlot() ? EnumNames.lower(SlotSource.class, path.getSourceValue()) : ""),
                 Cell.of(trace.getMember()),
                 Cell.of(trace.getSegment()),
-                Cell.of(way.getMac()),
-                Cell.of(way.getDrop()));
+                Cell.of(path.getMac()),
+                Cell.of(path.getDrop()));
     }
 }

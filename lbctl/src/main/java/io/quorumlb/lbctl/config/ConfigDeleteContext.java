@@ -17,7 +17,7 @@ public final class ConfigDeleteContext implements SessionCommand {
     public ExitCode run(Session session) {
         Contexts contexts = session.contexts();
         var _ = contexts.get(name);
-        session.keep(contexts.without(name), "context %s deleted".formatted(name));
-        return ExitCode.YES;
+        session.saveContexts(contexts.without(name), "context %s deleted".formatted(name));
+        return ExitCode.SUCCESS;
     }
 }

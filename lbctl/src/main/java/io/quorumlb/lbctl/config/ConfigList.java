@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.config;
 
 import io.quorumlb.lbctl.context.ConnectionSettings;
-import io.quorumlb.lbctl.context.ContextTree;
+import io.quorumlb.lbctl.context.ContextStructs;
 import io.quorumlb.lbctl.context.Contexts;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.Table;
@@ -17,7 +17,7 @@ public final class ConfigList implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         Contexts contexts = session.contexts();
-        session.print(ContextTree.of(contexts), (_, page) -> {
+        session.print(ContextStructs.of(contexts), (_, page) -> {
             Table table = new Table("CURRENT", "CONTEXT", "ENDPOINTS", "AS");
             contexts.byName()
                     .forEach((name, settings) -> table.row(
@@ -29,6 +29,6 @@ public final class ConfigList implements SessionCommand {
                                     .orElse(""))));
             page.table(table);
         });
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 }

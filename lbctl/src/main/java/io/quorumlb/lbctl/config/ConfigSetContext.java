@@ -2,7 +2,7 @@ package io.quorumlb.lbctl.config;
 
 import io.quorumlb.lbctl.client.Endpoint;
 import io.quorumlb.lbctl.context.ConnectionSettings;
-import io.quorumlb.lbctl.context.ContextText;
+import io.quorumlb.lbctl.context.ContextCodec;
 import io.quorumlb.lbctl.context.Contexts;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -23,13 +23,13 @@ public final class ConfigSetContext implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        if (!ContextText.NAME.matcher(name).matches()) {
+        if (!ContextCodec.NAME.matcher(name).matches()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "NAME '%s': expected 1..63 letters, digits and . _ -, starting with a letter or digit"
                             .formatted(name));
         }
-        ConnectionSettings given = session.given();
+        ConnectionSettings given = session.connectionSettings();
         if (given.values().isEmpty()) {
             throw new CommandFailure(
                     ExitCode.USAGE, "nothing to save: specify --endpoints or another connection option");
@@ -37,8 +37,9 @@ public final class ConfigSetContext implements SessionCommand {
         given.get(ConnectionSettings.ENDPOINTS).ifPresent(text -> Endpoint.parseAll(text, "--endpoints"));
         Contexts contexts = session.contexts();
         ConnectionSettings before = contexts.byName().getOrDefault(name, new ConnectionSettings(new TreeMap<>()));
-        Contexts next = contexts.with(name, given.located().over(before));
-        session.keep(next.current().isPresent() ? next : next.using(name), "context %s set".formatted(name));
-        return ExitCode.YES;
+        Contexts next = contexts.with(name, given.withAbsolutePaths().withDefaults(before));
+        session.saveContexts(
+                next.current().isPresent() ? next : next.withCurrent(name), "context %s set".formatted(name));
+        return ExitCode.SUCCESS;
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.config;
 
 import io.quorumlb.lbctl.context.ConnectionSettings;
-import io.quorumlb.lbctl.context.ContextTree;
+import io.quorumlb.lbctl.context.ContextStructs;
 import io.quorumlb.lbctl.context.Contexts;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.Table;
@@ -21,11 +21,11 @@ public final class ConfigShow implements SessionCommand {
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.USAGE, "no current context; specify --context, or run 'lbctl config use-context'"));
         ConnectionSettings settings = contexts.get(name);
-        session.print(ContextTree.of(settings), (_, page) -> {
+        session.print(ContextStructs.of(settings), (_, page) -> {
             Table table = new Table("SETTING", "VALUE");
             settings.values().forEach((key, value) -> table.row(Cell.of(key), Cell.of(value)));
             page.table(table);
         });
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 }

@@ -17,7 +17,7 @@ public final class ConfigUseContext implements SessionCommand {
     public ExitCode run(Session session) {
         Contexts contexts = session.contexts();
         var _ = contexts.get(name);
-        session.keep(contexts.using(name), "switched to context %s".formatted(name));
-        return ExitCode.YES;
+        session.saveContexts(contexts.withCurrent(name), "switched to context %s".formatted(name));
+        return ExitCode.SUCCESS;
     }
 }

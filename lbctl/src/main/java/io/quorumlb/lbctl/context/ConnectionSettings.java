@@ -57,7 +57,7 @@ public record ConnectionSettings(SortedMap<String, String> values) {
     }
 
     /** Returns a copy with absolute file paths. */
-    public ConnectionSettings located() {
+    public ConnectionSettings withAbsolutePaths() {
         SortedMap<String, String> all = new TreeMap<>(values);
         FILES.forEach(key -> all.computeIfPresent(
                 key, (_, file) -> Path.of(file).toAbsolutePath().normalize().toString()));
@@ -65,8 +65,8 @@ public record ConnectionSettings(SortedMap<String, String> values) {
     }
 
     /** Returns a copy in which missing keys take their values from the defaults. */
-    public ConnectionSettings over(ConnectionSettings others) {
-        SortedMap<String, String> all = new TreeMap<>(others.values);
+    public ConnectionSettings withDefaults(ConnectionSettings defaults) {
+        SortedMap<String, String> all = new TreeMap<>(defaults.values);
         all.putAll(values);
         return new ConnectionSettings(all);
     }

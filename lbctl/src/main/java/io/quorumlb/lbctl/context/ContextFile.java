@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.context;
 
-import io.quorumlb.lbctl.file.WholeFiles;
+import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.text.TextFile;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Reads and writes the contexts file: the user's own, or the system-wide file if the user has none. */
 public final class ContextFile {
-    private static final Path OF_MACHINE = Path.of("/etc/lbctl/config.yaml");
+    private static final Path SYSTEM_FILE = Path.of("/etc/lbctl/config.yaml");
     private static final Path NAME = Path.of("lbctl", "config.yaml");
     private static final int BYTES_MAX = 1 << 20;
 
@@ -26,8 +26,8 @@ public final class ContextFile {
      * @throws CommandFailure with the file and line, if the file is invalid
      */
     public static Contexts read(Map<String, String> environment) {
-        for (Path file :
-                Stream.concat(own(environment).stream(), Stream.of(OF_MACHINE)).toList()) {
+        for (Path file : Stream.concat(userFile(environment).stream(), Stream.of(SYSTEM_FILE))
+                .toList()) {
             Optional<Contexts> contexts = read(file);
             if (contexts.isPresent()) {
                 return contexts.get();
@@ -41,16 +41,16 @@ public final class ContextFile {
             return Optional.empty();
         }
         try {
-            return Optional.of(ContextText.parse(TextFile.read(file, BYTES_MAX)));
+            return Optional.of(ContextCodec.parse(TextFile.read(file, BYTES_MAX)));
         } catch (UnreadableFileException e) {
-            throw failure(file, e.why());
+            throw failure(file, e.reason());
         } catch (IllegalArgumentException e) {
             throw failure(file, String.valueOf(e.getMessage()));
         }
     }
 
     /** Returns the user's file; empty without a home directory. */
-    private static Optional<Path> own(Map<String, String> environment) {
+    private static Optional<Path> userFile(Map<String, String> environment) {
         String configured = environment.getOrDefault("XDG_CONFIG_HOME", "");
         String home = environment.getOrDefault("HOME", "");
         if (!configured.isEmpty()) {
@@ -68,18 +68,18 @@ public final class ContextFile {
      * @throws CommandFailure if the write fails
      */
     public static Path write(Contexts contexts, Map<String, String> environment) {
-        Path file = own(environment)
+        Path file = userFile(environment)
                 .orElseThrow(
                         () -> new CommandFailure(ExitCode.USAGE, "cannot save contexts: set HOME or XDG_CONFIG_HOME"));
-        WholeFiles.write(
-                List.of(new WholeFiles.NewFile(file, ContextText.write(contexts), WholeFiles.Readers.NONE)),
-                WholeFiles.Existing.REPLACED);
+        AtomicFiles.write(
+                List.of(new AtomicFiles.NewFile(file, ContextCodec.write(contexts), AtomicFiles.Readers.NONE)),
+                AtomicFiles.Existing.REPLACED);
         return file;
     }
 
-    private static CommandFailure failure(Path file, String what) {
+    private static CommandFailure failure(Path file, String problem) {
         return new CommandFailure(
                 ExitCode.USAGE,
-                "%s: %s".formatted(file, what.lines().findFirst().orElse("")));
+                "%s: %s".formatted(file, problem.lines().findFirst().orElse("")));
     }
 }

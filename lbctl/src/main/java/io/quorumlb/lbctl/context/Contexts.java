@@ -59,7 +59,7 @@ public record Contexts(Optional<String> current, SortedMap<String, ConnectionSet
     }
 
     /** Returns a copy with another current context. */
-    public Contexts using(String name) {
+    public Contexts withCurrent(String name) {
         return new Contexts(Optional.of(name), byName);
     }
 }

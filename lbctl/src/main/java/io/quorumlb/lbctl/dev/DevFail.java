@@ -26,7 +26,7 @@ public final class DevFail implements SessionCommand {
             arity = "1..2",
             paramLabel = "[KIND] NAME",
             description = "Target of the fault, for example web/be1 or switch n2.")
-    private List<String> words = List.of();
+    private List<String> arguments = List.of();
 
     @Option(
             names = "--seen-by",
@@ -38,7 +38,7 @@ public final class DevFail implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        Fault fault = FaultWords.read(words);
+        Fault fault = FaultText.parse(arguments);
         return fail(session, fault.toBuilder().addAllSeenBy(seenBy).build());
     }
 
@@ -46,14 +46,14 @@ public final class DevFail implements SessionCommand {
     static ExitCode fail(Session session, Fault fault) {
         var request = FailRequest.newBuilder().setFault(fault).build();
         return session.write(DevCalls.of(node -> node.fail(request)), (response, page) -> {
-            page.line(FaultWords.effect(response.getFault()));
+            page.line(FaultText.describe(response.getFault()));
             page.line("to clear the fault: lbctl%s dev heal"
-                    .formatted(via(response.getFault(), response.getEndpointsList())));
+                    .formatted(endpointsOption(response.getFault(), response.getEndpointsList())));
         });
     }
 
     /** Returns the endpoints to suggest, because the failed node may be the user's only endpoint. */
-    private static String via(Fault fault, List<String> endpoints) {
+    private static String endpointsOption(Fault fault, List<String> endpoints) {
         return fault.getKind() == FaultKind.FAULT_KIND_NODE && !endpoints.isEmpty()
                 ? " --endpoints " + String.join(",", endpoints)
                 : "";

@@ -13,11 +13,11 @@ public final class DevFaults implements SessionCommand {
     public ExitCode run(Session session) {
         var _ = session.show(
                 DevCalls.of(node -> node.listFaults(ListFaultsRequest.getDefaultInstance())), (response, page) -> {
-                    response.getFaultsList().forEach(fault -> page.line(FaultWords.effect(fault)));
+                    response.getFaultsList().forEach(fault -> page.line(FaultText.describe(fault)));
                     if (response.getFaultsCount() == 0) {
                         page.line("no injected faults");
                     }
                 });
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 }

@@ -16,22 +16,22 @@ public final class DevHeal implements SessionCommand {
             arity = "0..2",
             paramLabel = "[KIND] NAME",
             description = "Target to heal, for example web/be1 or n2. Default: all.")
-    private List<String> words = List.of();
+    private List<String> arguments = List.of();
 
     @Override
     public ExitCode run(Session session) {
         var request = HealRequest.newBuilder();
-        if (words.size() == 1) {
-            request.setName(words.getFirst());
-        } else if (words.size() == 2) {
-            Fault fault = FaultWords.read(words);
+        if (arguments.size() == 1) {
+            request.setName(arguments.getFirst());
+        } else if (arguments.size() == 2) {
+            Fault fault = FaultText.parse(arguments);
             request.setKind(fault.getKind()).setName(fault.getName());
         }
-        HealRequest wanted = request.build();
-        return session.write(DevCalls.of(node -> node.heal(wanted)), (response, page) -> {
+        HealRequest built = request.build();
+        return session.write(DevCalls.of(node -> node.heal(built)), (response, page) -> {
             response.getHealedList()
                     .forEach(fault ->
-                            page.line("%s %s healed".formatted(FaultWords.word(fault.getKind()), fault.getName())));
+                            page.line("%s %s healed".formatted(FaultText.kindName(fault.getKind()), fault.getName())));
             if (response.getHealedCount() == 0) {
                 page.line("no faults to clear");
             }

@@ -30,7 +30,7 @@ public record InputFile(String origin, String file) {
         try {
             return file.equals(STANDARD_INPUT) ? TextFile.read(System.in, bytesMax) : TextFile.read(path(), bytesMax);
         } catch (UnreadableFileException e) {
-            throw unfit(e.why());
+            throw invalid(e.reason());
         }
     }
 
@@ -43,7 +43,7 @@ public record InputFile(String origin, String file) {
         try {
             return TextFile.bytes(path(), bytesMax);
         } catch (UnreadableFileException e) {
-            throw unfit(e.why());
+            throw invalid(e.reason());
         }
     }
 
@@ -51,12 +51,12 @@ public record InputFile(String origin, String file) {
         try {
             return Path.of(file);
         } catch (InvalidPathException e) {
-            throw unfit("invalid file name: " + e.getReason());
+            throw invalid("invalid file name: " + e.getReason());
         }
     }
 
     /** Returns the failure for an unusable file. The reason must not quote the file's content. */
-    public CommandFailure unfit(String why) {
-        return new CommandFailure(ExitCode.USAGE, "%s %s: %s".formatted(origin, name(), why));
+    public CommandFailure invalid(String reason) {
+        return new CommandFailure(ExitCode.USAGE, "%s %s: %s".formatted(origin, name(), reason));
     }
 }

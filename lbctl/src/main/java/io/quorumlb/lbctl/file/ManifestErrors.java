@@ -73,7 +73,7 @@ final class ManifestErrors {
                         name,
                         problem.line(),
                         path.isEmpty() ? "" : path + ": ",
-                        problem.what(),
+                        problem.message(),
                         line(problem.line()).indexOf(NO_BREAK_SPACE) >= 0
                                 ? " (the line contains a no-break space: replace it with an ordinary space)"
                                 : "");

@@ -42,7 +42,7 @@ public final class PemFile {
         } catch (GeneralSecurityException _) {
             // Reported below.
         }
-        throw file.unfit("no readable PEM certificate found");
+        throw file.invalid("no readable PEM certificate found");
     }
 
     /**
@@ -54,7 +54,7 @@ public final class PemFile {
         try {
             return PemKeys.read(file.bytes(BYTES_MAX));
         } catch (GeneralSecurityException e) {
-            throw file.unfit(String.valueOf(e.getMessage()));
+            throw file.invalid(String.valueOf(e.getMessage()));
         }
     }
 
@@ -62,18 +62,18 @@ public final class PemFile {
      * Returns the decoded content of the first PEM block with a label.
      *
      * @param kind the label after BEGIN
-     * @param missing the error message if there is no such block
+     * @param missingMessage the error message if there is no such block
      */
-    public static byte[] block(InputFile file, String kind, String missing) {
+    public static byte[] block(InputFile file, String kind, String missingMessage) {
         Matcher matcher = Pattern.compile("-----BEGIN %1$s-----([A-Za-z0-9+/=\\s]+)-----END %1$s-----".formatted(kind))
                 .matcher(new String(file.bytes(BYTES_MAX), StandardCharsets.ISO_8859_1));
         if (!matcher.find()) {
-            throw file.unfit(missing);
+            throw file.invalid(missingMessage);
         }
         try {
             return Base64.getMimeDecoder().decode(matcher.group(1));
         } catch (IllegalArgumentException _) {
-            throw file.unfit("the -----BEGIN %s----- block is not valid Base64".formatted(kind));
+            throw file.invalid("the -----BEGIN %s----- block is not valid Base64".formatted(kind));
         }
     }
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.quorumlb.text.Nearest;
+import io.quorumlb.text.Suggestions;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -24,21 +24,21 @@ final class ScalarText {
     static Object parse(FieldDescriptor field, String text) {
         return switch (field.getType()) {
             case STRING -> text;
-            case UINT32 -> (int) number(text, UINT32_MAX);
-            case UINT64 -> number(text, Long.MAX_VALUE);
+            case UINT32 -> (int) parseNumber(text, UINT32_MAX);
+            case UINT64 -> parseNumber(text, Long.MAX_VALUE);
             case BOOL ->
                 switch (text) {
                     case "true" -> true;
                     case "false" -> false;
                     default -> throw new IllegalArgumentException("'%s' is neither true nor false".formatted(text));
                 };
-            case BYTES -> bytes(text);
-            case ENUM -> word(field, text);
+            case BYTES -> parseBytes(text);
+            case ENUM -> parseEnum(field, text);
             default -> throw new IllegalStateException("unsupported manifest field type " + field.getType());
         };
     }
 
-    private static long number(String text, long max) {
+    private static long parseNumber(String text, long max) {
         if (!text.matches("[+-]?[0-9]+")) {
             throw new IllegalArgumentException("'%s' is not an integer".formatted(text));
         }
@@ -53,7 +53,7 @@ final class ScalarText {
         throw new IllegalArgumentException("%s is outside 0..%d".formatted(text, max));
     }
 
-    private static ByteString bytes(String text) {
+    private static ByteString parseBytes(String text) {
         try {
             return ByteString.copyFrom(Base64.getDecoder().decode(text));
         } catch (IllegalArgumentException e) {
@@ -62,7 +62,7 @@ final class ScalarText {
     }
 
     /** Returns the short name of an enum value: {@code tcp} for {@code PROTOCOL_TCP}. */
-    static String shortWord(EnumValueDescriptor value) {
+    static String shortName(EnumValueDescriptor value) {
         return value.getName()
                 .substring(prefix(value.getType()).length())
                 .toLowerCase(Locale.ROOT)
@@ -73,27 +73,27 @@ final class ScalarText {
         return type.getValues().getFirst().getName().replaceFirst("UNSPECIFIED$", "");
     }
 
-    private static EnumValueDescriptor word(FieldDescriptor field, String text) {
-        EnumValueDescriptor known = field.getEnumType().findValueByName(text);
-        if (known != null) {
-            return known;
+    private static EnumValueDescriptor parseEnum(FieldDescriptor field, String text) {
+        EnumValueDescriptor byFullName = field.getEnumType().findValueByName(text);
+        if (byFullName != null) {
+            return byFullName;
         }
-        EnumValueDescriptor meant = field.getEnumType()
+        EnumValueDescriptor byShortName = field.getEnumType()
                 .findValueByName(prefix(field.getEnumType())
                         + text.toUpperCase(Locale.ROOT).replace('-', '_'));
-        if (meant != null && meant.getNumber() != 0) {
-            return meant;
+        if (byShortName != null && byShortName.getNumber() != 0) {
+            return byShortName;
         }
-        List<String> words = field.getEnumType().getValues().stream()
+        List<String> names = field.getEnumType().getValues().stream()
                 .map(EnumValueDescriptor::getName)
                 .toList();
-        Optional<String> near = Nearest.of(text, words)
-                .or(() -> words.stream()
+        Optional<String> near = Suggestions.closest(text, names)
+                .or(() -> names.stream()
                         .filter(word -> word.endsWith("_" + text.toUpperCase(Locale.ROOT)))
                         .findFirst());
         throw new IllegalArgumentException("unknown value '%s', %s"
                 .formatted(
                         text,
-                        near.map("did you mean %s?"::formatted).orElse("valid values: " + String.join(", ", words))));
+                        near.map("did you mean %s?"::formatted).orElse("valid values: " + String.join(", ", names))));
     }
 }

@@ -95,7 +95,7 @@ final class Shorthands {
     private static Shorthand algorithm(FieldDescriptor field) {
         String numbers = field.getEnumType().getValues().stream()
                 .skip(1)
-                .map(value -> ScalarText.shortWord(value).substring(1))
+                .map(value -> ScalarText.shortName(value).substring(1))
                 .collect(Collectors.joining("|"));
         return new Shorthand(
                         numbers,
@@ -108,7 +108,7 @@ final class Shorthands {
         FieldDescriptor type = HealthMonitor.getDescriptor().findFieldByName("type");
         String types = MonitorType.getDescriptor().getValues().stream()
                 .skip(1)
-                .map(ScalarText::shortWord)
+                .map(ScalarText::shortName)
                 .collect(Collectors.joining("|"));
         return new Shorthand(
                 types,

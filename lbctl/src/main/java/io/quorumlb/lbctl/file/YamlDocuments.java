@@ -44,10 +44,10 @@ final class YamlDocuments {
     private record Anchored(YamlNode node, long nodes, long characters, int height) {}
 
     /** Aborts parsing at the current line. */
-    private static final class Unreadable extends RuntimeException {
+    private static final class ParseAbort extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        Unreadable(String message) {
+        ParseAbort(String message) {
             super(message, null, false, false);
         }
     }
@@ -77,7 +77,7 @@ final class YamlDocuments {
             }
         } catch (MarkedYamlEngineException e) {
             problems.accept(unquotedAddress(text, YamlProblem.of(e)));
-        } catch (YamlEngineException | Unreadable e) {
+        } catch (YamlEngineException | ParseAbort e) {
             problems.accept(new YamlProblem(parser.line, String.valueOf(e.getMessage())));
         }
     }
@@ -143,7 +143,7 @@ final class YamlDocuments {
     private YamlNode resolve(String name, int depth) {
         Anchored anchored = anchors.get(name);
         if (anchored == null) {
-            throw new Unreadable(
+            throw new ParseAbort(
                     "alias *%1$s has no anchor: define &%1$s earlier in the same document, outside this value"
                             .formatted(name));
         }
@@ -156,11 +156,11 @@ final class YamlDocuments {
         characters += moreCharacters;
         deepest = Math.max(deepest, depth);
         if (depth > DEPTH_MAX) {
-            throw new Unreadable(
+            throw new ParseAbort(
                     "values are nested more than %d levels deep, aliases included: flatten them".formatted(DEPTH_MAX));
         }
         if (nodes > NODES_MAX || characters > CHARACTERS_MAX) {
-            throw new Unreadable(
+            throw new ParseAbort(
                     "with its aliases expanded, the file exceeds %d values or %d MiB: use fewer aliases, or split it"
                             .formatted(NODES_MAX, CHARACTERS_MAX >> 20));
         }

@@ -11,16 +11,17 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
  * A YAML syntax error, reworded for the author of the file.
  *
  * @param line the line of the mistake, from 1; the parser may only notice it on a later line
- * @param what the mistake and its fix
+ * @param message the mistake and its fix
  */
-record YamlProblem(int line, String what) {
-    private static final Pattern NO_BEGIN = Pattern.compile("found character '(.)'? ?.*that cannot start any token.*");
+record YamlProblem(int line, String message) {
+    private static final Pattern INVALID_TOKEN_START =
+            Pattern.compile("found character '(.)'? ?.*that cannot start any token.*");
 
     /** Translates a parser exception. */
     static YamlProblem of(MarkedYamlEngineException e) {
         String problem = String.valueOf(e.getProblem());
         String context = String.valueOf(e.getContext()).toLowerCase(Locale.ROOT);
-        Matcher begin = NO_BEGIN.matcher(problem);
+        Matcher begin = INVALID_TOKEN_START.matcher(problem);
         if (problem.contains("(TAB)")) {
             return new YamlProblem(line(e.getProblemMark()), "indent with spaces, not tabs");
         }

@@ -20,7 +20,7 @@ public final class YamlText {
     private static final int WIDTH = 120;
 
     /** Plain scalars that YAML 1.1 does not read as strings: the types of yaml.org/type and some common extensions. */
-    private static final Pattern OTHER_IN_1_1 = Pattern.compile(String.join(
+    private static final Pattern NON_STRING_IN_YAML_1_1 = Pattern.compile(String.join(
             "|",
             "(?i:y|n|yes|no|true|false|on|off|null)",
             "[~=]|<<",
@@ -51,14 +51,14 @@ public final class YamlText {
     private static final class Quoting extends StandardRepresenter {
         Quoting(DumpSettings settings) {
             super(settings);
-            var usual = Objects.requireNonNull(representers.get(String.class));
+            var standard = Objects.requireNonNull(representers.get(String.class));
             representers.put(String.class, value -> {
                 String text = value.toString();
                 if (!PlainText.isPlainLines(text)) {
                     // Only the double-quoted style supports escapes.
                     return representScalar(Tag.STR, text, ScalarStyle.DOUBLE_QUOTED);
                 }
-                return quoted(text) ? quote(text) : usual.representData(value);
+                return needsQuotes(text) ? quote(text) : standard.representData(value);
             });
         }
 
@@ -66,8 +66,8 @@ public final class YamlText {
             return representScalar(Tag.STR, text, ScalarStyle.SINGLE_QUOTED);
         }
 
-        private static boolean quoted(String text) {
-            return OTHER_IN_1_1.matcher(text).matches();
+        private static boolean needsQuotes(String text) {
+            return NON_STRING_IN_YAML_1_1.matcher(text).matches();
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.quorumlb.lbctl.history;
 
 import io.quorumlb.lbctl.option.CountConverter;
+import io.quorumlb.lbctl.option.DurationConverter;
 import io.quorumlb.lbctl.option.RevisionConverter;
-import io.quorumlb.lbctl.option.TimeConverter;
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -30,17 +30,17 @@ import picocli.CommandLine.Option;
         description = "Show the audit log of writes and rejected calls. Lists the newest first."
                 + " Exits with 1 if the rejected calls of a node could not be fetched.")
 public final class Audit implements SessionCommand {
-    private static final int LIMIT = 100;
+    private static final int DEFAULT_LIMIT = 100;
     private static final int FIELDS_SHOWN = 2;
-    private static final String DONE = "OK";
+    private static final String STATUS_OK = "OK";
 
     @Option(names = "--who", paramLabel = "NAME", description = "Show only the calls of this caller.")
-    private String who = "";
+    private String caller = "";
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            converter = TimeConverter.Past.class,
+            converter = DurationConverter.Past.class,
             description = "Show only records newer than this, for example 90s, 30m, 12h or 7d.")
     private Optional<Duration> since = Optional.empty();
 
@@ -59,53 +59,54 @@ public final class Audit implements SessionCommand {
             paramLabel = "N",
             converter = CountConverter.Records.class,
             description = "Maximum number of records, up to 1000. Default: 100.")
-    private int limit = LIMIT;
+    private int limit = DEFAULT_LIMIT;
 
     @Override
     public ExitCode run(Session session) {
         var request = ListAuditRecordsRequest.newBuilder()
                 .setPageSize(limit)
-                .setCaller(who)
+                .setCaller(caller)
                 .setRevision(revision)
-                .setSinceMillis(since.map(span -> Instant.now().minus(span).toEpochMilli())
+                .setSinceMillis(since.map(age -> Instant.now().minus(age).toEpochMilli())
                         .orElse(0L))
                 .setOutcome(failed ? AuditOutcome.AUDIT_OUTCOME_FAILED : AuditOutcome.AUDIT_OUTCOME_UNSPECIFIED)
                 .build();
         ListAuditRecordsResponse response = session.show(stub -> stub.listAuditRecords(request), Audit::show);
-        return response.getSilentCount() == 0 ? ExitCode.YES : ExitCode.NO;
+        return response.getSilentCount() == 0 ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 
     private static void show(ListAuditRecordsResponse response, Page page) {
         Table table =
                 new Table("TIME", "CALLER", "ROLE", "FROM", "NODE", "CALL", "OBJECT", "OUTCOME", ">TIMES", "CHANGES");
         for (AuditRecord record : response.getRecordsList()) {
-            boolean done = record.getStatus().equals(DONE);
+            boolean succeeded = record.getStatus().equals(STATUS_OK);
             table.row(
                     Cell.of(Instant.ofEpochMilli(record.getTimeMillis())
                             .truncatedTo(ChronoUnit.SECONDS)
                             .toString()),
-                    plain(record.getCaller()),
+                    sanitised(record.getCaller()),
                     Cell.of(
                             record.getRole() == Role.ROLE_UNSPECIFIED
                                     ? ""
-                                    : EnumWord.lower(Role.class, record.getRoleValue())),
-                    plain(record.getAddress()),
-                    plain(record.getNode()),
-                    plain(record.getMethod()),
-                    plain(record.getObject()),
-                    done
+                                    : EnumNames.lower(Role.class, record.getRoleValue())),
+                    sanitised(record.getAddress()),
+                    sanitised(record.getNode()),
+                    sanitised(record.getMethod()),
+                    sanitised(record.getObject()),
+                    succeeded
                             ? Cell.of(record.getConfigurationUnchanged() ? "done" : "revision " + record.getRevision())
-                            : plain(record.getStatus()).toned(Cell.Tone.BAD),
+                            : sanitised(record.getStatus()).withTone(Cell.Tone.BAD),
                     Cell.of(record.getCount()),
-                    plain(changes(record)));
+                    sanitised(changes(record)));
         }
         page.table(table);
         response.getSilentList()
                 .forEach(node -> page.line(new Cell(
                         "the rejected calls of node %s are missing: %s"
                                 .formatted(
-                                        node.getNode(), plain(node.getReason()).text()),
-                        Cell.Tone.DOUBTFUL)));
+                                        node.getNode(),
+                                        sanitised(node.getReason()).text()),
+                        Cell.Tone.WARNING)));
         if (!response.getNextPageToken().isEmpty()) {
             page.line("older records exist; use --limit, --since or --who to see them");
         }
@@ -134,7 +135,7 @@ public final class Audit implements SessionCommand {
     }
 
     /** Replaces control characters in untrusted text. */
-    private static Cell plain(String text) {
+    private static Cell sanitised(String text) {
         return Cell.of(text.replaceAll("\\p{C}", "?"));
     }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "To revert a revision, run 'lbctl undo REVISION'."
         })
 public final class History implements SessionCommand {
-    private static final int LIMIT = 20;
+    private static final int DEFAULT_LIMIT = 20;
 
     @Parameters(
             index = "0",
@@ -35,7 +35,7 @@ public final class History implements SessionCommand {
             paramLabel = "N",
             converter = CountConverter.Records.class,
             description = "Maximum number of revisions, up to 1000. Default: 20.")
-    private int limit = LIMIT;
+    private int limit = DEFAULT_LIMIT;
 
     @Override
     public ExitCode run(Session session) {
@@ -44,15 +44,15 @@ public final class History implements SessionCommand {
                 .setRevision(revision.orElse(0L))
                 .build();
         session.show(stub -> stub.listRevisions(request), this::show);
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     private void show(ListRevisionsResponse response, Page page) {
         if (revision.isPresent()) {
-            response.getRevisionsList().forEach(one -> RevisionLines.whole(one, page));
+            response.getRevisionsList().forEach(entry -> RevisionsView.showDetails(entry, page));
             return;
         }
-        RevisionLines.list(response, page);
+        RevisionsView.showList(response, page);
         if (response.getRevisionsCount() > 0
                 && response.getRevisions(response.getRevisionsCount() - 1).getRevision()
                         > response.getOldestRevision()) {

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.history;
 
+import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.MemberPath;
-import io.quorumlb.lbctl.option.ProvableWait;
 import io.quorumlb.lbctl.option.RevisionConverter;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "Rejected if a later revision changed the same fields. Without REVISION, lists the latest revisions and changes nothing."
         })
 public final class Undo implements SessionCommand {
-    private static final int SHOWN = 10;
+    private static final int REVISIONS_SHOWN = 10;
 
     @Parameters(
             index = "0",
@@ -48,44 +48,44 @@ public final class Undo implements SessionCommand {
     private boolean dryRun;
 
     @Mixin
-    private final ProvableWait wait = new ProvableWait();
+    private final InstallWaitOption wait = new InstallWaitOption();
 
     @Override
     public ExitCode run(Session session) {
         if (revision.isEmpty()) {
-            return latest(session);
+            return showLatest(session);
         }
         var request = UndoRequest.newBuilder()
                 .setRevision(revision.get())
                 .setDryRun(dryRun)
                 .build();
         if (dryRun) {
-            UndoResponse planned = session.show(stub -> stub.undo(request), Undo::planned);
-            return planned.getObstaclesCount() == 0 ? ExitCode.YES : ExitCode.NO;
+            UndoResponse planned = session.show(stub -> stub.undo(request), Undo::showPlan);
+            return planned.getObstaclesCount() == 0 ? ExitCode.SUCCESS : ExitCode.FAILURE;
         }
-        WaitLevel wanted = wait.level(WaitLevel.COMMITTED);
-        ExitCode ended = switch (wanted) {
+        WaitLevel level = wait.level(WaitLevel.COMMITTED);
+        ExitCode exitCode = switch (level) {
             case NONE, COMMITTED -> {
                 session.writeAndCheckGuards(
                         stub -> stub.undo(request),
-                        response -> ApplyView.proving(response.getChangesList()),
+                        response -> ApplyView.affectedPools(response.getChangesList()),
                         UndoResponse::getRevision,
-                        this::done);
-                yield ExitCode.YES;
+                        this::showResult);
+                yield ExitCode.SUCCESS;
             }
             case INSTALLED, SERVING, GONE ->
-                session.writeAndProveAll(
+                session.writeAndVerifyAll(
                         stub -> stub.undo(request),
-                        response -> ApplyView.proving(response.getChangesList()),
-                        response -> wanted == WaitLevel.SERVING ? back(response) : List.of(),
+                        response -> ApplyView.affectedPools(response.getChangesList()),
+                        response -> level == WaitLevel.SERVING ? restoredMembers(response) : List.of(),
                         UndoResponse::getRevision,
-                        this::done);
+                        this::showResult);
         };
-        return ended;
+        return exitCode;
     }
 
     /** Returns the members that the undo re-created or restored. */
-    private static List<MemberPath> back(UndoResponse response) {
+    private static List<MemberPath> restoredMembers(UndoResponse response) {
         return response.getChangesList().stream()
                 .filter(change -> change.getKind() == ObjectKind.OBJECT_KIND_MEMBER
                         && change.getVerb() != ChangeVerb.CHANGE_VERB_DELETE)
@@ -94,14 +94,15 @@ public final class Undo implements SessionCommand {
                 .toList();
     }
 
-    private ExitCode latest(Session session) {
-        var request = ListRevisionsRequest.newBuilder().setPageSize(SHOWN).build();
+    private ExitCode showLatest(Session session) {
+        var request =
+                ListRevisionsRequest.newBuilder().setPageSize(REVISIONS_SHOWN).build();
         session.show(stub -> stub.listRevisions(request), (response, page) -> {
             if (response.getRevisionsCount() == 0) {
                 page.line("there are no revisions to undo");
                 return;
             }
-            RevisionLines.list(response, page);
+            RevisionsView.showList(response, page);
             page.line(response.getRevisionsList().stream()
                     .map(Revision::getRevision)
                     .filter(number -> canUndo(session, number))
@@ -115,7 +116,7 @@ public final class Undo implements SessionCommand {
                                                     : " reversible change"))
                     .orElse("none of these revisions can be undone; 'lbctl undo REVISION --dry-run' shows why"));
         });
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     /** Overrides, expired timers and monitor trials also create revisions, but cannot be undone. */
@@ -123,15 +124,15 @@ public final class Undo implements SessionCommand {
         var request =
                 UndoRequest.newBuilder().setRevision(revision).setDryRun(true).build();
         try {
-            UndoResponse plan = session.ask(stub -> stub.undo(request));
+            UndoResponse plan = session.query(stub -> stub.undo(request));
             return plan.getObstaclesCount() == 0 && plan.getChangesCount() > 0;
         } catch (CommandFailure e) {
             // Only a rejection rules the revision out. The list is still useful if the check itself fails.
-            return e.code() != ExitCode.NO;
+            return e.code() != ExitCode.FAILURE;
         }
     }
 
-    private static void planned(UndoResponse response, Page page) {
+    private static void showPlan(UndoResponse response, Page page) {
         response.getObstaclesList()
                 .forEach(obstacle -> page.line(new Cell("rejected: " + obstacle.getReason(), Cell.Tone.BAD)));
         if (response.getObstaclesCount() == 0) {
@@ -139,7 +140,7 @@ public final class Undo implements SessionCommand {
         }
     }
 
-    private void done(UndoResponse response, Page page) {
+    private void showResult(UndoResponse response, Page page) {
         ApplyView.DONE.show(asApplied(response), page);
         if (response.getChangesCount() > 0) {
             page.line("Reverted revision %d. To redo: lbctl undo %d"

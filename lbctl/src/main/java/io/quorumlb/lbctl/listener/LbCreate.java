@@ -47,7 +47,7 @@ public final class LbCreate implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         wait.check();
-        LoadBalancer.Builder owner = LoadBalancer.newBuilder()
+        LoadBalancer.Builder loadBalancer = LoadBalancer.newBuilder()
                 .setName(name)
                 .setState(
                         disabled
@@ -56,13 +56,14 @@ public final class LbCreate implements SessionCommand {
                 .setDescription(description)
                 .putAllLabels(labels.labels());
         if (vip.contains(":") && vip6.isEmpty()) {
-            owner.setVip6(vip);
+            loadBalancer.setVip6(vip);
         } else {
-            owner.setVip(vip);
+            loadBalancer.setVip(vip);
         }
-        vip6.ifPresent(owner::setVip6);
-        var request =
-                CreateLoadBalancerRequest.newBuilder().setLoadBalancer(owner).build();
+        vip6.ifPresent(loadBalancer::setVip6);
+        var request = CreateLoadBalancerRequest.newBuilder()
+                .setLoadBalancer(loadBalancer)
+                .build();
         return session.write(
                 stub -> stub.createLoadBalancer(request),
                 (response, page) -> page.line("load balancer %s created with id %d, revision %d"

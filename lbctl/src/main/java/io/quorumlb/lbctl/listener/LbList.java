@@ -1,8 +1,8 @@
 package io.quorumlb.lbctl.listener;
 
-import io.quorumlb.lbctl.option.ListOptions;
+import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 @Command(description = "List load balancers.")
 public final class LbList implements SessionCommand {
     @Mixin
-    private final ListOptions options = new ListOptions();
+    private final SelectorOption options = new SelectorOption();
 
     @Override
     public ExitCode run(Session session) {
@@ -33,29 +33,29 @@ public final class LbList implements SessionCommand {
                                 request.setPageToken(token).build()),
                         ListLoadBalancersResponse::getNextPageToken),
                 LbList::view);
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     private static void view(ListLoadBalancersResponse response, Page page) {
         var table = new ObjectTable(page, "LOAD BALANCER", "VIPS", "STATE", "DESCRIPTION");
-        response.getLoadBalancersList().forEach(owner -> {
-            Cell state = Cell.of(EnumWord.lower(LoadBalancerState.class, owner.getStateValue()));
+        response.getLoadBalancersList().forEach(loadBalancer -> {
+            Cell state = Cell.of(EnumNames.lower(LoadBalancerState.class, loadBalancer.getStateValue()));
             table.row(
-                    owner.getId(),
-                    owner.getLabelsMap(),
-                    owner.getRevision(),
-                    Cell.of(owner.getName()),
-                    Cell.of(vips(owner)),
-                    owner.getState() == LoadBalancerState.LOAD_BALANCER_STATE_DISABLED
-                            ? state.toned(Cell.Tone.DOUBTFUL)
+                    loadBalancer.getId(),
+                    loadBalancer.getLabelsMap(),
+                    loadBalancer.getRevision(),
+                    Cell.of(loadBalancer.getName()),
+                    Cell.of(vips(loadBalancer)),
+                    loadBalancer.getState() == LoadBalancerState.LOAD_BALANCER_STATE_DISABLED
+                            ? state.withTone(Cell.Tone.WARNING)
                             : state,
-                    Cell.of(owner.getDescription()));
+                    Cell.of(loadBalancer.getDescription()));
         });
         table.show();
     }
 
-    private static String vips(LoadBalancer owner) {
-        return Stream.of(owner.getVip(), owner.getVip6())
+    private static String vips(LoadBalancer loadBalancer) {
+        return Stream.of(loadBalancer.getVip(), loadBalancer.getVip6())
                 .filter(vip -> !vip.isEmpty())
                 .collect(Collectors.joining(", "));
     }

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.listener;
 
-import io.quorumlb.lbctl.option.LabelChange;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.option.LabelUpdateOptions;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -34,25 +34,26 @@ public final class LbSet implements SessionCommand {
     private Optional<String> description = Optional.empty();
 
     @Mixin
-    private final LabelChange labels = new LabelChange();
+    private final LabelUpdateOptions labels = new LabelUpdateOptions();
 
     @Override
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
-        var _ = changed(LoadBalancer.getDefaultInstance());
+        var _ = update(LoadBalancer.getDefaultInstance());
         var request = ListLoadBalancersRequest.newBuilder().setName(name).build();
         return session.change(
                 stub -> stub.listLoadBalancers(request),
                 ListLoadBalancersResponse::getRevision,
-                (present, site) ->
-                        present.getLoadBalancersList().forEach(before -> site.addLoadBalancers(changed(before))));
+                (current, site) ->
+                        current.getLoadBalancersList().forEach(before -> site.addLoadBalancers(update(before))));
     }
 
-    private LoadBalancer changed(LoadBalancer before) {
-        LoadBalancer.Builder owner = before.toBuilder().clearLabels().putAllLabels(labels.of(before.getLabelsMap()));
-        state.map(word -> EnumWord.parse(LoadBalancerState.values(), word, "--state"))
-                .ifPresent(owner::setState);
-        description.ifPresent(owner::setDescription);
-        return owner.build();
+    private LoadBalancer update(LoadBalancer before) {
+        LoadBalancer.Builder loadBalancer =
+                before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
+        state.map(value -> EnumNames.parse(LoadBalancerState.values(), value, "--state"))
+                .ifPresent(loadBalancer::setState);
+        description.ifPresent(loadBalancer::setDescription);
+        return loadBalancer.build();
     }
 }

@@ -20,7 +20,8 @@ public final class LbShow implements SessionCommand {
         session.show(
                 stub -> stub.listLoadBalancers(request),
                 (response, page) -> response.getLoadBalancersList()
-                        .forEach(owner -> new ObjectFields().add(owner).show(page)));
-        return ExitCode.YES;
+                        .forEach(loadBalancer ->
+                                new ObjectFields().add(loadBalancer).show(page)));
+        return ExitCode.SUCCESS;
     }
 }

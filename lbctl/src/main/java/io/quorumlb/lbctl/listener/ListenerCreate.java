@@ -2,7 +2,7 @@ package io.quorumlb.lbctl.listener;
 
 import io.quorumlb.lbctl.option.CommitWait;
 import io.quorumlb.lbctl.option.LabelOptions;
-import io.quorumlb.lbctl.option.ListenOptions;
+import io.quorumlb.lbctl.option.ListenerMatchOptions;
 import io.quorumlb.lbctl.option.ListenerOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -29,7 +29,7 @@ public final class ListenerCreate implements SessionCommand {
     private String vip = "";
 
     @Mixin
-    private final ListenOptions listen = new ListenOptions();
+    private final ListenerMatchOptions match = new ListenerMatchOptions();
 
     @Option(
             names = "--lb",
@@ -58,16 +58,16 @@ public final class ListenerCreate implements SessionCommand {
                 .setLoadBalancer(loadBalancer)
                 .putAllLabels(labels.labels())
                 .setHash(HashFields.HASH_FIELDS_FIVE_TUPLE);
-        options.fill(listener);
-        listen.fill(vip, listener);
+        options.applyTo(listener);
+        match.applyTo(vip, listener);
         var request = CreateListenerRequest.newBuilder().setListener(listener).build();
         ExitCode done = session.write(
                 stub -> stub.createListener(request),
                 (response, page) -> page.line("listener %s created with id %d, revision %d"
                         .formatted(name, response.getId(), response.getRevision())));
-        if (done == ExitCode.YES && listener.getMemberPort() != 0) {
+        if (done == ExitCode.SUCCESS && listener.getMemberPort() != 0) {
             // Without this hint, a failure of only this port would go unnoticed.
-            session.say(
+            session.report(
                     ("port %2$d is not health-checked: the listener uses the health of pool %1$s. If the port can fail independently,"
                                     + " give it a linked pool: 'lbctl pool create %1$s-%2$d --follow %1$s --port %2$d'")
                             .formatted(pool, listener.getMemberPort()));

@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.listener;
 
 import io.quorumlb.lbctl.option.EmptyPolicyText;
-import io.quorumlb.lbctl.option.ListOptions;
+import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 @Command(description = "List listeners.")
 public final class ListenerList implements SessionCommand {
     @Mixin
-    private final ListOptions options = new ListOptions();
+    private final SelectorOption options = new SelectorOption();
 
     @Override
     public ExitCode run(Session session) {
@@ -33,7 +33,7 @@ public final class ListenerList implements SessionCommand {
                                 stub.listListeners(request.setPageToken(token).build()),
                         ListListenersResponse::getNextPageToken),
                 ListenerList::view);
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     private static void view(ListListenersResponse response, Page page) {
@@ -58,12 +58,12 @@ public final class ListenerList implements SessionCommand {
                         Cell.of(listener.getId()),
                         Cell.of(listener.getLoadBalancer()),
                         Cell.of(listener.getVip()),
-                        Cell.of(EnumWord.lower(Protocol.class, listener.getProtocolValue())),
+                        Cell.of(EnumNames.lower(Protocol.class, listener.getProtocolValue())),
                         Cell.of(ports(listener)),
                         Cell.of(memberPort(listener)),
                         Cell.of(listener.getPool()),
                         Cell.of(hash(listener.getHashValue())),
-                        Cell.of(EmptyPolicyText.word(listener))));
+                        Cell.of(EmptyPolicyText.format(listener))));
         table.show();
     }
 
@@ -87,6 +87,6 @@ public final class ListenerList implements SessionCommand {
     private static String hash(int fields) {
         int known =
                 fields == HashFields.HASH_FIELDS_UNSPECIFIED_VALUE ? HashFields.HASH_FIELDS_FIVE_TUPLE_VALUE : fields;
-        return EnumWord.lower(HashFields.class, known).replace('_', '-');
+        return EnumNames.lower(HashFields.class, known).replace('_', '-');
     }
 }

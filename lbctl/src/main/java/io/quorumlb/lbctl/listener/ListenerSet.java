@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.listener;
 
-import io.quorumlb.lbctl.option.LabelChange;
+import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.option.ListenerOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -30,23 +30,24 @@ public final class ListenerSet implements SessionCommand {
     private final ListenerOptions options = new ListenerOptions();
 
     @Mixin
-    private final LabelChange labels = new LabelChange();
+    private final LabelUpdateOptions labels = new LabelUpdateOptions();
 
     @Override
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
-        var _ = changed(Listener.getDefaultInstance());
+        var _ = update(Listener.getDefaultInstance());
         var request = ListListenersRequest.newBuilder().setName(name).build();
         return session.change(
                 stub -> stub.listListeners(request),
                 ListListenersResponse::getRevision,
-                (present, site) -> present.getListenersList().forEach(before -> site.addListeners(changed(before))));
+                (current, site) -> current.getListenersList().forEach(before -> site.addListeners(update(before))));
     }
 
-    private Listener changed(Listener before) {
-        Listener.Builder listener = before.toBuilder().clearLabels().putAllLabels(labels.of(before.getLabelsMap()));
+    private Listener update(Listener before) {
+        Listener.Builder listener =
+                before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
         pool.ifPresent(listener::setPool);
-        options.fill(listener);
+        options.applyTo(listener);
         return listener.build();
     }
 }

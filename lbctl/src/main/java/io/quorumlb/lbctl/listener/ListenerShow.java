@@ -21,6 +21,6 @@ public final class ListenerShow implements SessionCommand {
                 stub -> stub.listListeners(request),
                 (response, page) -> response.getListenersList()
                         .forEach(listener -> new ObjectFields().add(listener).show(page)));
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 }

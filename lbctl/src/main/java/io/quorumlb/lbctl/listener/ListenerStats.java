@@ -2,7 +2,7 @@ package io.quorumlb.lbctl.listener;
 
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.CounterTable;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -51,29 +51,32 @@ public final class ListenerStats implements SessionCommand {
                 ">OUT",
                 ">OUT/S",
                 ">OUT BYTES");
-        counters.each(
+        counters.forEach(
                 NodeCounters::getListenersList,
                 ListenerCounters::getListenerId,
-                (node, of) -> CounterTable.row(
+                (node, entry) -> CounterTable.row(
                         listeners,
                         List.of(
-                                Cell.of(of.getListener()),
-                                Cell.of(of.getVip()),
-                                Cell.of(EnumWord.lower(Protocol.class, of.getProtocolValue())),
-                                Cell.of(of.getPorts()),
+                                Cell.of(entry.getListener()),
+                                Cell.of(entry.getVip()),
+                                Cell.of(EnumNames.lower(Protocol.class, entry.getProtocolValue())),
+                                Cell.of(entry.getPorts()),
                                 Cell.of(node)),
-                        of.getReceived(),
-                        of.getReturned()));
+                        entry.getReceived(),
+                        entry.getReturned()));
         page.table(listeners);
         if (name.isEmpty()) {
             Table vips = new Table("VIP", "NODE", ">IN", ">IN/S", ">IN BYTES", ">OUT", ">OUT/S", ">OUT BYTES");
-            counters.each(
+            counters.forEach(
                     NodeCounters::getVipsList,
                     VipCounters::getVip,
-                    (node, of) -> CounterTable.row(
-                            vips, List.of(Cell.of(of.getVip()), Cell.of(node)), of.getReceived(), of.getReturned()));
-            page.gap().table(vips);
+                    (node, entry) -> CounterTable.row(
+                            vips,
+                            List.of(Cell.of(entry.getVip()), Cell.of(node)),
+                            entry.getReceived(),
+                            entry.getReturned()));
+            page.blankLine().table(vips);
         }
-        counters.doubts(page);
+        counters.showWarnings(page);
     }
 }

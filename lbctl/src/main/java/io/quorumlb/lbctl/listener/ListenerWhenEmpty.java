@@ -18,7 +18,7 @@ public final class ListenerWhenEmpty implements SessionCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Listener name.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "POLICY", description = EmptyPolicyText.WORDS)
+    @Parameters(index = "1", paramLabel = "POLICY", description = EmptyPolicyText.HELP)
     private String policy = "";
 
     @Mixin
@@ -27,11 +27,11 @@ public final class ListenerWhenEmpty implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         wait.check();
-        EmptyPolicyText wanted = EmptyPolicyText.parse(policy, "POLICY");
+        EmptyPolicyText parsed = EmptyPolicyText.parse(policy, "POLICY");
         var request = SetListenerWhenEmptyRequest.newBuilder()
                 .setListener(name)
-                .setWhenEmpty(wanted.policy())
-                .setFallbackPool(wanted.pool())
+                .setWhenEmpty(parsed.policy())
+                .setFallbackPool(parsed.pool())
                 .build();
         return session.write(
                 stub -> stub.setListenerWhenEmpty(request),

@@ -1,8 +1,8 @@
 package io.quorumlb.lbctl.listener;
 
-import io.quorumlb.lbctl.output.Age;
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.DurationText;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.MaintenanceText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /** Shows one row per service, then the reasons for any degradation, then the convergence verdict. */
 final class ServicesView implements View<ListServicesResponse> {
-    private static final int NAMED = 2;
+    private static final int NAMES_MAX = 2;
 
     @Override
     public void show(ListServicesResponse response, Page page) {
@@ -42,20 +42,21 @@ final class ServicesView implements View<ListServicesResponse> {
                             Cell.of(address(service.getListener()))));
             page.table(table);
         }
-        reasons(response, page);
-        MaintenanceText.lines(response.getMaintenanceList(), page);
-        page.gap().line(new Cell(response.getVerdict(), response.getConverged() ? Cell.Tone.GOOD : Cell.Tone.DOUBTFUL));
+        showReasons(response, page);
+        MaintenanceText.show(response.getMaintenanceList(), page);
+        page.blankLine()
+                .line(new Cell(response.getVerdict(), response.getConverged() ? Cell.Tone.GOOD : Cell.Tone.WARNING));
     }
 
     /** Prints each reason once, because a failed member affects every listener of its pool. */
-    private static void reasons(ListServicesResponse response, Page page) {
+    private static void showReasons(ListServicesResponse response, Page page) {
         Map<String, List<ServiceStatus>> byReason = new LinkedHashMap<>();
         response.getServicesList()
                 .forEach(service -> service.getReasonsList()
                         .forEach(reason -> byReason.computeIfAbsent(reason, _ -> new ArrayList<>())
                                 .add(service)));
         if (!byReason.isEmpty()) {
-            page.gap();
+            page.blankLine();
         }
         byReason.forEach((reason, services) -> page.line(new Cell(
                 "%s: %s".formatted(names(services), reason),
@@ -64,20 +65,20 @@ final class ServicesView implements View<ListServicesResponse> {
 
     private static String names(List<ServiceStatus> services) {
         String first = services.stream()
-                .limit(NAMED)
+                .limit(NAMES_MAX)
                 .map(service -> service.getListener().getName())
                 .collect(Collectors.joining(", "));
-        return services.size() > NAMED ? "%s and %d more".formatted(first, services.size() - NAMED) : first;
+        return services.size() > NAMES_MAX ? "%s and %d more".formatted(first, services.size() - NAMES_MAX) : first;
     }
 
     private static Cell state(ServiceState state) {
         Cell.Tone tone = switch (state) {
             case SERVICE_STATE_SERVING -> Cell.Tone.GOOD;
-            case SERVICE_STATE_DEGRADED -> Cell.Tone.DOUBTFUL;
+            case SERVICE_STATE_DEGRADED -> Cell.Tone.WARNING;
             case SERVICE_STATE_DOWN -> Cell.Tone.BAD;
             case SERVICE_STATE_IDLE, SERVICE_STATE_UNSPECIFIED, UNRECOGNIZED -> Cell.Tone.PLAIN;
         };
-        return new Cell(EnumWord.lower(ServiceState.class, state.getNumber()), tone);
+        return new Cell(EnumNames.lower(ServiceState.class, state.getNumber()), tone);
     }
 
     /** Formats a packet rate in at most five characters. */
@@ -91,7 +92,7 @@ final class ServicesView implements View<ListServicesResponse> {
     }
 
     private static String since(long millis) {
-        return millis == 0 ? "" : Age.of(Duration.ofMillis(Math.max(0, System.currentTimeMillis() - millis)));
+        return millis == 0 ? "" : DurationText.of(Duration.ofMillis(Math.max(0, System.currentTimeMillis() - millis)));
     }
 
     /** Returns for example {@code tcp 10.99.0.10:80}. */
@@ -101,7 +102,7 @@ final class ServicesView implements View<ListServicesResponse> {
         String last = listener.getPortLast() == 0 ? "" : "-" + listener.getPortLast();
         return "%s %s%s"
                 .formatted(
-                        EnumWord.lower(Protocol.class, listener.getProtocolValue()),
+                        EnumNames.lower(Protocol.class, listener.getProtocolValue()),
                         vip,
                         all ? "" : ":" + listener.getPort() + last);
     }

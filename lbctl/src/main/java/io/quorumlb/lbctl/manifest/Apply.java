@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.manifest;
 
-import io.quorumlb.lbctl.option.ListOptions;
+import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.MemberPath;
-import io.quorumlb.lbctl.option.ProvableWait;
 import io.quorumlb.lbctl.option.RevisionConverter;
+import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
                 + " --wait committed is given.")
 public final class Apply implements SessionCommand {
     @Mixin
-    private final SiteFile file = new SiteFile();
+    private final ManifestOption file = new ManifestOption();
 
     @Option(
             names = "--dry-run",
@@ -41,7 +41,7 @@ public final class Apply implements SessionCommand {
     private boolean dryRun;
 
     @Mixin
-    private final ListOptions part = new ListOptions();
+    private final SelectorOption selection = new SelectorOption();
 
     @Option(names = "--prune", description = "Delete objects that are missing from the manifest.")
     private boolean prune;
@@ -63,7 +63,7 @@ public final class Apply implements SessionCommand {
     private Optional<Long> expectedRevision = Optional.empty();
 
     @Mixin
-    private final ProvableWait wait = new ProvableWait();
+    private final InstallWaitOption wait = new InstallWaitOption();
 
     @Override
     public ExitCode run(Session session) {
@@ -73,10 +73,10 @@ public final class Apply implements SessionCommand {
                 .setSite(prune ? file.readToPrune(emptyAllowed) : file.read())
                 .setDryRun(dryRun)
                 .setPrune(prune)
-                .setLabelSelector(part.selector())
+                .setLabelSelector(selection.selector())
                 .setOptions(options)
                 .build();
-        session.allowLongerRequests(SiteFile.extraTime(request.getSite()));
+        session.allowLongerRequests(ManifestOption.extraTime(request.getSite()));
         try {
             return apply(session, request);
         } catch (CommandFailure e) {
@@ -84,10 +84,10 @@ public final class Apply implements SessionCommand {
                     && expectedRevision.isEmpty()
                     && request.getSite().getRevision() != 0;
             if (stale) {
-                var one = ListPoolsRequest.newBuilder().setPageSize(1).build();
-                throw file.stale(
+                var query = ListPoolsRequest.newBuilder().setPageSize(1).build();
+                throw file.staleFailure(
                         request.getSite(),
-                        session.ask(stub -> stub.listPools(one)).getRevision());
+                        session.query(stub -> stub.listPools(query)).getRevision());
             }
             throw file.withLines(e);
         }
@@ -99,49 +99,51 @@ public final class Apply implements SessionCommand {
             if (expectedRevision.isEmpty()) {
                 file.warnIfOlder(request.getSite(), planned, session);
             }
-            return ExitCode.YES;
+            return ExitCode.SUCCESS;
         }
         if (prune && !outageAllowed && !emptyAllowed) {
-            LostServices.refuse(session, request.getSite(), part.selector());
+            PruneGuard.check(session, request.getSite(), selection.selector());
         }
-        WaitLevel wanted = wait.level(WaitLevel.COMMITTED);
-        ExitCode ended = switch (wanted) {
+        WaitLevel requested = wait.level(WaitLevel.COMMITTED);
+        ExitCode exitCode = switch (requested) {
             case NONE, COMMITTED -> {
                 boolean held = session.writeAndCheckGuards(
                         stub -> stub.apply(request),
                         response -> affectedPools(response, request.getSite()),
                         ApplyResponse::getRevision,
-                        file.applied(request.getSite()));
+                        file.resultView(request.getSite()));
                 // An explicit --wait committed requires only the commit.
-                yield held && !wait.isGiven() ? ExitCode.NO : ExitCode.YES;
+                yield held && !wait.isSpecified() ? ExitCode.FAILURE : ExitCode.SUCCESS;
             }
             case INSTALLED, SERVING, GONE ->
-                session.writeAndProveAll(
+                session.writeAndVerifyAll(
                         stub -> stub.apply(request),
-                        response -> ApplyView.proving(response.getChangesList()),
-                        response -> wanted == WaitLevel.SERVING ? serving(response, request.getSite()) : List.of(),
+                        response -> ApplyView.affectedPools(response.getChangesList()),
+                        response -> requested == WaitLevel.SERVING
+                                ? membersToAwait(response, request.getSite())
+                                : List.of(),
                         ApplyResponse::getRevision,
-                        file.applied(request.getSite()));
+                        file.resultView(request.getSite()));
         };
-        return ended;
+        return exitCode;
     }
 
     /** Includes pools whose members are unchanged: applying a held manifest a second time must not look like success. */
     private static SortedSet<String> affectedPools(ApplyResponse response, Site site) {
-        SortedSet<String> pools = ApplyView.proving(response.getChangesList());
+        SortedSet<String> pools = ApplyView.affectedPools(response.getChangesList());
         site.getMembersList().forEach(member -> pools.add(member.getPool()));
         return pools;
     }
 
     /** Returns the created or updated members that are not drained. */
-    private static List<MemberPath> serving(ApplyResponse response, Site site) {
-        SortedSet<String> wanted = new TreeSet<>();
+    private static List<MemberPath> membersToAwait(ApplyResponse response, Site site) {
+        SortedSet<String> requested = new TreeSet<>();
         site.getMembersList().stream()
                 .filter(member -> member.getAdmin() != AdminState.ADMIN_STATE_DRAINED)
-                .forEach(member -> wanted.add(member.getPool() + "/" + member.getName()));
+                .forEach(member -> requested.add(member.getPool() + "/" + member.getName()));
         return response.getChangesList().stream()
                 .filter(change ->
-                        change.getKind() == ObjectKind.OBJECT_KIND_MEMBER && wanted.contains(change.getName()))
+                        change.getKind() == ObjectKind.OBJECT_KIND_MEMBER && requested.contains(change.getName()))
                 .map(change -> change.getName().split("/", 2))
                 .map(name -> new MemberPath(name[0], name[1]))
                 .toList();

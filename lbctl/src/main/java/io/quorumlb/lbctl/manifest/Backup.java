@@ -6,11 +6,11 @@ import io.quorumlb.backup.BackupException;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.BackupHeader;
 import io.quorumlb.backup.Passphrase;
+import io.quorumlb.lbctl.file.AtomicFiles;
+import io.quorumlb.lbctl.file.AtomicFiles.Existing;
+import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
+import io.quorumlb.lbctl.file.AtomicFiles.Readers;
 import io.quorumlb.lbctl.file.InputFile;
-import io.quorumlb.lbctl.file.WholeFiles;
-import io.quorumlb.lbctl.file.WholeFiles.Existing;
-import io.quorumlb.lbctl.file.WholeFiles.NewFile;
-import io.quorumlb.lbctl.file.WholeFiles.Readers;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.PagedList;
@@ -66,17 +66,17 @@ public final class Backup implements SessionCommand {
         Optional<Passphrase> secret = passphrase.map(Backup::passphrase);
         BackupFile backup = verify ? read(secret) : write(session, secret);
         var view = new BackupView(file, backup, snapshot(backup.state()));
-        session.print(view.data(), view);
-        return ExitCode.YES;
+        session.print(view.toStruct(), view);
+        return ExitCode.SUCCESS;
     }
 
     private static Passphrase passphrase(String name) {
-        var from = new InputFile("passphrase file", name);
-        String words = from.text(PASSPHRASE_MAX).strip();
-        if (words.isEmpty()) {
-            throw from.unfit("the file is empty; write a passphrase into it");
+        var input = new InputFile("passphrase file", name);
+        String text = input.text(PASSPHRASE_MAX).strip();
+        if (text.isEmpty()) {
+            throw input.invalid("the file is empty; write a passphrase into it");
         }
-        return new Passphrase(words);
+        return new Passphrase(text);
     }
 
     private BackupFile read(Optional<Passphrase> secret) {
@@ -84,46 +84,46 @@ public final class Backup implements SessionCommand {
         try {
             return BackupFile.read(bytes, secret);
         } catch (BackupException e) {
-            throw new CommandFailure(ExitCode.NO, "%s %s".formatted(file, e.getMessage()));
+            throw new CommandFailure(ExitCode.FAILURE, "%s %s".formatted(file, e.getMessage()));
         }
     }
 
     private BackupFile write(Session session, Optional<Passphrase> secret) {
         if (!replace) {
-            WholeFiles.requireFree(path());
+            AtomicFiles.requireAbsent(path());
         }
-        BackupResponse answer = session.read(new PagedList<>(
+        BackupResponse response = session.read(new PagedList<>(
                 (stub, token) -> stub.backup(
                         BackupRequest.newBuilder().setPageToken(token).build()),
                 BackupResponse::getNextPageToken,
                 (before, next) -> next.toBuilder()
                         .setPart(before.getPart().concat(next.getPart()))
                         .build()));
-        byte[] state = decompressed(answer);
-        List<String> leftOut = List.of();
+        byte[] state = decompressed(response);
+        List<String> omitted = List.of();
         if (secret.isEmpty()) {
             var secrets = MonitorSecrets.of(snapshot(state));
-            leftOut = secrets.names();
-            state = leftOut.isEmpty() ? state : secrets.without().toByteArray();
+            omitted = secrets.names();
+            state = omitted.isEmpty() ? state : secrets.redacted().toByteArray();
         }
         BackupFile backup = BackupFile.of(
                 new BackupHeader(
-                        answer.getClusterId(),
-                        answer.getAnsweredBy(),
+                        response.getClusterId(),
+                        response.getAnsweredBy(),
                         Instant.now().truncatedTo(ChronoUnit.SECONDS),
-                        answer.getIndex(),
-                        answer.getRevision(),
-                        answer.getFeatureLevel(),
-                        leftOut),
+                        response.getIndex(),
+                        response.getRevision(),
+                        response.getFeatureLevel(),
+                        omitted),
                 state);
-        WholeFiles.write(
+        AtomicFiles.write(
                 List.of(new NewFile(path(), ByteString.copyFrom(backup.write(secret)), Readers.NONE)),
                 replace ? Existing.REPLACED : Existing.KEPT);
-        if (!answer.getCaveat().isEmpty()) {
-            session.say(answer.getCaveat());
+        if (!response.getCaveat().isEmpty()) {
+            session.report(response.getCaveat());
         }
-        if (!leftOut.isEmpty()) {
-            session.say(
+        if (!omitted.isEmpty()) {
+            session.report(
                     "possible secrets were omitted and must be set again after a restore; use --passphrase-file to include them, encrypted");
         }
         return backup;
@@ -138,10 +138,10 @@ public final class Backup implements SessionCommand {
         }
     }
 
-    private static byte[] decompressed(BackupResponse answer) {
-        try (var in = new GZIPInputStream(answer.getPart().newInput())) {
+    private static byte[] decompressed(BackupResponse response) {
+        try (var in = new GZIPInputStream(response.getPart().newInput())) {
             byte[] state = in.readNBytes(BackupFile.BYTES_MAX);
-            if (BackupFile.digest(state).equals(answer.getDigest())) {
+            if (BackupFile.digest(state).equals(response.getDigest())) {
                 return state;
             }
         } catch (IOException _) {
@@ -150,7 +150,7 @@ public final class Backup implements SessionCommand {
         throw new CommandFailure(
                 ExitCode.UNKNOWN,
                 "node %s sent a corrupt backup and nothing was written; retry, or select another node with --endpoints"
-                        .formatted(answer.getAnsweredBy()));
+                        .formatted(response.getAnsweredBy()));
     }
 
     private static ClusterSnapshot snapshot(byte[] state) {
@@ -158,7 +158,7 @@ public final class Backup implements SessionCommand {
             return ClusterSnapshot.parseFrom(state);
         } catch (InvalidProtocolBufferException e) {
             throw new CommandFailure(
-                    ExitCode.NO, "this version cannot read the state in the backup: %s".formatted(e.getMessage()));
+                    ExitCode.FAILURE, "this version cannot read the state in the backup: %s".formatted(e.getMessage()));
         }
     }
 }

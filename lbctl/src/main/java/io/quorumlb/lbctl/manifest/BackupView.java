@@ -17,7 +17,7 @@ record BackupView(String file, BackupFile backup, ClusterSnapshot state) impleme
     private static final int POOLS_SHOWN = 20;
 
     /** Returns the summary for JSON and YAML output. */
-    Struct data() {
+    Struct toStruct() {
         BackupHeader header = backup.header();
         var leftOut = ListValue.newBuilder();
         header.leftOut().forEach(secret -> leftOut.addValues(text(secret)));
@@ -70,9 +70,9 @@ record BackupView(String file, BackupFile backup, ClusterSnapshot state) impleme
                         state.getGenerationsCount(),
                         state.getRevisionsCount(),
                         state.getAuditCount()));
-        header.leftOut().forEach(secret -> page.line(new Cell("omitted: " + secret, Cell.Tone.DOUBTFUL)));
+        header.leftOut().forEach(secret -> page.line(new Cell("omitted: " + secret, Cell.Tone.WARNING)));
         if (state.getPoolsCount() > 0) {
-            page.gap().table(pools());
+            page.blankLine().table(pools());
         }
         if (state.getPoolsCount() > POOLS_SHOWN) {
             page.line("and %d more pools".formatted(state.getPoolsCount() - POOLS_SHOWN));

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.manifest;
 
-import io.quorumlb.lbctl.option.ListOptions;
 import io.quorumlb.lbctl.option.RevisionConverter;
+import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -24,10 +24,10 @@ import picocli.CommandLine.Option;
         })
 public final class Diff implements SessionCommand {
     @Mixin
-    private final SiteFile file = new SiteFile();
+    private final ManifestOption file = new ManifestOption();
 
     @Mixin
-    private final ListOptions part = new ListOptions();
+    private final SelectorOption selection = new SelectorOption();
 
     @Option(
             names = "--revision",
@@ -44,21 +44,21 @@ public final class Diff implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        if (revision != 0 && file.named()) {
+        if (revision != 0 && file.isSpecified()) {
             throw new CommandFailure(ExitCode.USAGE, "--file and --revision are mutually exclusive");
         }
-        return revision == 0 ? ofFile(session) : ofRevision(session);
+        return revision == 0 ? diffManifest(session) : diffRevision(session);
     }
 
-    private ExitCode ofRevision(Session session) {
+    private ExitCode diffRevision(Session session) {
         var request =
                 DiffRevisionsRequest.newBuilder().setFromRevision(revision).build();
         var response = session.compare(stub -> stub.diffRevisions(request), Diff::show);
-        return response.getChangesCount() == 0 ? ExitCode.YES : ExitCode.NO;
+        return response.getChangesCount() == 0 ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 
     private static void show(DiffRevisionsResponse response, Page page) {
-        response.getChangesList().forEach(change -> page.line(ApplyView.sentence(change)));
+        response.getChangesList().forEach(change -> page.line(ApplyView.describe(change)));
         page.line("%s from revision %d to %d"
                 .formatted(
                         ApplyView.count(response.getChangesCount()),
@@ -66,14 +66,14 @@ public final class Diff implements SessionCommand {
                         response.getToRevision()));
     }
 
-    private ExitCode ofFile(Session session) {
+    private ExitCode diffManifest(Session session) {
         var request = ApplyRequest.newBuilder()
                 .setSite(prune ? file.readToPrune(emptyAllowed) : file.read())
                 .setDryRun(true)
                 .setPrune(prune)
-                .setLabelSelector(part.selector())
+                .setLabelSelector(selection.selector())
                 .build();
-        session.allowLongerRequests(SiteFile.extraTime(request.getSite()));
+        session.allowLongerRequests(ManifestOption.extraTime(request.getSite()));
         ApplyResponse response;
         try {
             response = session.compare(stub -> stub.apply(request), ApplyView.PLANNED);
@@ -81,6 +81,6 @@ public final class Diff implements SessionCommand {
             throw file.withLines(e);
         }
         file.warnIfOlder(request.getSite(), response, session);
-        return response.getChangesCount() == 0 ? ExitCode.YES : ExitCode.NO;
+        return response.getChangesCount() == 0 ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.manifest;
 
-import io.quorumlb.lbctl.file.SiteWriter;
-import io.quorumlb.lbctl.option.ListOptions;
+import io.quorumlb.lbctl.file.ManifestWriter;
+import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -17,20 +17,20 @@ import picocli.CommandLine.Mixin;
                 "Print the configuration as a manifest. Prints YAML, or JSON with -o json; 'lbctl apply -f' accepts both.")
 public final class Export implements SessionCommand {
     @Mixin
-    private final ListOptions part = new ListOptions();
+    private final SelectorOption selection = new SelectorOption();
 
     @Override
     public ExitCode run(Session session) {
         Site _ = session.show(
                 stub -> {
                     ExportResponse response = stub.export(ExportRequest.newBuilder()
-                            .setLabelSelector(part.selector())
+                            .setLabelSelector(selection.selector())
                             .build());
                     return response.getSite().toBuilder()
                             .setRevision(response.getRevision())
                             .build();
                 },
-                (site, page) -> SiteWriter.write(site).lines().forEach(page::line));
-        return ExitCode.YES;
+                (site, page) -> ManifestWriter.write(site).lines().forEach(page::line));
+        return ExitCode.SUCCESS;
     }
 }

@@ -12,9 +12,9 @@ import java.util.TreeSet;
  * The probe headers that may contain secrets: all headers except those known to be harmless.
  *
  * @param names the headers, with their pools
- * @param without the state with these headers removed
+ * @param redacted the state with these headers removed
  */
-record MonitorSecrets(List<String> names, ClusterSnapshot without) {
+record MonitorSecrets(List<String> names, ClusterSnapshot redacted) {
     MonitorSecrets {
         names = List.copyOf(names);
     }
@@ -22,12 +22,12 @@ record MonitorSecrets(List<String> names, ClusterSnapshot without) {
     /** Finds the headers in the current pools and in the retained revisions. */
     static MonitorSecrets of(ClusterSnapshot state) {
         SortedSet<String> found = new TreeSet<>();
-        ClusterSnapshot.Builder without = state.toBuilder();
-        without.getPoolsBuilderList().forEach(pool -> strip(pool, found));
-        without.getRevisionsBuilderList()
+        ClusterSnapshot.Builder redacted = state.toBuilder();
+        redacted.getPoolsBuilderList().forEach(pool -> strip(pool, found));
+        redacted.getRevisionsBuilderList()
                 .forEach((SnapshotRevision.Builder revision) ->
                         revision.getPoolsBuilderList().forEach(pool -> strip(pool, found)));
-        return new MonitorSecrets(List.copyOf(found), without.build());
+        return new MonitorSecrets(List.copyOf(found), redacted.build());
     }
 
     private static void strip(Pool.Builder pool, SortedSet<String> found) {

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.manifest;
 
-import io.quorumlb.lbctl.file.SiteSchema;
+import io.quorumlb.lbctl.file.ManifestSchema;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 public final class Schema implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
-        session.copy(SiteSchema.write());
-        return ExitCode.YES;
+        session.printRaw(ManifestSchema.write());
+        return ExitCode.SUCCESS;
     }
 }

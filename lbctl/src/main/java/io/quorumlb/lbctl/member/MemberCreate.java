@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.member;
 
 import io.quorumlb.lbctl.option.CountConverter;
+import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.MemberPath;
-import io.quorumlb.lbctl.option.ProvableWait;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -55,7 +55,7 @@ public final class MemberCreate implements SessionCommand {
     private final LabelOptions labels = new LabelOptions();
 
     @Mixin
-    private final ProvableWait wait = new ProvableWait();
+    private final InstallWaitOption wait = new InstallWaitOption();
 
     @Override
     public ExitCode run(Session session) {
@@ -69,16 +69,16 @@ public final class MemberCreate implements SessionCommand {
                 .putAllLabels(labels.labels());
         weight.ifPresent(member::setWeight);
         var request = CreateMemberRequest.newBuilder().setMember(member).build();
-        WaitLevel wanted = wait.level(WaitLevel.COMMITTED);
-        ExitCode written = session.writeProvable(
-                wanted,
+        WaitLevel level = wait.level(WaitLevel.COMMITTED);
+        ExitCode written = session.writeAndWait(
+                level,
                 stub -> stub.createMember(request),
                 pool,
                 CreateMemberResponse::getRevision,
                 "member " + name + " created",
                 (response, page) -> page.line("member %s created with id %d, revision %d"
                         .formatted(name, response.getId(), response.getRevision())));
-        return wanted == WaitLevel.SERVING && written == ExitCode.YES
+        return level == WaitLevel.SERVING && written == ExitCode.SUCCESS
                 ? session.awaitServing(List.of(new MemberPath(pool, name)))
                 : written;
     }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 @Command(description = "Delete a member.")
 public final class MemberDelete implements SessionCommand {
     @Mixin
-    private final MemberChange member = new MemberChange();
+    private final MemberWriteOptions member = new MemberWriteOptions();
 
     @Override
     public ExitCode run(Session session) {

@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.member;
 
-import io.quorumlb.lbctl.option.TimeConverter;
+import io.quorumlb.lbctl.option.DurationConverter;
 import io.quorumlb.lbctl.option.WaitLevel;
-import io.quorumlb.lbctl.output.Age;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.DurationText;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -22,12 +22,12 @@ import picocli.CommandLine.Option;
                 + " --wait gone returns after 30 s without traffic, so allow enough time, for example --timeout 1h.")
 public final class MemberDrain implements SessionCommand {
     @Mixin
-    private final MemberChange member = new MemberChange();
+    private final MemberWriteOptions member = new MemberWriteOptions();
 
     @Option(
             names = "--deadline",
             paramLabel = "TIME",
-            converter = TimeConverter.Hold.class,
+            converter = DurationConverter.Hold.class,
             description = "Duration of the drain, 1s..7d, for example 10m. Requires --then.")
     private Duration deadline = Duration.ZERO;
 
@@ -44,27 +44,27 @@ public final class MemberDrain implements SessionCommand {
                     ExitCode.USAGE, "--deadline and --then must be used together: --deadline 10m --then delete");
         }
         if (member.untilGone()) {
-            session.requireTimeForQuiet();
+            session.requireTimeForDrain();
         }
         var request = DrainMemberRequest.newBuilder()
                 .setPool(member.path().pool())
                 .setMember(member.path().member())
                 .setDeadlineMillis(deadline.toMillis());
         if (!then.isEmpty()) {
-            request.setFinalAction(EnumWord.parse(DrainAction.values(), then, "--then"));
+            request.setFinalAction(EnumNames.parse(DrainAction.values(), then, "--then"));
         }
         String done = member.path()
                 + (then.isEmpty()
                         ? " drained"
-                        : " drained, will be deleted in " + Age.of(deadline) + " even if connections remain");
+                        : " drained, will be deleted in " + DurationText.of(deadline) + " even if connections remain");
         ExitCode written = member.write(
                 session,
                 member.untilGone() ? WaitLevel.GONE : WaitLevel.INSTALLED,
                 stub -> stub.drainMember(request.build()),
                 DrainMemberResponse::getRevision,
                 done);
-        return member.untilGone() && written == ExitCode.YES
-                ? session.awaitQuiet(member.path().pool(), member.path().member())
+        return member.untilGone() && written == ExitCode.SUCCESS
+                ? session.awaitDrained(member.path().pool(), member.path().member())
                 : written;
     }
 }

@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.member;
 
 import io.quorumlb.lbctl.option.CountConverter;
-import io.quorumlb.lbctl.option.TimeConverter;
+import io.quorumlb.lbctl.option.DurationConverter;
 import io.quorumlb.lbctl.option.WaitLevel;
-import io.quorumlb.lbctl.output.Age;
+import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -18,12 +18,12 @@ import picocli.CommandLine.Option;
 @Command(description = "Return a drained member to service.")
 public final class MemberEnable implements SessionCommand {
     @Mixin
-    private final MemberChange member = new MemberChange();
+    private final MemberWriteOptions member = new MemberWriteOptions();
 
     @Option(
             names = "--ramp",
             paramLabel = "TIME",
-            converter = TimeConverter.Hold.class,
+            converter = DurationConverter.Hold.class,
             description = "Slow start: time to reach the full weight, 1s..7d, for example 10m.")
     private Duration ramp = Duration.ZERO;
 
@@ -42,8 +42,8 @@ public final class MemberEnable implements SessionCommand {
                 .setRampMillis(ramp.toMillis())
                 .setRampSteps(steps)
                 .build();
-        String done =
-                member.path() + (ramp.isZero() ? " enabled" : " enabled, reaches its full weight in " + Age.of(ramp));
+        String done = member.path()
+                + (ramp.isZero() ? " enabled" : " enabled, reaches its full weight in " + DurationText.of(ramp));
         return member.write(
                 session,
                 WaitLevel.INSTALLED,

@@ -27,6 +27,6 @@ public final class MemberExplain implements SessionCommand {
                 .setMember(path.member())
                 .build();
         var response = session.show(stub -> stub.explainMember(request), new ExplainView());
-        return response.getEffectiveWeight() > 0 ? ExitCode.YES : ExitCode.NO;
+        return response.getEffectiveWeight() > 0 ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 }

@@ -1,8 +1,8 @@
 package io.quorumlb.lbctl.member;
 
-import io.quorumlb.lbctl.option.TimeConverter;
+import io.quorumlb.lbctl.option.DurationConverter;
 import io.quorumlb.lbctl.option.WaitLevel;
-import io.quorumlb.lbctl.output.Age;
+import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(description = "Force a member up or down for a limited time. Health checks apply again when the hold expires.")
 public final class MemberHoldCommand implements SessionCommand {
     @Mixin
-    private final MemberChange member = new MemberChange();
+    private final MemberWriteOptions member = new MemberWriteOptions();
 
     @Option(names = "--down", description = "Send the member no traffic, as if it were drained.")
     private boolean down;
@@ -31,7 +31,7 @@ public final class MemberHoldCommand implements SessionCommand {
             names = "--for",
             paramLabel = "TIME",
             required = true,
-            converter = TimeConverter.Hold.class,
+            converter = DurationConverter.Hold.class,
             description = "Duration of the hold, 1s..7d, for example 10m.")
     private Duration time = Duration.ZERO;
 
@@ -53,7 +53,7 @@ public final class MemberHoldCommand implements SessionCommand {
                 .setDurationMillis(time.toMillis())
                 .setReason(reason)
                 .build();
-        String done = "%s held %s for %s".formatted(member.path(), up ? "up" : "down", Age.of(time));
+        String done = "%s held %s for %s".formatted(member.path(), up ? "up" : "down", DurationText.of(time));
         return member.write(
                 session, WaitLevel.INSTALLED, stub -> stub.holdMember(request), HoldMemberResponse::getRevision, done);
     }

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.member;
 
-import io.quorumlb.lbctl.option.ListOptions;
+import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -17,18 +17,18 @@ public final class MemberList implements SessionCommand {
     private String pool = "";
 
     @Option(names = "--pool", paramLabel = "POOL", description = "Same as the POOL argument.")
-    private String named = "";
+    private String poolOption = "";
 
     @Mixin
-    private final ListOptions options = new ListOptions();
+    private final SelectorOption options = new SelectorOption();
 
     @Override
     public ExitCode run(Session session) {
         var request = ListMembersRequest.newBuilder()
-                .setPool(named.isEmpty() ? pool : named)
+                .setPool(poolOption.isEmpty() ? pool : poolOption)
                 .setLabelSelector(options.selector())
                 .build();
-        session.showAll(PoolMembersList.of(request), new MembersView());
-        return ExitCode.YES;
+        session.showAll(MemberPages.of(request), new MembersView());
+        return ExitCode.SUCCESS;
     }
 }

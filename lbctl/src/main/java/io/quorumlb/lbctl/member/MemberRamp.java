@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(description = "Cap a member's effective weight. No slots move between the other members.")
 public final class MemberRamp implements SessionCommand {
     @Mixin
-    private final MemberChange member = new MemberChange();
+    private final MemberWriteOptions member = new MemberWriteOptions();
 
     @Parameters(
             index = "1",

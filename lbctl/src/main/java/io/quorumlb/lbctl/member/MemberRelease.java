@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 @Command(description = "End a member's hold early. Health checks apply again.")
 public final class MemberRelease implements SessionCommand {
     @Mixin
-    private final MemberChange member = new MemberChange();
+    private final MemberWriteOptions member = new MemberWriteOptions();
 
     @Override
     public ExitCode run(Session session) {

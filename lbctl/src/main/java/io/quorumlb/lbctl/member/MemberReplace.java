@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.member;
 
+import io.quorumlb.lbctl.option.DurationConverter;
 import io.quorumlb.lbctl.option.MemberPath;
-import io.quorumlb.lbctl.option.TimeConverter;
 import io.quorumlb.lbctl.option.WaitLevel;
-import io.quorumlb.lbctl.output.Age;
+import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -68,54 +68,56 @@ public final class MemberReplace implements SessionCommand {
     @Option(
             names = "--deadline",
             paramLabel = "TIME",
-            converter = TimeConverter.Hold.class,
+            converter = DurationConverter.Hold.class,
             description = "Time the old member keeps its connections before it is deleted, 1s..7d. Default: 1h.")
     private Duration deadline = Duration.ofHours(1);
 
     @Override
     public ExitCode run(Session session) {
         var all = ListMembersRequest.newBuilder().setPool(old.pool()).build();
-        List<Member> members = session.read(PoolMembersList.of(all)).getMembersList().stream()
+        List<Member> members = session.read(MemberPages.of(all)).getMembersList().stream()
                 .map(MemberStatus::getMember)
                 .toList();
         Optional<Member> before = find(members, member -> member.getName().equals(old.member()));
-        Optional<Member> present = before.flatMap(
-                        member -> find(members, other -> other.getAddress().equals(wanted(member))))
+        Optional<Member> existing = before.flatMap(
+                        member -> find(members, other -> other.getAddress().equals(newAddress(member))))
                 .or(() -> find(members, other -> other.getAddress().equals(address)));
         if (before.isEmpty()) {
-            if (present.isPresent()) {
-                session.say("%s has already been replaced by %s/%s"
-                        .formatted(old, old.pool(), present.get().getName()));
-                return ExitCode.YES;
+            if (existing.isPresent()) {
+                session.report("%s has already been replaced by %s/%s"
+                        .formatted(old, old.pool(), existing.get().getName()));
+                return ExitCode.SUCCESS;
             }
             throw new CommandFailure(
-                    ExitCode.NO,
+                    ExitCode.FAILURE,
                     "member '%s' does not exist; see 'lbctl member list --pool %s'".formatted(old, old.pool()));
         }
-        if (present.equals(before)) {
-            throw new CommandFailure(ExitCode.USAGE, "%s already has address %s".formatted(old, wanted(before.get())));
+        if (existing.equals(before)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "%s already has address %s".formatted(old, newAddress(before.get())));
         }
         var next = new MemberPath(
-                old.pool(), present.map(Member::getName).orElseGet(() -> name.isEmpty() ? free(members) : name));
-        ExitCode taken = present.isPresent() ? ExitCode.YES : create(session, before.get(), next);
-        if (taken != ExitCode.YES || session.awaitServing(List.of(next)) != ExitCode.YES) {
-            session.say("%s is unchanged; repeat the command to resume, or remove %s with 'lbctl member delete %s'"
+                old.pool(),
+                existing.map(Member::getName).orElseGet(() -> name.isEmpty() ? nextFreeName(members) : name));
+        ExitCode created = existing.isPresent() ? ExitCode.SUCCESS : create(session, before.get(), next);
+        if (created != ExitCode.SUCCESS || session.awaitServing(List.of(next)) != ExitCode.SUCCESS) {
+            session.report("%s is unchanged; repeat the command to resume, or remove %s with 'lbctl member delete %s'"
                     .formatted(old, next.member(), next));
-            return ExitCode.NO;
+            return ExitCode.FAILURE;
         }
         return drain(session);
     }
 
-    private static Optional<Member> find(List<Member> members, Predicate<Member> which) {
-        return members.stream().filter(which).findFirst();
+    private static Optional<Member> find(List<Member> members, Predicate<Member> predicate) {
+        return members.stream().filter(predicate).findFirst();
     }
 
     /** Returns the new address with a port, in the cluster's canonical form. */
-    private String wanted(Member before) {
+    private String newAddress(Member before) {
         String port = before.getAddress().substring(before.getAddress().lastIndexOf(':') + 1);
         try {
-            IpAddress alone = IpAddress.parse(address);
-            return address.indexOf(':') < 0 ? "%s:%s".formatted(alone, port) : "[%s]:%s".formatted(alone, port);
+            IpAddress host = IpAddress.parse(address);
+            return address.indexOf(':') < 0 ? "%s:%s".formatted(host, port) : "[%s]:%s".formatted(host, port);
         } catch (IllegalArgumentException _) {
             // The address already has a port, or it is invalid and the cluster will reject it.
             return address;
@@ -123,7 +125,7 @@ public final class MemberReplace implements SessionCommand {
     }
 
     /** Returns the old name with the next free suffix: be1-2 after be1, then be1-3. */
-    private String free(List<Member> members) {
+    private String nextFreeName(List<Member> members) {
         String stem = old.member().replaceFirst("-\\d{1,4}$", "");
         int number = 2;
         while (isTaken(members, stem + "-" + number)) {
@@ -132,8 +134,8 @@ public final class MemberReplace implements SessionCommand {
         return stem + "-" + number;
     }
 
-    private static boolean isTaken(List<Member> members, String wanted) {
-        return members.stream().anyMatch(member -> member.getName().equals(wanted));
+    private static boolean isTaken(List<Member> members, String candidate) {
+        return members.stream().anyMatch(member -> member.getName().equals(candidate));
     }
 
     private ExitCode create(Session session, Member before, MemberPath next) {
@@ -141,28 +143,28 @@ public final class MemberReplace implements SessionCommand {
                 .setMember(Member.newBuilder()
                         .setName(next.member())
                         .setPool(next.pool())
-                        .setAddress(wanted(before))
+                        .setAddress(newAddress(before))
                         .setSegment(segment.isEmpty() ? before.getSegment() : segment)
                         .setWeight(before.getWeight())
                         .setAdmin(AdminState.ADMIN_STATE_ENABLED)
                         .putAllLabels(before.getLabelsMap()))
                 .build();
         try {
-            return session.writeProvable(
+            return session.writeAndWait(
                     WaitLevel.COMMITTED,
                     stub -> stub.createMember(request),
                     next.pool(),
                     CreateMemberResponse::getRevision,
-                    "%s created at %s".formatted(next, wanted(before)));
-        } catch (CommandFailure refused) {
-            Matcher followed = FOLLOWED.matcher(refused.sentence());
+                    "%s created at %s".formatted(next, newAddress(before)));
+        } catch (CommandFailure failure) {
+            Matcher followed = FOLLOWED.matcher(failure.message());
             if (followed.find()) {
                 throw new CommandFailure(
-                        ExitCode.NO,
+                        ExitCode.FAILURE,
                         "rejected: pool '%s' follows '%s'; run 'lbctl member replace %s/%s %s' to replace the member in both"
                                 .formatted(old.pool(), followed.group(1), followed.group(1), old.member(), address));
             }
-            throw refused;
+            throw failure;
         }
     }
 
@@ -173,11 +175,12 @@ public final class MemberReplace implements SessionCommand {
                 .setDeadlineMillis(deadline.toMillis())
                 .setFinalAction(DrainAction.DRAIN_ACTION_DELETE)
                 .build();
-        return session.writeProvable(
+        return session.writeAndWait(
                 WaitLevel.INSTALLED,
                 stub -> stub.drainMember(request),
                 old.pool(),
                 DrainMemberResponse::getRevision,
-                "%s drained, will be deleted in %s even if connections remain".formatted(old, Age.of(deadline)));
+                "%s drained, will be deleted in %s even if connections remain"
+                        .formatted(old, DurationText.of(deadline)));
     }
 }

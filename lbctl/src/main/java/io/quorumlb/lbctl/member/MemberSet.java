@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.member;
 
 import io.quorumlb.lbctl.option.CountConverter;
-import io.quorumlb.lbctl.option.LabelChange;
+import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -40,12 +40,12 @@ public final class MemberSet implements SessionCommand {
     private Optional<String> mac = Optional.empty();
 
     @Mixin
-    private final LabelChange labels = new LabelChange();
+    private final LabelUpdateOptions labels = new LabelUpdateOptions();
 
     @Override
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
-        var _ = changed(Member.getDefaultInstance());
+        var _ = update(Member.getDefaultInstance());
         var request = ListMembersRequest.newBuilder()
                 .setPool(path.pool())
                 .setName(path.member())
@@ -53,12 +53,12 @@ public final class MemberSet implements SessionCommand {
         return session.change(
                 stub -> stub.listMembers(request),
                 ListMembersResponse::getRevision,
-                (present, site) ->
-                        present.getMembersList().forEach(before -> site.addMembers(changed(before.getMember()))));
+                (current, site) ->
+                        current.getMembersList().forEach(before -> site.addMembers(update(before.getMember()))));
     }
 
-    private Member changed(Member before) {
-        Member.Builder member = before.toBuilder().clearLabels().putAllLabels(labels.of(before.getLabelsMap()));
+    private Member update(Member before) {
+        Member.Builder member = before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
         weight.ifPresent(member::setWeight);
         mac.ifPresent(address -> member.setStaticMac(address.equals(NONE) ? "" : address));
         return member.build();

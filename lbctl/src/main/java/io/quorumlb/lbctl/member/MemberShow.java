@@ -30,7 +30,7 @@ public final class MemberShow implements SessionCommand {
                 .setName(path.member())
                 .build();
         session.show(stub -> stub.listMembers(request), MemberShow::view);
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     private static void view(ListMembersResponse response, Page page) {
@@ -40,7 +40,7 @@ public final class MemberShow implements SessionCommand {
                     .add("effective_weight", MembersView.effective(status))
                     .add("slots", Cell.of(status.getSlots()));
             status.getObservationsList()
-                    .forEach(seen -> fields.add("observation", Cell.of(MembersView.observation(seen))));
+                    .forEach(observation -> fields.add("observation", Cell.of(MembersView.observation(observation))));
             fields.show(page);
         }
     }

@@ -43,29 +43,29 @@ public final class MemberStats implements SessionCommand {
                 ">OUT",
                 ">OUT/S",
                 ">OUT BYTES");
-        counters.each(
+        counters.forEach(
                 NodeCounters::getMembersList,
                 MemberStats::identity,
-                (node, of) -> CounterTable.row(
+                (node, entry) -> CounterTable.row(
                         table,
                         List.of(
-                                Cell.of(of.getPool()),
-                                Cell.of(of.getMember()),
-                                Cell.of(of.getAddress()),
-                                Cell.of(of.getListener()),
+                                Cell.of(entry.getPool()),
+                                Cell.of(entry.getMember()),
+                                Cell.of(entry.getAddress()),
+                                Cell.of(entry.getListener()),
                                 Cell.of(node)),
-                        of.getForwarded(),
-                        of.getReturned()));
+                        entry.getForwarded(),
+                        entry.getReturned()));
         page.table(table);
         response.getSum()
                 .getLeavingList()
-                .forEach(
-                        of -> page.line("%s/%s receives no new connections; %d established connections are still active"
-                                .formatted(of.getPool(), of.getMember(), of.getConnections())));
-        counters.doubts(page);
+                .forEach(entry ->
+                        page.line("%s/%s receives no new connections; %d established connections are still active"
+                                .formatted(entry.getPool(), entry.getMember(), entry.getConnections())));
+        counters.showWarnings(page);
     }
 
-    private static List<Integer> identity(MemberCounters of) {
-        return List.of(of.getListenerId(), of.getMemberId());
+    private static List<Integer> identity(MemberCounters entry) {
+        return List.of(entry.getListenerId(), entry.getMemberId());
     }
 }

@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.member;
 
 import io.quorumlb.lbctl.option.CountConverter;
-import io.quorumlb.lbctl.option.TimeConverter;
+import io.quorumlb.lbctl.option.DurationConverter;
 import io.quorumlb.lbctl.option.WaitLevel;
-import io.quorumlb.lbctl.output.Age;
+import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(description = "Set a member's weight.")
 public final class MemberWeight implements SessionCommand {
     @Mixin
-    private final MemberChange member = new MemberChange();
+    private final MemberWriteOptions member = new MemberWriteOptions();
 
     @Parameters(
             index = "1",
@@ -31,7 +31,7 @@ public final class MemberWeight implements SessionCommand {
     @Option(
             names = "--ramp",
             paramLabel = "TIME",
-            converter = TimeConverter.Hold.class,
+            converter = DurationConverter.Hold.class,
             description = "Time to ramp up to a higher weight, 1s..7d, for example 60s.")
     private Duration ramp = Duration.ZERO;
 
@@ -52,7 +52,7 @@ public final class MemberWeight implements SessionCommand {
                 .setRampSteps(steps)
                 .build();
         String done = "%s has weight %d%s"
-                .formatted(member.path(), weight, ramp.isZero() ? "" : ", reaches it in " + Age.of(ramp));
+                .formatted(member.path(), weight, ramp.isZero() ? "" : ", reaches it in " + DurationText.of(ramp));
         return member.write(
                 session,
                 WaitLevel.INSTALLED,

@@ -1,8 +1,8 @@
 package io.quorumlb.lbctl.member;
 
-import io.quorumlb.lbctl.output.Age;
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.DurationText;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.TimersText;
@@ -33,7 +33,7 @@ final class MembersView implements View<ListMembersResponse> {
                 "OBSERVATIONS");
         response.getMembersList().forEach(status -> {
             Member member = status.getMember();
-            Cell admin = Cell.of(EnumWord.lower(AdminState.class, member.getAdminValue()));
+            Cell admin = Cell.of(EnumNames.lower(AdminState.class, member.getAdminValue()));
             table.row(
                     member.getId(),
                     member.getLabelsMap(),
@@ -44,7 +44,7 @@ final class MembersView implements View<ListMembersResponse> {
                     Cell.of(member.getSegment()),
                     Cell.of(member.getWeight()),
                     effective(status),
-                    member.getAdmin() == AdminState.ADMIN_STATE_DRAINED ? admin.toned(Cell.Tone.DOUBTFUL) : admin,
+                    member.getAdmin() == AdminState.ADMIN_STATE_DRAINED ? admin.withTone(Cell.Tone.WARNING) : admin,
                     Cell.of(status.getSlots()),
                     Cell.of(status.getObservationsList().stream()
                             .map(MembersView::observation)
@@ -52,14 +52,14 @@ final class MembersView implements View<ListMembersResponse> {
         });
         table.show();
         response.getMembersList()
-                .forEach(status -> TimersText.phrases(status.getTimers())
+                .forEach(status -> TimersText.describe(status.getTimers())
                         .forEach(phrase -> page.line(new Cell(
                                 "%s/%s: %s"
                                         .formatted(
                                                 status.getMember().getPool(),
                                                 status.getMember().getName(),
                                                 phrase),
-                                Cell.Tone.DOUBTFUL))));
+                                Cell.Tone.WARNING))));
     }
 
     /** Returns the member's effective weight and, if it is held down, the reason. */
@@ -68,7 +68,7 @@ final class MembersView implements View<ListMembersResponse> {
                 ? Cell.of(status.getEffectiveWeight())
                 : new Cell(
                         "%d (held_down: %s)".formatted(status.getEffectiveWeight(), status.getHeldDown()),
-                        Cell.Tone.DOUBTFUL);
+                        Cell.Tone.WARNING);
     }
 
     /** Formats one observation. */
@@ -78,9 +78,14 @@ final class MembersView implements View<ListMembersResponse> {
             // This is not a vote. A new member stays ineligible until enough nodes have voted.
             return observation.getObserver() + " down" + detail;
         }
-        String health = EnumWord.lower(Health.class, observation.getHealthValue());
-        String doubt = observation.getSuspicion() == Suspicion.SUSPICION_SUSPECT ? " suspect" : "";
+        String health = EnumNames.lower(Health.class, observation.getHealthValue());
+        String suspect = observation.getSuspicion() == Suspicion.SUSPICION_SUSPECT ? " suspect" : "";
         return "%s %s%s %s%s"
-                .formatted(observation.getObserver(), health, doubt, Age.ofMillis(observation.getAgeMillis()), detail);
+                .formatted(
+                        observation.getObserver(),
+                        health,
+                        suspect,
+                        DurationText.ofMillis(observation.getAgeMillis()),
+                        detail);
     }
 }

@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Stores a join offer in the cluster and prints the command to run on the new host. */
 final class JoinInvitation {
-    private static final String NETWORK = "--uplink INTERFACE=ADDRESS/LENGTH --segment NAME=INTERFACE=ADDRESS/LENGTH";
+    private static final String NETWORK_OPTIONS =
+            "--uplink INTERFACE=ADDRESS/LENGTH --segment NAME=INTERFACE=ADDRESS/LENGTH";
 
     private static final int DEFAULT_PORT = 7403;
 
@@ -29,20 +30,20 @@ final class JoinInvitation {
         this.session = session;
     }
 
-    void say(String node, Optional<NodeCredentials> credentials) {
+    void print(String node, Optional<NodeCredentials> credentials) {
         invite(node, credentials);
-        session.say("or, on a host that was node %s before: run 'lbnode reset' and start the node".formatted(node));
+        session.report("or, on a host that was node %s before: run 'lbnode reset' and start the node".formatted(node));
     }
 
     private void invite(String node, Optional<NodeCredentials> credentials) {
         if (credentials.isEmpty()) {
-            session.say(
+            session.report(
                     "next: run 'lbctl ca issue %1$s --for node' on the host with the CA directory; then run 'lbnode init' with all nodes on the new host and start the node"
                             .formatted(node));
             return;
         }
         credentials.get().save();
-        session.say("the node's certificate is saved in %s for 'lbctl ca renew'"
+        session.report("the node's certificate is saved in %s for 'lbctl ca renew'"
                 .formatted(credentials.get().certificate().file()));
         ListNodesResponse nodes =
                 session.read(PagedList.single(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())));
@@ -57,22 +58,22 @@ final class JoinInvitation {
                 .setKey(credentials.get().key().text())
                 .setAuthority(credentials.get().authority().text())
                 .build();
-        JoinToken token = JoinToken.make();
+        JoinToken token = JoinToken.generate();
         var request = OfferJoinRequest.newBuilder()
                 .setName(token.name())
                 .setNode(node)
-                .setLocked(ByteString.copyFrom(token.lock(offer.toByteArray())))
+                .setLocked(ByteString.copyFrom(token.encrypt(offer.toByteArray())))
                 .build();
-        OfferJoinResponse kept = session.read(PagedList.single(stub -> stub.offerJoin(request)));
+        OfferJoinResponse stored = session.read(PagedList.single(stub -> stub.offerJoin(request)));
         String address = nodes.getNodesList().stream()
-                .filter(known -> known.getId().equals(kept.getNode()))
+                .filter(candidate -> candidate.getId().equals(stored.getNode()))
                 .map(ClusterNode::getAddress)
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.UNKNOWN,
-                        "the responding node %s is not a member of the cluster".formatted(kept.getNode())));
-        String port = kept.getPort() == 0 || kept.getPort() == DEFAULT_PORT ? "" : ":" + kept.getPort();
-        session.say("next, run on the new host within %d minutes: lbnode join %s/%s %s"
-                .formatted(TimeUnit.SECONDS.toMinutes(kept.getSeconds()), address + port, token, NETWORK));
+                        "the responding node %s is not a member of the cluster".formatted(stored.getNode())));
+        String port = stored.getPort() == 0 || stored.getPort() == DEFAULT_PORT ? "" : ":" + stored.getPort();
+        session.report("next, run on the new host within %d minutes: lbnode join %s/%s %s"
+                .formatted(TimeUnit.SECONDS.toMinutes(stored.getSeconds()), address + port, token, NETWORK_OPTIONS));
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.node;
 
 import io.quorumlb.lbctl.ca.NodeCredentials;
-import io.quorumlb.lbctl.option.NodeConverter;
+import io.quorumlb.lbctl.option.NodeIdConverter;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 public final class NodeAdd implements SessionCommand {
     @Parameters(
             paramLabel = "NODE",
-            converter = NodeConverter.class,
+            converter = NodeIdConverter.class,
             description = "ID of the new node: 1..63 characters from a-z, 0-9 and '-'.")
     private String node = "";
 
@@ -45,12 +45,12 @@ public final class NodeAdd implements SessionCommand {
                     "Add a node that forwards, probes and reports but never votes. Three or five voters are enough for any cluster.")
     private boolean nonVoter;
 
-    @Option(names = "--ca", paramLabel = "DIR", description = NodeCredentials.OPTION)
-    private Optional<Path> authority = Optional.empty();
+    @Option(names = "--ca", paramLabel = "DIR", description = NodeCredentials.OPTION_HELP)
+    private Optional<Path> caDirectory = Optional.empty();
 
     @Override
     public ExitCode run(Session session) {
-        Optional<NodeCredentials> credentials = NodeCredentials.make(authority, node, address);
+        Optional<NodeCredentials> credentials = NodeCredentials.issue(caDirectory, node, address);
         var request = AddNodeRequest.newBuilder()
                 .setId(node)
                 .setAddress(address)
@@ -60,16 +60,18 @@ public final class NodeAdd implements SessionCommand {
                 stub -> stub.listNodes(ListNodesRequest.getDefaultInstance()),
                 before -> new Session.Write<>(
                         stub -> stub.addNode(request),
-                        (AddNodeResponse _, Page page) -> page.line(isAwaited(before) ? again() : added())));
-        if (done == ExitCode.YES) {
-            new JoinInvitation(session).say(node, credentials);
+                        (AddNodeResponse _, Page page) ->
+                                page.line(isWaitingToJoin(before) ? alreadyAdded() : added())));
+        if (done == ExitCode.SUCCESS) {
+            new JoinInvitation(session).print(node, credentials);
         }
         return done;
     }
 
-    private boolean isAwaited(ListNodesResponse before) {
+    private boolean isWaitingToJoin(ListNodesResponse before) {
         return before.getNodesList().stream()
-                .anyMatch(known -> known.getId().equals(node) && known.getDisk().isEmpty());
+                .anyMatch(candidate ->
+                        candidate.getId().equals(node) && candidate.getDisk().isEmpty());
     }
 
     private String added() {
@@ -79,7 +81,7 @@ public final class NodeAdd implements SessionCommand {
                         nonVoter ? "" : "; it becomes a voter once it has caught up and verified every slot table");
     }
 
-    private String again() {
+    private String alreadyAdded() {
         return "node %s was already added and can still join".formatted(node);
     }
 }

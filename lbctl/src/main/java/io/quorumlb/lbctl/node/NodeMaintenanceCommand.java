@@ -24,16 +24,16 @@ import picocli.CommandLine.Parameters;
                     + " After a timeout the transition continues; repeat the command to keep waiting."
         })
 public final class NodeMaintenanceCommand implements SessionCommand {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
 
     /** Allows time for a leader election, since the command waits for minutes anyway. */
-    private static final Duration WRITE_LIMIT = Duration.ofSeconds(15);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(15);
 
     private static final String ON = "on";
     private static final String OFF = "off";
 
     @Parameters(arity = "0..*", paramLabel = "on|off NODE", description = "Action and node ID, in either order.")
-    private List<String> words = new ArrayList<>();
+    private List<String> arguments = new ArrayList<>();
 
     @Option(
             names = "--reason",
@@ -56,16 +56,17 @@ public final class NodeMaintenanceCommand implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         List<String> actions =
-                words.stream().filter(NodeMaintenanceCommand::isAction).toList();
-        List<String> nodes = words.stream().filter(word -> !isAction(word)).toList();
+                arguments.stream().filter(NodeMaintenanceCommand::isAction).toList();
+        List<String> nodes =
+                arguments.stream().filter(argument -> !isAction(argument)).toList();
         if (actions.size() != 1 || nodes.size() != 1) {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "expected on or off and one node, for example 'lbctl node maintenance on n2'; %s"
                             .formatted(
-                                    words.isEmpty()
+                                    arguments.isEmpty()
                                             ? "'lbctl node list' shows the nodes"
-                                            : "got '%s'".formatted(String.join(" ", words))));
+                                            : "got '%s'".formatted(String.join(" ", arguments))));
         }
         boolean on = actions.getFirst().equalsIgnoreCase(ON);
         String node = nodes.getFirst().strip();
@@ -85,15 +86,17 @@ public final class NodeMaintenanceCommand implements SessionCommand {
             return session.write(
                     stub -> stub.setNodeMaintenance(request), (_, page) -> page.line(next.formatted(node, node)));
         }
-        session.writeSilently(WRITE_LIMIT, stub -> stub.setNodeMaintenance(request));
-        var asked = GetNodeMaintenanceRequest.newBuilder().setNode(node).build();
-        MaintenanceSteps steps = on ? new Departure(session::say) : new Return(session::say);
-        GetNodeMaintenanceResponse last = session.askUntil(LIMIT, stub -> stub.getNodeMaintenance(asked), steps::done);
-        session.print(last, (answer, page) -> page.line(steps.verdict(answer)));
-        return steps.isDone() ? ExitCode.YES : ExitCode.NO;
+        session.writeSilently(WRITE_TIMEOUT, stub -> stub.setNodeMaintenance(request));
+        var query = GetNodeMaintenanceRequest.newBuilder().setNode(node).build();
+        MaintenanceProgress progress =
+                on ? new MaintenanceEntry(session::report) : new MaintenanceExit(session::report);
+        GetNodeMaintenanceResponse last =
+                session.pollUntil(DEFAULT_TIMEOUT, stub -> stub.getNodeMaintenance(query), progress::update);
+        session.print(last, (response, page) -> page.line(progress.summary(response)));
+        return progress.isDone() ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 
-    private static boolean isAction(String word) {
-        return word.strip().equalsIgnoreCase(ON) || word.strip().equalsIgnoreCase(OFF);
+    private static boolean isAction(String argument) {
+        return argument.strip().equalsIgnoreCase(ON) || argument.strip().equalsIgnoreCase(OFF);
     }
 }

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.node;
 
-import io.quorumlb.lbctl.option.NodeConverter;
+import io.quorumlb.lbctl.option.NodeIdConverter;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
             "Rejected if the remaining nodes cannot continue without it. To move its traffic gracefully, run 'lbctl node maintenance on NODE' first."
         })
 public final class NodeRemove implements SessionCommand {
-    @Parameters(paramLabel = "NODE", converter = NodeConverter.class, description = "Node ID.")
+    @Parameters(paramLabel = "NODE", converter = NodeIdConverter.class, description = "Node ID.")
     private String node = "";
 
     @Override

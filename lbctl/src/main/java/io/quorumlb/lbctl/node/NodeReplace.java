@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.node;
 
 import io.quorumlb.lbctl.ca.NodeCredentials;
-import io.quorumlb.lbctl.option.NodeConverter;
+import io.quorumlb.lbctl.option.NodeIdConverter;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -19,19 +19,19 @@ import picocli.CommandLine.Parameters;
             "The node does not vote until it has caught up with the Raft log. A node that still has its configuration rejoins automatically."
         })
 public final class NodeReplace implements SessionCommand {
-    @Parameters(paramLabel = "NODE", converter = NodeConverter.class, description = "Node ID.")
+    @Parameters(paramLabel = "NODE", converter = NodeIdConverter.class, description = "Node ID.")
     private String node = "";
 
     @Option(names = "--address", paramLabel = "ADDRESS", description = "IPv4 address of the new host, if it differs.")
     private String address = "";
 
-    @Option(names = "--ca", paramLabel = "DIR", description = NodeCredentials.OPTION)
-    private Optional<Path> authority = Optional.empty();
+    @Option(names = "--ca", paramLabel = "DIR", description = NodeCredentials.OPTION_HELP)
+    private Optional<Path> caDirectory = Optional.empty();
 
     @Override
     public ExitCode run(Session session) {
         Optional<NodeCredentials> credentials =
-                address.isEmpty() ? Optional.empty() : NodeCredentials.make(authority, node, address);
+                address.isEmpty() ? Optional.empty() : NodeCredentials.issue(caDirectory, node, address);
         var request =
                 ReplaceNodeRequest.newBuilder().setId(node).setAddress(address).build();
         ExitCode done = session.write(
@@ -39,8 +39,8 @@ public final class NodeReplace implements SessionCommand {
                 (_, page) -> page.line(
                         "node %s re-added; it becomes a voter once it has caught up and verified every slot table"
                                 .formatted(node)));
-        if (done == ExitCode.YES && !address.isEmpty()) {
-            new JoinInvitation(session).say(node, credentials);
+        if (done == ExitCode.SUCCESS && !address.isEmpty()) {
+            new JoinInvitation(session).print(node, credentials);
         }
         return done;
     }

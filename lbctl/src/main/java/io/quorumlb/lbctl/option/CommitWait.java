@@ -21,7 +21,8 @@ public final class CommitWait {
      * @throws CommandFailure if the level cannot be verified
      */
     public void check() {
-        if (level.filter(asked -> asked.compareTo(WaitLevel.COMMITTED) > 0).isPresent()) {
+        if (level.filter(requested -> requested.compareTo(WaitLevel.COMMITTED) > 0)
+                .isPresent()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     ("--wait: '%s' is not supported here, because no pool generation reflects this write;"

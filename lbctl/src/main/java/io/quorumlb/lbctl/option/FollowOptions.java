@@ -27,23 +27,23 @@ public final class FollowOptions {
      *
      * @throws CommandFailure if a linked pool has no port, or an unlinked pool has one
      */
-    public void fill(Pool.Builder wanted) {
-        pool.ifPresent(name -> wanted.setFollow(name.strip()));
-        port.ifPresent(wanted::setPort);
-        if (wanted.getFollow().isEmpty() && pool.isPresent()) {
-            wanted.clearPort();
+    public void applyTo(Pool.Builder desired) {
+        pool.ifPresent(name -> desired.setFollow(name.strip()));
+        port.ifPresent(desired::setPort);
+        if (desired.getFollow().isEmpty() && pool.isPresent()) {
+            desired.clearPort();
         }
-        if (!wanted.getFollow().isEmpty() && wanted.getPort() == 0) {
+        if (!desired.getFollow().isEmpty() && desired.getPort() == 0) {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "--follow %s requires --port, the port on which the members serve this pool, for example --port 443"
-                            .formatted(wanted.getFollow()));
+                            .formatted(desired.getFollow()));
         }
-        if (wanted.getFollow().isEmpty() && wanted.getPort() != 0) {
+        if (desired.getFollow().isEmpty() && desired.getPort() != 0) {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "--port %d requires --follow POOL; otherwise give the port with each member, or use --probe-port for the health check port"
-                            .formatted(wanted.getPort()));
+                            .formatted(desired.getPort()));
         }
     }
 }

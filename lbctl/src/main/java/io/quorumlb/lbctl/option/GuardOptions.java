@@ -51,21 +51,21 @@ public final class GuardOptions {
     @Option(
             names = "--flap-half-life",
             paramLabel = "TIME",
-            converter = TimeConverter.HalfLife.class,
+            converter = DurationConverter.HalfLife.class,
             description = "Half-life of the flap penalty, 1s..60m. Default: 60s.")
     private Optional<Duration> flapHalfLife = Optional.empty();
 
     @Option(
             names = "--min-generation-interval",
             paramLabel = "TIME",
-            converter = TimeConverter.Guard.class,
+            converter = DurationConverter.Guard.class,
             description = "Minimum time between generations caused only by health changes, 0..60s. Default: 200ms.")
     private Optional<Duration> generationInterval = Optional.empty();
 
     @Option(
             names = "--settle-max",
             paramLabel = "TIME",
-            converter = TimeConverter.Guard.class,
+            converter = DurationConverter.Guard.class,
             description =
                     "Maximum time a new leader waits for fresh observations from a majority, 0..60s. Default: 3s.")
     private Optional<Duration> settleMax = Optional.empty();

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.option;
 
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.HealthMonitor;
@@ -50,15 +50,15 @@ final class HttpCheckOptions {
      *
      * @throws CommandFailure if the method is unknown or a header has no colon
      */
-    void fill(HealthMonitor.Builder monitor) {
+    void applyTo(HealthMonitor.Builder monitor) {
         path.ifPresent(monitor::setPath);
-        method.ifPresent(word -> monitor.setMethod(EnumWord.parse(HttpMethod.values(), word, "--method")));
-        headers.forEach(header -> fill(monitor, header));
+        method.ifPresent(value -> monitor.setMethod(EnumNames.parse(HttpMethod.values(), value, "--method")));
+        headers.forEach(header -> applyTo(monitor, header));
         status.ifPresent(monitor::setExpectStatus);
         body.ifPresent(monitor::setExpectBody);
     }
 
-    private static void fill(HealthMonitor.Builder monitor, String header) {
+    private static void applyTo(HealthMonitor.Builder monitor, String header) {
         int colon = header.indexOf(':');
         if (colon <= 0) {
             throw new CommandFailure(
@@ -67,10 +67,10 @@ final class HttpCheckOptions {
         }
         String name = header.substring(0, colon).strip();
         String value = header.substring(colon + 1).strip();
-        List<String> before = monitor.getHeadersMap().keySet().stream()
+        List<String> existing = monitor.getHeadersMap().keySet().stream()
                 .filter(name::equalsIgnoreCase)
                 .toList();
-        before.forEach(monitor::removeHeaders);
+        existing.forEach(monitor::removeHeaders);
         if (!value.isEmpty()) {
             monitor.putHeaders(name, value);
         }

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.option;
 
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.proto.v1.Affinity;
 import io.quorumlb.proto.v1.HashFields;
 import io.quorumlb.proto.v1.Listener;
@@ -26,7 +26,7 @@ public final class ListenerOptions {
     @Option(
             names = "--when-empty",
             paramLabel = "POLICY",
-            description = "Action while the pool has no eligible members. " + EmptyPolicyText.WORDS + " Default: drop.")
+            description = "Action while the pool has no eligible members. " + EmptyPolicyText.HELP + " Default: drop.")
     private Optional<String> whenEmpty = Optional.empty();
 
     /**
@@ -34,13 +34,13 @@ public final class ListenerOptions {
      *
      * @throws io.quorumlb.lbctl.run.CommandFailure if a value is unknown
      */
-    public void fill(Listener.Builder listener) {
-        hash.map(word -> EnumWord.parse(HashFields.values(), word.replace('-', '_'), "--hash"))
+    public void applyTo(Listener.Builder listener) {
+        hash.map(value -> EnumNames.parse(HashFields.values(), value.replace('-', '_'), "--hash"))
                 .ifPresent(listener::setHash);
-        affinity.map(word -> EnumWord.parse(Affinity.values(), word, "--affinity"))
+        affinity.map(value -> EnumNames.parse(Affinity.values(), value, "--affinity"))
                 .ifPresent(listener::setAffinity);
         whenEmpty
-                .map(word -> EmptyPolicyText.parse(word, "--when-empty"))
-                .ifPresent(wanted -> listener.setWhenEmpty(wanted.policy()).setFallbackPool(wanted.pool()));
+                .map(value -> EmptyPolicyText.parse(value, "--when-empty"))
+                .ifPresent(parsed -> listener.setWhenEmpty(parsed.policy()).setFallbackPool(parsed.pool()));
     }
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.TypeConversionException;
  * @param member the member name within the pool
  */
 public record MemberPath(String pool, String member) {
-    private static final Pattern FORM = Pattern.compile("([^/]+)/([^/]+)");
+    private static final Pattern FORMAT = Pattern.compile("([^/]+)/([^/]+)");
 
     @Override
     public String toString() {
@@ -23,7 +23,7 @@ public record MemberPath(String pool, String member) {
     public static final class Converter implements ITypeConverter<MemberPath> {
         @Override
         public MemberPath convert(String text) {
-            Matcher matcher = FORM.matcher(text);
+            Matcher matcher = FORMAT.matcher(text);
             if (!matcher.matches()) {
                 throw new TypeConversionException("'%s' is not POOL/MEMBER, for example web/be1".formatted(text));
             }

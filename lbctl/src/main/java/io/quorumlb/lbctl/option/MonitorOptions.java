@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.option;
 
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.MonitorType;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 
 /** The health monitor options. Omitted options leave their fields unchanged. */
 public final class MonitorOptions {
-    private static final HealthMonitor NEW = HealthMonitor.newBuilder()
+    private static final HealthMonitor DEFAULTS = HealthMonitor.newBuilder()
             .setType(MonitorType.MONITOR_TYPE_HTTP)
             .setPath("/")
             .setIntervalMillis(1000)
@@ -47,7 +47,7 @@ public final class MonitorOptions {
     private Optional<Integer> port = Optional.empty();
 
     @Mixin
-    private final ProbeBytesOptions bytes = new ProbeBytesOptions();
+    private final UdpProbeOptions bytes = new UdpProbeOptions();
 
     @Option(
             names = "--silence-down",
@@ -57,21 +57,21 @@ public final class MonitorOptions {
     @Option(
             names = "--interval",
             paramLabel = "TIME",
-            converter = TimeConverter.Interval.class,
+            converter = DurationConverter.Interval.class,
             description = "Time between the starts of two probes, 100ms..60m. Default: 1s.")
     private Optional<Duration> interval = Optional.empty();
 
     @Option(
             names = "--probe-timeout",
             paramLabel = "TIME",
-            converter = TimeConverter.Probe.class,
+            converter = DurationConverter.Probe.class,
             description = "Probe timeout, from 10ms up to the interval. Default: 500ms, or the interval if shorter.")
     private Optional<Duration> timeout = Optional.empty();
 
     @Option(
             names = "--probe-fast-interval",
             paramLabel = "TIME",
-            converter = TimeConverter.Probe.class,
+            converter = DurationConverter.Probe.class,
             description = "Probe interval while a member is suspect, from 10ms up to the interval."
                     + " Default: 200ms, or the interval if shorter.")
     private Optional<Duration> fastInterval = Optional.empty();
@@ -91,8 +91,8 @@ public final class MonitorOptions {
     private Optional<Integer> fall = Optional.empty();
 
     /** Returns the monitor for a new pool. */
-    public HealthMonitor ofNew() {
-        HealthMonitor monitor = of(NEW);
+    public HealthMonitor newMonitor() {
+        HealthMonitor monitor = applyTo(DEFAULTS);
         return timeout.isPresent()
                 ? monitor
                 : monitor.toBuilder()
@@ -105,18 +105,18 @@ public final class MonitorOptions {
      *
      * @throws CommandFailure if the type is unknown or a payload is malformed
      */
-    public HealthMonitor of(HealthMonitor before) {
+    public HealthMonitor applyTo(HealthMonitor before) {
         HealthMonitor.Builder monitor = before.toBuilder();
-        type.map(word -> EnumWord.parse(MonitorType.values(), word, "--monitor"))
-                .filter(wanted -> wanted != before.getType())
-                .ifPresent(wanted -> change(monitor, wanted));
+        type.map(value -> EnumNames.parse(MonitorType.values(), value, "--monitor"))
+                .filter(newType -> newType != before.getType())
+                .ifPresent(newType -> changeType(monitor, newType));
         if (silenceDown) {
             monitor.setSilenceUp(false);
         }
-        bytes.fill(monitor);
-        http.fill(monitor);
+        bytes.applyTo(monitor);
+        http.applyTo(monitor);
         service.ifPresent(monitor::setService);
-        tls.fill(monitor);
+        tls.applyTo(monitor);
         port.ifPresent(monitor::setPort);
         interval.ifPresent(time -> monitor.setIntervalMillis((int) time.toMillis()));
         timeout.ifPresent(time -> monitor.setTimeoutMillis((int) time.toMillis()));
@@ -127,18 +127,18 @@ public final class MonitorOptions {
     }
 
     /** Changes the monitor type and keeps the fields that both types share. */
-    private static void change(HealthMonitor.Builder monitor, MonitorType wanted) {
-        monitor.setType(wanted).clearPayload().clearExpect().clearSilenceUp().clearService();
-        if (wanted != MonitorType.MONITOR_TYPE_HTTP && wanted != MonitorType.MONITOR_TYPE_HTTPS) {
+    private static void changeType(HealthMonitor.Builder monitor, MonitorType newType) {
+        monitor.setType(newType).clearPayload().clearExpect().clearSilenceUp().clearService();
+        if (newType != MonitorType.MONITOR_TYPE_HTTP && newType != MonitorType.MONITOR_TYPE_HTTPS) {
             monitor.clearPath().clearMethod().clearHeaders().clearExpectStatus().clearExpectBody();
         } else if (monitor.getPath().isEmpty()) {
             monitor.setPath("/");
         }
-        boolean speaksTls = switch (wanted) {
+        boolean usesTls = switch (newType) {
             case MONITOR_TYPE_HTTPS, MONITOR_TYPE_TLS, MONITOR_TYPE_GRPC -> true;
             case MONITOR_TYPE_HTTP, MONITOR_TYPE_TCP, MONITOR_TYPE_UDP, MONITOR_TYPE_UNSPECIFIED, UNRECOGNIZED -> false;
         };
-        if (!speaksTls) {
+        if (!usesTls) {
             monitor.clearTls().clearTlsName().clearTlsAuthority();
         } else if (monitor.getTls() == ProbeTls.PROBE_TLS_OFF) {
             monitor.clearTls();

@@ -7,13 +7,13 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses a percentage from 0 to 100, such as 50% or 50. */
 final class PercentConverter implements ITypeConverter<Integer> {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,3})%?");
-    private static final int ALL = 100;
+    private static final Pattern FORMAT = Pattern.compile("(\\d{1,3})%?");
+    private static final int MAX = 100;
 
     @Override
     public Integer convert(String text) {
-        Matcher matcher = FORM.matcher(text);
-        if (matcher.matches() && Integer.parseInt(matcher.group(1)) <= ALL) {
+        Matcher matcher = FORMAT.matcher(text);
+        if (matcher.matches() && Integer.parseInt(matcher.group(1)) <= MAX) {
             return Integer.parseInt(matcher.group(1));
         }
         throw new TypeConversionException(

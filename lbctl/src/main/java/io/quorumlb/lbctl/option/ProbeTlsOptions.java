@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.option;
 
 import io.quorumlb.lbctl.file.InputFile;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ProbeTls;
@@ -21,13 +21,13 @@ final class ProbeTlsOptions {
             paramLabel = "TRUST",
             description = "Certificates to trust: system (each node's trust store), authority (--probe-ca) or any."
                     + " off selects plain text and applies only to grpc. Default: off for grpc, otherwise system.")
-    private Optional<String> whose = Optional.empty();
+    private Optional<String> trust = Optional.empty();
 
     @Option(
             names = "--probe-ca",
             paramLabel = "FILE",
             description = "PEM file with the CA certificates that sign the members' certificates.")
-    private Optional<String> authority = Optional.empty();
+    private Optional<String> caFile = Optional.empty();
 
     @Option(
             names = "--probe-name",
@@ -41,8 +41,8 @@ final class ProbeTlsOptions {
      *
      * @throws CommandFailure if a value is unknown, or the CA file contains a private key or no certificate
      */
-    void fill(HealthMonitor.Builder monitor) {
-        whose.map(word -> EnumWord.parse(ProbeTls.values(), word, "--probe-tls"))
+    void applyTo(HealthMonitor.Builder monitor) {
+        trust.map(value -> EnumNames.parse(ProbeTls.values(), value, "--probe-tls"))
                 .ifPresent(tls -> {
                     monitor.setTls(tls);
                     if (tls != ProbeTls.PROBE_TLS_AUTHORITY) {
@@ -52,25 +52,25 @@ final class ProbeTlsOptions {
                         monitor.clearTlsName();
                     }
                 });
-        authority.ifPresent(file -> monitor.setTlsAuthority(certificates(new InputFile("--probe-ca", file)))
-                .setTls(whose.isPresent() ? monitor.getTls() : ProbeTls.PROBE_TLS_AUTHORITY));
+        caFile.ifPresent(file -> monitor.setTlsAuthority(readCertificates(new InputFile("--probe-ca", file)))
+                .setTls(trust.isPresent() ? monitor.getTls() : ProbeTls.PROBE_TLS_AUTHORITY));
         name.ifPresent(monitor::setTlsName);
     }
 
-    private static String certificates(InputFile file) {
+    private static String readCertificates(InputFile file) {
         String pem = file.text(BYTES_MAX);
         if (pem.contains("PRIVATE KEY-----")) {
-            throw file.unfit("the file contains a private key and was not sent; expected only CA certificates");
+            throw file.invalid("the file contains a private key and was not sent; expected only CA certificates");
         }
         try {
             var found = CertificateFactory.getInstance("X.509")
                     .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)));
             if (found.isEmpty()) {
-                throw file.unfit("the file contains no certificate");
+                throw file.invalid("the file contains no certificate");
             }
             return pem;
         } catch (CertificateException e) {
-            throw file.unfit("the file contains no PEM certificate: " + e.getMessage());
+            throw file.invalid("the file contains no PEM certificate: " + e.getMessage());
         }
     }
 }

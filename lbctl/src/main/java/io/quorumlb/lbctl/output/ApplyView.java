@@ -22,7 +22,7 @@ public enum ApplyView implements View<ApplyResponse> {
 
     @Override
     public void show(ApplyResponse response, Page page) {
-        response.getChangesList().forEach(change -> page.line(sentence(change)));
+        response.getChangesList().forEach(change -> page.line(describe(change)));
         int changes = response.getChangesCount();
         if (changes == 0) {
             page.line(
@@ -44,22 +44,22 @@ public enum ApplyView implements View<ApplyResponse> {
     }
 
     /** Describes the change to one object, including its fields. */
-    public static String sentence(ObjectChange change) {
+    public static String describe(ObjectChange change) {
         return "%s %s %s%s"
                 .formatted(
-                        EnumWord.lower(ChangeVerb.class, change.getVerbValue()),
-                        EnumWord.lower(ObjectKind.class, change.getKindValue()),
+                        EnumNames.lower(ChangeVerb.class, change.getVerbValue()),
+                        EnumNames.lower(ObjectKind.class, change.getKindValue()),
                         change.getName(),
-                        what(change));
+                        details(change));
     }
 
-    private static String what(ObjectChange change) {
-        String what = switch (change.getVerb()) {
+    private static String details(ObjectChange change) {
+        String details = switch (change.getVerb()) {
             case CHANGE_VERB_CREATE -> fields(change, FieldChange::getAfter);
             case CHANGE_VERB_DELETE -> fields(change, FieldChange::getBefore);
             default -> String.join(", ", change.getDetailsList());
         };
-        return what.isEmpty() ? "" : ": " + what;
+        return details.isEmpty() ? "" : ": " + details;
     }
 
     private static String fields(ObjectChange change, Function<FieldChange, String> value) {
@@ -69,7 +69,7 @@ public enum ApplyView implements View<ApplyResponse> {
     }
 
     /** Returns the pools whose generations verify that the changes are installed. */
-    public static SortedSet<String> proving(List<ObjectChange> changes) {
+    public static SortedSet<String> affectedPools(List<ObjectChange> changes) {
         SortedSet<String> pools = new TreeSet<>();
         for (ObjectChange change : changes) {
             if (change.getKind() == ObjectKind.OBJECT_KIND_MEMBER) {
@@ -86,26 +86,29 @@ public enum ApplyView implements View<ApplyResponse> {
 
     /** Shows the planned effect on a pool. */
     public static void show(PoolChange pool, Page page) {
-        page.gap()
+        page.blankLine()
                 .line("pool %s, generation %d%s"
-                        .formatted(pool.getPool(), pool.getGeneration(), SharesTable.behind(pool.getListenersList())));
+                        .formatted(
+                                pool.getPool(),
+                                pool.getGeneration(),
+                                SlotSharesTable.listenersSuffix(pool.getListenersList())));
         pool.getHoldsList()
                 .forEach(hold -> page.line(
-                        new Cell("held: %s: %s".formatted(hold.getCode(), hold.getDetail()), Cell.Tone.DOUBTFUL)));
+                        new Cell("held: %s: %s".formatted(hold.getCode(), hold.getDetail()), Cell.Tone.WARNING)));
         if (pool.hasNext()) {
-            page.line("next: " + sentence(pool.getNext()));
+            page.line("next: " + describe(pool.getNext()));
         } else if (!pool.hasUnguarded()) {
-            boolean goes = pool.getMembersList().stream().anyMatch(member -> member.getLost() > 0);
-            page.line(goes ? "the pool and its slot table are deleted" : "slot table unchanged");
+            boolean deleted = pool.getMembersList().stream().anyMatch(member -> member.getLost() > 0);
+            page.line(deleted ? "the pool and its slot table are deleted" : "slot table unchanged");
             return;
         }
         if (pool.hasUnguarded() && !pool.getUnguarded().equals(pool.getNext())) {
-            page.line("without guards: " + sentence(pool.getUnguarded()));
+            page.line("without guards: " + describe(pool.getUnguarded()));
         }
-        page.table(SharesTable.of(pool.getMembersList()));
+        page.table(SlotSharesTable.of(pool.getMembersList()));
     }
 
-    private static String sentence(PlannedGeneration next) {
-        return "generation %d: %s; %s".formatted(next.getNumber(), next.getReason(), PlanText.movement(next));
+    private static String describe(PlannedGeneration next) {
+        return "generation %d: %s; %s".formatted(next.getNumber(), next.getReason(), PlanText.describeMovement(next));
     }
 }

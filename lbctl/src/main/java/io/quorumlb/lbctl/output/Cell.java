@@ -14,7 +14,7 @@ public record Cell(String text, Tone tone) {
         PLAIN(""),
         GOOD("32"),
         BAD("31;1"),
-        DOUBTFUL("33"),
+        WARNING("33"),
         HEADING("1");
 
         private final String code;
@@ -45,7 +45,7 @@ public record Cell(String text, Tone tone) {
     }
 
     /** Returns the same text in another style. */
-    public Cell toned(Tone other) {
+    public Cell withTone(Tone other) {
         return new Cell(text, other);
     }
 }

@@ -32,21 +32,21 @@ public final class CounterTable {
     /**
      * Visits each item's total, followed by its value on each node that has it.
      *
-     * @param things selects the items of one kind from a node's counters
+     * @param items selects the items of one kind from a node's counters
      * @param identity returns the key that identifies an item across nodes
      * @param row receives the node name, or {@code all}, and the item
      */
-    public <T> void each(
-            Function<NodeCounters, List<T>> things, Function<T, Object> identity, BiConsumer<String, T> row) {
+    public <T> void forEach(
+            Function<NodeCounters, List<T>> items, Function<T, Object> identity, BiConsumer<String, T> row) {
         SortedMap<String, Map<Object, T>> byNode = new TreeMap<>();
         for (NodeCounters node : response.getNodesList()) {
-            Map<Object, T> here = byNode.computeIfAbsent(node.getNode(), _ -> new HashMap<>());
-            things.apply(node).forEach(thing -> here.put(identity.apply(thing), thing));
+            Map<Object, T> byIdentity = byNode.computeIfAbsent(node.getNode(), _ -> new HashMap<>());
+            items.apply(node).forEach(item -> byIdentity.put(identity.apply(item), item));
         }
-        for (T thing : things.apply(response.getSum())) {
-            row.accept(ALL, thing);
-            byNode.forEach((node, here) ->
-                    Optional.ofNullable(here.get(identity.apply(thing))).ifPresent(found -> row.accept(node, found)));
+        for (T item : items.apply(response.getSum())) {
+            row.accept(ALL, item);
+            byNode.forEach((node, byIdentity) -> Optional.ofNullable(byIdentity.get(identity.apply(item)))
+                    .ifPresent(found -> row.accept(node, found)));
         }
     }
 
@@ -66,7 +66,7 @@ public final class CounterTable {
     }
 
     /** Warns about nodes with missing or stale counters, because the total is then incomplete. */
-    public void doubts(Page page) {
+    public void showWarnings(Page page) {
         response.getNodesList().stream()
                 .filter(node -> !node.getReason().isEmpty())
                 .forEach(node -> page.line(new Cell(
@@ -76,18 +76,18 @@ public final class CounterTable {
                 .filter(node -> Integer.toUnsignedLong(node.getAgeMillis()) > AGE_MILLIS_MAX)
                 .forEach(node -> page.line(new Cell(
                         "node %s has not read its switch for %s"
-                                .formatted(node.getNode(), Age.ofMillis(node.getAgeMillis())),
-                        Cell.Tone.DOUBTFUL)));
+                                .formatted(node.getNode(), DurationText.ofMillis(node.getAgeMillis())),
+                        Cell.Tone.WARNING)));
     }
 
     /** Returns success if every node reported its counters, failure if only some did, and unknown if none did. */
     public static ExitCode exitCode(GetCountersResponse response) {
-        long given = response.getNodesList().stream()
+        long reporting = response.getNodesList().stream()
                 .filter(node -> node.getAnswered() && node.getReason().isEmpty())
                 .count();
-        if (given == 0) {
+        if (reporting == 0) {
             return ExitCode.UNKNOWN;
         }
-        return given == response.getNodesCount() ? ExitCode.YES : ExitCode.NO;
+        return reporting == response.getNodesCount() ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 }

@@ -27,11 +27,10 @@ public final class MaintenanceText {
     }
 
     /** Prints one line for each node in maintenance. */
-    public static void lines(List<NodeMaintenance> nodes, Page page) {
+    public static void show(List<NodeMaintenance> nodes, Page page) {
         if (!nodes.isEmpty()) {
-            page.gap();
-            nodes.forEach(node ->
-                    page.line(new Cell("%s: %s".formatted(node.getNode(), of(node)), Cell.Tone.DOUBTFUL)));
+            page.blankLine();
+            nodes.forEach(node -> page.line(new Cell("%s: %s".formatted(node.getNode(), of(node)), Cell.Tone.WARNING)));
         }
     }
 }

@@ -15,7 +15,7 @@ public final class MonitorText {
     public static String of(HealthMonitor monitor) {
         List<String> parts = new ArrayList<>();
         if (monitor.getMethodValue() != 0) {
-            parts.add(EnumWord.upper(HttpMethod.class, monitor.getMethodValue()));
+            parts.add(EnumNames.upper(HttpMethod.class, monitor.getMethodValue()));
         }
         if (!monitor.getPath().isEmpty()) {
             parts.add(monitor.getPath());
@@ -62,8 +62,8 @@ public final class MonitorText {
 
     private static String text(ByteString bytes) {
         boolean printable = true;
-        for (byte one : bytes) {
-            printable &= one >= ' ' && one < 127;
+        for (byte octet : bytes) {
+            printable &= octet >= ' ' && octet < 127;
         }
         return printable
                 ? "\"" + bytes.toStringUtf8() + "\""

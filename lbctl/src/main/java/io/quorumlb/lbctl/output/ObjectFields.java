@@ -36,13 +36,13 @@ public final class ObjectFields {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             String name = path + field.getName();
             if (field.isMapField()) {
-                add(name, Cell.of(ObjectTable.text(labels((List<?>) message.getField(field)))));
+                add(name, Cell.of(ObjectTable.formatLabels(labels((List<?>) message.getField(field)))));
             } else if (field.isRepeated()) {
                 repeated(name, field, (List<?>) message.getField(field));
             } else if (field.hasPresence() && !message.hasField(field)) {
                 add(name, Cell.of(""));
-            } else if (message.getField(field) instanceof Message part) {
-                add(name + ".", part);
+            } else if (message.getField(field) instanceof Message nested) {
+                add(name + ".", nested);
             } else {
                 boolean unset = !field.hasPresence() && message.getField(field).equals(field.getDefaultValue());
                 add(name, Cell.of(unset ? "" : text(message.getField(field))));
@@ -72,7 +72,7 @@ public final class ObjectFields {
 
     private static String text(Object value) {
         return switch (value) {
-            case EnumValueDescriptor word -> EnumWord.lower(word);
+            case EnumValueDescriptor enumValue -> EnumNames.lower(enumValue);
             case ByteString bytes -> "hex " + HexFormat.of().formatHex(bytes.toByteArray());
             case Integer number -> Integer.toUnsignedString(number);
             case Long number -> Long.toUnsignedString(number);

@@ -43,7 +43,7 @@ public final class ObjectTable {
     public void row(int id, Map<String, String> labels, long revision, Cell... cells) {
         List<Cell> all = new ArrayList<>(List.of(cells));
         if (labelled) {
-            all.addAll(List.of(Cell.of(text(labels)), Cell.of(revision)));
+            all.addAll(List.of(Cell.of(formatLabels(labels)), Cell.of(revision)));
         }
         if (numbered) {
             all.add(Cell.of(id));
@@ -57,7 +57,7 @@ public final class ObjectTable {
     }
 
     /** Formats labels as KEY=VALUE pairs, sorted by key. */
-    static String text(Map<String, String> labels) {
+    static String formatLabels(Map<String, String> labels) {
         return new TreeMap<>(labels)
                 .entrySet().stream()
                         .map(label -> label.getKey() + "=" + label.getValue())

@@ -37,18 +37,18 @@ public final class Page {
     }
 
     /** Adds a line that concatenates the cells. */
-    public Page line(Cell... pieces) {
-        return drawn(List.of(pieces).stream().map(palette::paint).collect(Collectors.joining()));
+    public Page line(Cell... cells) {
+        return rawLine(List.of(cells).stream().map(palette::paint).collect(Collectors.joining()));
     }
 
     /** Adds an already styled line without escaping it. The line must contain no untrusted text. */
-    Page drawn(String line) {
+    Page rawLine(String line) {
         lines.add(line);
         return this;
     }
 
     /** Adds an empty line. */
-    public Page gap() {
+    public Page blankLine() {
         return line("");
     }
 

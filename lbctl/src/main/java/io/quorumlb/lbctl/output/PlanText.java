@@ -7,7 +7,7 @@ public final class PlanText {
     private PlanText() {}
 
     /** Returns for example {@code 264 slots move (0 collateral), established connections are kept}. */
-    public static String movement(PlannedGeneration next) {
+    public static String describeMovement(PlannedGeneration next) {
         if (next.getUnowned() > 0 && next.getUnowned() == next.getMoved()) {
             return "%d unassigned slots are assigned, no connections are affected".formatted(next.getMoved());
         }

@@ -10,7 +10,7 @@ public final class TimersText {
     private TimersText() {}
 
     /** Returns the timers with the time remaining at the given instant, which events do not carry. */
-    public static MemberTimers left(MemberTimers timers, long nowMillis) {
+    public static MemberTimers withTimeLeft(MemberTimers timers, long nowMillis) {
         MemberTimers.Builder left = timers.toBuilder();
         if (timers.hasHold()) {
             left.getHoldBuilder().setLeftMillis(Math.max(0, timers.getHold().getUntilMillis() - nowMillis));
@@ -27,26 +27,26 @@ public final class TimersText {
     }
 
     /** Returns one description per active timer. */
-    public static List<String> phrases(MemberTimers timers) {
+    public static List<String> describe(MemberTimers timers) {
         List<String> phrases = new ArrayList<>();
         if (timers.hasHold()) {
             String reason = timers.getHold().getReason();
             phrases.add("held %s by an operator, %s left%s"
                     .formatted(
                             timers.getHold().getHeldAs() == HeldAs.HELD_AS_UP ? "UP" : "DOWN",
-                            Age.ofMillis(timers.getHold().getLeftMillis()),
+                            DurationText.ofMillis(timers.getHold().getLeftMillis()),
                             reason.isEmpty() ? "" : ": " + reason));
         }
         if (timers.hasDrainEnd()) {
             phrases.add("will be deleted in %s"
-                    .formatted(Age.ofMillis(timers.getDrainEnd().getLeftMillis())));
+                    .formatted(DurationText.ofMillis(timers.getDrainEnd().getLeftMillis())));
         }
         if (timers.hasRamp()) {
             phrases.add("ramping up, step %d of %d, %s left"
                     .formatted(
                             timers.getRamp().getDone(),
                             timers.getRamp().getSteps(),
-                            Age.ofMillis(timers.getRamp().getLeftMillis())));
+                            DurationText.ofMillis(timers.getRamp().getLeftMillis())));
         }
         return phrases;
     }

@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.pool;
 
-import io.quorumlb.lbctl.option.ListOptions;
-import io.quorumlb.lbctl.output.Age;
+import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.DurationText;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.MonitorText;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.Page;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 @Command(description = "List health monitors. Each pool has one.")
 public final class MonitorList implements SessionCommand {
     @Mixin
-    private final ListOptions options = new ListOptions();
+    private final SelectorOption options = new SelectorOption();
 
     @Override
     public ExitCode run(Session session) {
@@ -33,7 +33,7 @@ public final class MonitorList implements SessionCommand {
                                 request.setPageToken(token).build()),
                         ListHealthMonitorsResponse::getNextPageToken),
                 MonitorList::view);
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     private static void view(ListHealthMonitorsResponse response, Page page) {
@@ -45,11 +45,11 @@ public final class MonitorList implements SessionCommand {
                     entry.getLabelsMap(),
                     entry.getRevision(),
                     Cell.of(entry.getPool()),
-                    Cell.of(EnumWord.lower(MonitorType.class, monitor.getTypeValue())),
+                    Cell.of(EnumNames.lower(MonitorType.class, monitor.getTypeValue())),
                     Cell.of(MonitorText.of(monitor)),
-                    Cell.of(Age.exact(monitor.getIntervalMillis())),
-                    Cell.of(Age.exact(monitor.getTimeoutMillis())),
-                    Cell.of(Age.exact(monitor.getFastIntervalMillis())),
+                    Cell.of(DurationText.exact(monitor.getIntervalMillis())),
+                    Cell.of(DurationText.exact(monitor.getTimeoutMillis())),
+                    Cell.of(DurationText.exact(monitor.getFastIntervalMillis())),
                     Cell.of(monitor.getRise()),
                     Cell.of(monitor.getFall()));
         });

@@ -23,36 +23,36 @@ public final class MonitorSet implements SessionCommand {
     private String pool = "";
 
     @Mixin
-    private final MonitorOptions change = new MonitorOptions();
+    private final MonitorOptions options = new MonitorOptions();
 
     @Override
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
-        var _ = change.of(HealthMonitor.getDefaultInstance());
+        var _ = options.applyTo(HealthMonitor.getDefaultInstance());
         var request = ListHealthMonitorsRequest.newBuilder().setName(pool).build();
-        return session.readAndWrite(stub -> stub.listHealthMonitors(request), present -> write(session, present));
+        return session.readAndWrite(stub -> stub.listHealthMonitors(request), current -> write(session, current));
     }
 
-    private Session.Write<SetHealthMonitorResponse> write(Session session, ListHealthMonitorsResponse present) {
-        PoolMonitor before = present.getMonitorsList().stream()
+    private Session.Write<SetHealthMonitorResponse> write(Session session, ListHealthMonitorsResponse current) {
+        PoolMonitor before = current.getMonitorsList().stream()
                 .filter(entry -> entry.getPool().equals(pool))
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.UNKNOWN, "the node returned a different pool; retry on another node"));
-        HealthMonitor wanted = change.of(before.getMonitor());
+        HealthMonitor desired = options.applyTo(before.getMonitor());
         var request = SetHealthMonitorRequest.newBuilder()
                 .setPool(pool)
-                .setMonitor(wanted)
+                .setMonitor(desired)
                 .setOptions(WriteOptions.newBuilder().setExpectedObjectRevision(before.getRevision()))
                 .build();
-        if (wanted.equals(before.getMonitor())) {
+        if (desired.equals(before.getMonitor())) {
             return new Session.Write<>(
                     stub -> stub.setHealthMonitor(request),
                     (response, page) -> page.line("no changes, revision %d".formatted(response.getRevision())));
         }
         return new Session.Write<>(stub -> stub.setHealthMonitor(request), (response, page) -> {
             page.line("monitor of pool %s updated, revision %d".formatted(pool, response.getRevision()));
-            session.say(
+            session.report(
                     "if most members fail the new check, they keep serving and 'lbctl status' reports it within seconds."
                             + " To revert: lbctl undo %d".formatted(response.getRevision()));
         });

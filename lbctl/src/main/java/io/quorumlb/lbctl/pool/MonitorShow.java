@@ -21,6 +21,6 @@ public final class MonitorShow implements SessionCommand {
                 stub -> stub.listHealthMonitors(request),
                 (response, page) -> response.getMonitorsList()
                         .forEach(monitor -> new ObjectFields().add(monitor).show(page)));
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.option.CountConverter;
-import io.quorumlb.lbctl.option.ProvableWait;
+import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -32,7 +32,7 @@ public final class PoolCompact implements SessionCommand {
     private int movedMax;
 
     @Mixin
-    private final ProvableWait wait = new ProvableWait();
+    private final InstallWaitOption wait = new InstallWaitOption();
 
     @Override
     public ExitCode run(Session session) {
@@ -42,19 +42,19 @@ public final class PoolCompact implements SessionCommand {
                 .setMovedMax(movedMax)
                 .build();
         if (dryRun) {
-            session.show(stub -> stub.compactPool(request), (response, page) -> page.line(sentence(response)));
-            return ExitCode.YES;
+            session.show(stub -> stub.compactPool(request), (response, page) -> page.line(describe(response)));
+            return ExitCode.SUCCESS;
         }
-        return session.writeProvable(
+        return session.writeAndWait(
                 wait.level(WaitLevel.INSTALLED),
                 stub -> stub.compactPool(request),
                 name,
                 CompactPoolResponse::getRevision,
                 "pool %s compacted".formatted(name),
-                (response, page) -> page.line(sentence(response)));
+                (response, page) -> page.line(describe(response)));
     }
 
-    private String sentence(CompactPoolResponse response) {
+    private String describe(CompactPoolResponse response) {
         return "pool %s: %s %d deleted members %s, %d slots %s (%d collateral)%s"
                 .formatted(
                         name,

@@ -3,11 +3,11 @@ package io.quorumlb.lbctl.pool;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.FollowOptions;
 import io.quorumlb.lbctl.option.GuardOptions;
+import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
-import io.quorumlb.lbctl.option.ProvableWait;
 import io.quorumlb.lbctl.option.WaitLevel;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -59,24 +59,24 @@ public final class PoolCreate implements SessionCommand {
     private final LabelOptions labels = new LabelOptions();
 
     @Mixin
-    private final ProvableWait wait = new ProvableWait();
+    private final InstallWaitOption wait = new InstallWaitOption();
 
     @Override
     public ExitCode run(Session session) {
         Pool.Builder pool = Pool.newBuilder()
                 .setName(name)
-                .setAlgorithm(EnumWord.parse(
+                .setAlgorithm(EnumNames.parse(
                         HashAlgorithm.values(), algorithm.startsWith("v") ? algorithm : "v" + algorithm, "--algorithm"))
                 .setSlots(slots)
-                .setMonitor(monitor.ofNew())
+                .setMonitor(monitor.newMonitor())
                 .putAllLabels(labels.labels());
         minEligible.ifPresent(pool::setMinEligible);
-        follow.fill(pool);
+        follow.applyTo(pool);
         if (!guards.guards().equals(PoolGuards.getDefaultInstance())) {
             pool.setGuards(guards.guards());
         }
         var request = CreatePoolRequest.newBuilder().setPool(pool).build();
-        return session.writeProvable(
+        return session.writeAndWait(
                 wait.level(WaitLevel.COMMITTED),
                 stub -> stub.createPool(request),
                 name,

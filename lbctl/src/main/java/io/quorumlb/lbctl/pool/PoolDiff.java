@@ -44,7 +44,7 @@ public final class PoolDiff implements SessionCommand {
                 .setTo(to)
                 .build();
         var response = session.compare(stub -> stub.diffGenerations(request), this::show);
-        return response.getMoved() == 0 ? ExitCode.YES : ExitCode.NO;
+        return response.getMoved() == 0 ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 
     private void show(DiffGenerationsResponse diff, Page page) {
@@ -58,20 +58,20 @@ public final class PoolDiff implements SessionCommand {
                         diff.getForeignMoved()));
         Table table =
                 new Table("MEMBER", "ADDRESS", "WEIGHT", "EFFECTIVE", ">SLOTS", ">DIFFERENCE", "BEFORE AND AFTER");
-        int most = diff.getMembersList().stream()
+        int maxSlots = diff.getMembersList().stream()
                 .mapToInt(member -> Math.max(member.getMemberSlotsBefore(), member.getMemberSlotsAfter()))
                 .max()
                 .orElse(0);
         for (MemberDifference member : diff.getMembersList()) {
-            int more = member.getMemberSlotsAfter() - member.getMemberSlotsBefore();
+            int delta = member.getMemberSlotsAfter() - member.getMemberSlotsBefore();
             table.row(
                     Cell.of(member.getName().isEmpty() ? "(deleted)" : member.getName()),
                     Cell.of(member.getAddress()),
                     Cell.of(change(member.getWeightBefore(), member.getWeightAfter())),
                     Cell.of(change(member.getEffectiveBefore(), member.getEffectiveAfter())),
                     Cell.of(member.getMemberSlotsAfter()),
-                    Cell.of(more == 0 ? "" : "%+d".formatted(more)),
-                    Cell.of(bars(member, most)));
+                    Cell.of(delta == 0 ? "" : "%+d".formatted(delta)),
+                    Cell.of(bars(member, maxSlots)));
         }
         page.table(table);
     }
@@ -81,13 +81,13 @@ public final class PoolDiff implements SessionCommand {
     }
 
     /** Draws the retained share as #, followed by + for gained or - for lost slots. */
-    private static String bars(MemberDifference member, int most) {
-        int before = length(member.getMemberSlotsBefore(), most);
-        int after = length(member.getMemberSlotsAfter(), most);
+    private static String bars(MemberDifference member, int maxSlots) {
+        int before = length(member.getMemberSlotsBefore(), maxSlots);
+        int after = length(member.getMemberSlotsAfter(), maxSlots);
         return "#".repeat(Math.min(before, after)) + (after >= before ? "+" : "-").repeat(Math.abs(after - before));
     }
 
-    private static int length(int slots, int most) {
-        return most == 0 ? 0 : (int) Math.ceil((double) slots * BAR_MAX / most);
+    private static int length(int slots, int maxSlots) {
+        return maxSlots == 0 ? 0 : (int) Math.ceil((double) slots * BAR_MAX / maxSlots);
     }
 }

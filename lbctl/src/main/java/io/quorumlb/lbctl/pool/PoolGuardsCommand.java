@@ -1,8 +1,8 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.option.GuardOptions;
-import io.quorumlb.lbctl.output.Age;
 import io.quorumlb.lbctl.output.Cell;
+import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -35,7 +35,7 @@ public final class PoolGuardsCommand implements SessionCommand {
             ListPoolsResponse response = session.show(stub -> stub.listPools(request), this::show);
             boolean known =
                     response.getPoolsList().stream().anyMatch(it -> it.getName().equals(pool));
-            return known ? ExitCode.YES : ExitCode.NO;
+            return known ? ExitCode.SUCCESS : ExitCode.FAILURE;
         }
         var request = SetPoolGuardsRequest.newBuilder()
                 .setPool(pool)
@@ -43,7 +43,7 @@ public final class PoolGuardsCommand implements SessionCommand {
                 .build();
         return session.write(stub -> stub.setPoolGuards(request), (response, page) -> {
             page.line("guards of pool %s updated, revision %d".formatted(pool, response.getRevision()));
-            page.gap().table(table(response.getGuards()));
+            page.blankLine().table(table(response.getGuards()));
         });
     }
 
@@ -71,16 +71,16 @@ public final class PoolGuardsCommand implements SessionCommand {
                 "below this healthy weight, use all enabled members; 0% is off");
         row(table, "flap-limit", guards.getFlapLimit() + "", "penalty above which a member is held down; 0 is off");
         row(table, "flap-reuse", guards.getFlapReuse() + "", "penalty below which the member may return");
-        row(table, "flap-half-life", Age.exact(guards.getFlapHalfLifeMillis()), "half-life of the penalty");
+        row(table, "flap-half-life", DurationText.exact(guards.getFlapHalfLifeMillis()), "half-life of the penalty");
         row(
                 table,
                 "min-generation-interval",
-                Age.exact(guards.getGenerationIntervalMillis()),
+                DurationText.exact(guards.getGenerationIntervalMillis()),
                 "minimum time between health-driven generations");
         row(
                 table,
                 "settle-max",
-                Age.exact(guards.getSettleMaxMillis()),
+                DurationText.exact(guards.getSettleMaxMillis()),
                 "maximum wait of a new leader for observations");
         return table;
     }

@@ -1,11 +1,11 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.option.CountConverter;
-import io.quorumlb.lbctl.output.Age;
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.ClusterStatusView;
+import io.quorumlb.lbctl.output.DurationText;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.Page;
-import io.quorumlb.lbctl.output.StatusView;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -46,7 +46,7 @@ public final class PoolHistory implements SessionCommand {
                 .setLimit(limit)
                 .build();
         session.show(stub -> stub.listGenerations(request), PoolHistory::show);
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     private static void show(ListGenerationsResponse response, Page page) {
@@ -58,10 +58,10 @@ public final class PoolHistory implements SessionCommand {
                     Cell.of(generation.getNumber()),
                     Cell.of(generation.getRevision()),
                     Cell.of(time(generation)),
-                    Cell.of(EnumWord.lower(GenerationCause.class, generation.getCauseValue())),
+                    Cell.of(EnumNames.lower(GenerationCause.class, generation.getCauseValue())),
                     Cell.of("%d/%d".formatted(generation.getEligible(), generation.getMembers())),
                     Cell.of(generation.getReason()),
-                    Cell.of(wide ? StatusView.digest(generation.getExpectedDigest()) : seenBy(generation)));
+                    Cell.of(wide ? ClusterStatusView.shortDigest(generation.getExpectedDigest()) : seenBy(generation)));
         }
         page.table(table);
         if (wide) {
@@ -79,9 +79,9 @@ public final class PoolHistory implements SessionCommand {
 
     private static void showEvidence(Generation generation, Page page) {
         if (generation.getEvidenceCount() > 0) {
-            page.gap()
+            page.blankLine()
                     .line(new Cell("evidence for generation %d:".formatted(generation.getNumber()), Cell.Tone.HEADING));
-            generation.getEvidenceList().forEach(evidence -> page.line(sentence(evidence)));
+            generation.getEvidenceList().forEach(evidence -> page.line(describe(evidence)));
         }
     }
 
@@ -89,26 +89,26 @@ public final class PoolHistory implements SessionCommand {
         return generation.getEvidenceList().stream().map(PoolHistory::seen).collect(Collectors.joining(", "));
     }
 
-    private static String seen(GenerationEvidence named) {
+    private static String seen(GenerationEvidence entry) {
         return "%s %s by %s"
                 .formatted(
-                        named.getMember(),
-                        health(named.getEvidence()),
-                        named.getEvidence().getObserver());
+                        entry.getMember(),
+                        health(entry.getEvidence()),
+                        entry.getEvidence().getObserver());
     }
 
-    private static String sentence(GenerationEvidence named) {
-        Evidence evidence = named.getEvidence();
+    private static String describe(GenerationEvidence entry) {
+        Evidence evidence = entry.getEvidence();
         return "%s: %s observed it %s for %s%s"
                 .formatted(
-                        named.getMember(),
+                        entry.getMember(),
                         evidence.getObserver(),
                         health(evidence),
-                        Age.ofMillis(evidence.getSinceMillis()),
+                        DurationText.ofMillis(evidence.getSinceMillis()),
                         evidence.getDetail().isEmpty() ? "" : " (" + evidence.getDetail() + ")");
     }
 
     private static String health(Evidence evidence) {
-        return EnumWord.lower(Health.class, evidence.getHealthValue());
+        return EnumNames.lower(Health.class, evidence.getHealthValue());
     }
 }

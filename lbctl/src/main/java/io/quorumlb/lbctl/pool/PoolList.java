@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.pool;
 
-import io.quorumlb.lbctl.option.ListOptions;
-import io.quorumlb.lbctl.output.Age;
+import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.DurationText;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.MonitorText;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.Page;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 @Command(description = "List pools.")
 public final class PoolList implements SessionCommand {
     @Mixin
-    private final ListOptions options = new ListOptions();
+    private final SelectorOption options = new SelectorOption();
 
     @Override
     public ExitCode run(Session session) {
@@ -34,7 +34,7 @@ public final class PoolList implements SessionCommand {
                                 stub.listPools(request.setPageToken(token).build()),
                         ListPoolsResponse::getNextPageToken),
                 PoolList::view);
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     private static void view(ListPoolsResponse response, Page page) {
@@ -61,13 +61,13 @@ public final class PoolList implements SessionCommand {
                     pool.getRevision(),
                     Cell.of(pool.getName()),
                     Cell.of(pool.getId()),
-                    Cell.of(EnumWord.lower(HashAlgorithm.class, pool.getAlgorithmValue())),
+                    Cell.of(EnumNames.lower(HashAlgorithm.class, pool.getAlgorithmValue())),
                     Cell.of(pool.getSlots()),
-                    Cell.of(EnumWord.lower(MonitorType.class, monitor.getTypeValue())),
+                    Cell.of(EnumNames.lower(MonitorType.class, monitor.getTypeValue())),
                     Cell.of(MonitorText.of(monitor)),
-                    Cell.of(Age.exact(monitor.getIntervalMillis())),
-                    Cell.of(Age.exact(monitor.getTimeoutMillis())),
-                    Cell.of(Age.exact(monitor.getFastIntervalMillis())),
+                    Cell.of(DurationText.exact(monitor.getIntervalMillis())),
+                    Cell.of(DurationText.exact(monitor.getTimeoutMillis())),
+                    Cell.of(DurationText.exact(monitor.getFastIntervalMillis())),
                     Cell.of(monitor.getRise()),
                     Cell.of(monitor.getFall()),
                     Cell.of(Math.max(1, pool.getMinEligible())),

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.pool;
 
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -35,7 +35,7 @@ public final class PoolOverride implements SessionCommand {
     public ExitCode run(Session session) {
         var request = OverrideGuardsRequest.newBuilder()
                 .setPool(pool)
-                .addAllGuards(guards.stream().map(PoolOverride::guard).toList())
+                .addAllGuards(guards.stream().map(PoolOverride::parseGuard).toList())
                 .setBaseGeneration(generation)
                 .build();
         return session.write(
@@ -46,20 +46,20 @@ public final class PoolOverride implements SessionCommand {
                                         response.getOverride().getBaseGeneration(),
                                         pool,
                                         response.getOverride().getGuardsValueList().stream()
-                                                .map(PoolOverride::word)
+                                                .map(PoolOverride::guardName)
                                                 .collect(Collectors.joining(", ")),
                                         response.getRevision())));
     }
 
-    private static Guard guard(String word) {
-        String plain = EnumWord.lower(word)
+    private static Guard parseGuard(String text) {
+        String plain = EnumNames.lower(text)
                 .replaceFirst("^held-down-", "")
                 .replaceFirst("-held$", "")
                 .replace('-', '_');
-        return EnumWord.parse(Guard.values(), plain, "--guard");
+        return EnumNames.parse(Guard.values(), plain, "--guard");
     }
 
-    private static String word(int guard) {
-        return EnumWord.lower(Guard.class, guard).replace('_', '-');
+    private static String guardName(int guard) {
+        return EnumNames.lower(Guard.class, guard).replace('_', '-');
     }
 }

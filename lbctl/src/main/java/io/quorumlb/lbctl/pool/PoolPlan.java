@@ -1,11 +1,11 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.ClusterStatusView;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.PlanText;
-import io.quorumlb.lbctl.output.SharesTable;
-import io.quorumlb.lbctl.output.StatusView;
+import io.quorumlb.lbctl.output.SlotSharesTable;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -28,15 +28,18 @@ public final class PoolPlan implements SessionCommand {
     public ExitCode run(Session session) {
         var request = GetPoolPlanRequest.newBuilder().setPool(pool).build();
         var response = session.show(stub -> stub.getPoolPlan(request), this::show);
-        return response.getHoldsCount() == 0 ? ExitCode.YES : ExitCode.NO;
+        return response.getHoldsCount() == 0 ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 
     private void show(GetPoolPlanResponse plan, Page page) {
         page.line("pool %s, generation %d%s, reported by %s"
                 .formatted(
-                        pool, plan.getGeneration(), SharesTable.behind(plan.getListenersList()), plan.getAnsweredBy()));
+                        pool,
+                        plan.getGeneration(),
+                        SlotSharesTable.listenersSuffix(plan.getListenersList()),
+                        plan.getAnsweredBy()));
         if (plan.hasNext()) {
-            page.line("next: " + sentence(plan.getNext()));
+            page.line("next: " + describe(plan.getNext()));
         } else if (plan.getHoldsCount() == 0) {
             page.line(new Cell("no pending or held changes", Cell.Tone.GOOD));
         } else {
@@ -44,25 +47,25 @@ public final class PoolPlan implements SessionCommand {
         }
         plan.getHoldsList()
                 .forEach(hold -> page.line(
-                        new Cell("held: %s: %s".formatted(hold.getCode(), hold.getDetail()), Cell.Tone.DOUBTFUL)));
+                        new Cell("held: %s: %s".formatted(hold.getCode(), hold.getDetail()), Cell.Tone.WARNING)));
         if (plan.getHoldsCount() > 0
                 && plan.hasUnguarded()
                 && !plan.getUnguarded().equals(plan.getNext())) {
-            page.line("without guards: " + sentence(plan.getUnguarded()));
+            page.line("without guards: " + describe(plan.getUnguarded()));
             page.line("to override once: lbctl pool override %s --generation %d".formatted(pool, plan.getGeneration()));
         }
         if (plan.hasNext() || plan.hasUnguarded()) {
-            page.gap().table(SharesTable.of(plan.getMembersList()));
+            page.blankLine().table(SlotSharesTable.of(plan.getMembersList()));
         }
     }
 
-    private static String sentence(PlannedGeneration next) {
+    private static String describe(PlannedGeneration next) {
         return "generation %d, %s: %s; %s; digest %s"
                 .formatted(
                         next.getNumber(),
-                        EnumWord.lower(GenerationCause.class, next.getCauseValue()),
+                        EnumNames.lower(GenerationCause.class, next.getCauseValue()),
                         next.getReason(),
-                        PlanText.movement(next),
-                        StatusView.digest(next.getExpectedDigest()));
+                        PlanText.describeMovement(next),
+                        ClusterStatusView.shortDigest(next.getExpectedDigest()));
     }
 }

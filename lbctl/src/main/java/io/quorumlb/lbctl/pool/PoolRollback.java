@@ -1,11 +1,11 @@
 package io.quorumlb.lbctl.pool;
 
-import io.quorumlb.lbctl.option.ProvableWait;
+import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.RevisionConverter;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -40,7 +40,7 @@ public final class PoolRollback implements SessionCommand {
     private boolean dryRun;
 
     @Mixin
-    private final ProvableWait wait = new ProvableWait();
+    private final InstallWaitOption wait = new InstallWaitOption();
 
     @Override
     public ExitCode run(Session session) {
@@ -51,9 +51,9 @@ public final class PoolRollback implements SessionCommand {
                 .build();
         if (dryRun) {
             session.show(stub -> stub.rollbackPool(request), this::show);
-            return ExitCode.YES;
+            return ExitCode.SUCCESS;
         }
-        return session.writeProvable(
+        return session.writeAndWait(
                 wait.level(WaitLevel.INSTALLED),
                 stub -> stub.rollbackPool(request),
                 pool,
@@ -67,7 +67,7 @@ public final class PoolRollback implements SessionCommand {
             page.line(
                     "the slot table reverts to algorithm %s and %d slots once all nodes have built it; for progress run 'lbctl pool upgrade %s'"
                             .formatted(
-                                    EnumWord.lower(
+                                    EnumNames.lower(
                                             HashAlgorithm.class,
                                             response.getUpgrade().getAlgorithmValue()),
                                     response.getUpgrade().getSlots(),
@@ -97,7 +97,7 @@ public final class PoolRollback implements SessionCommand {
     }
 
     private static String admin(int value) {
-        return EnumWord.lower(AdminState.class, value);
+        return EnumNames.lower(AdminState.class, value);
     }
 
     private static String change(String before, String after) {

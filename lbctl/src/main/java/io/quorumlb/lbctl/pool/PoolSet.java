@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.pool;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.FollowOptions;
 import io.quorumlb.lbctl.option.GuardOptions;
-import io.quorumlb.lbctl.option.LabelChange;
+import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -45,31 +45,31 @@ public final class PoolSet implements SessionCommand {
     private final GuardOptions guards = new GuardOptions();
 
     @Mixin
-    private final LabelChange labels = new LabelChange();
+    private final LabelUpdateOptions labels = new LabelUpdateOptions();
 
     @Override
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
-        var _ = changed(Pool.newBuilder().setFollow(name).setPort(1).build());
+        var _ = update(Pool.newBuilder().setFollow(name).setPort(1).build());
         var request = ListPoolsRequest.newBuilder().setName(name).build();
         return session.change(
                 stub -> stub.listPools(request),
                 ListPoolsResponse::getRevision,
-                (present, site) -> present.getPoolsList().forEach(before -> site.addPools(changed(before))));
+                (current, site) -> current.getPoolsList().forEach(before -> site.addPools(update(before))));
     }
 
-    private Pool changed(Pool before) {
+    private Pool update(Pool before) {
         Pool.Builder pool = before.toBuilder()
                 .clearOverride()
-                .setMonitor(monitor.of(before.getMonitor()))
+                .setMonitor(monitor.applyTo(before.getMonitor()))
                 .setGuards(before.getGuards().toBuilder().mergeFrom(guards.guards()))
                 .clearLabels()
-                .putAllLabels(labels.of(before.getLabelsMap()));
+                .putAllLabels(labels.applyTo(before.getLabelsMap()));
         minEligible.ifPresent(pool::setMinEligible);
         if (unfollow) {
             pool.clearFollow().clearPort();
         }
-        follow.fill(pool);
+        follow.applyTo(pool);
         return pool.build();
     }
 }

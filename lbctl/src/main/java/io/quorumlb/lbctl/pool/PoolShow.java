@@ -21,6 +21,6 @@ public final class PoolShow implements SessionCommand {
                 stub -> stub.listPools(request),
                 (response, page) -> response.getPoolsList()
                         .forEach(pool -> new ObjectFields().add(pool).show(page)));
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 }

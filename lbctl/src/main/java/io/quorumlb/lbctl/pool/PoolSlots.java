@@ -17,7 +17,7 @@ public final class PoolSlots implements SessionCommand {
     public ExitCode run(Session session) {
         var request = GetPoolSlotsRequest.newBuilder().setPool(pool).build();
         var response = session.show(stub -> stub.getPoolSlots(request), new SlotsView(pool));
-        boolean asCommitted = SlotsDigest.check(response) != SlotsDigest.DIFFERENT;
-        return asCommitted ? ExitCode.YES : ExitCode.NO;
+        boolean asCommitted = DigestCheck.check(response) != DigestCheck.DIFFERENT;
+        return asCommitted ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 }

@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.option.CountConverter;
-import io.quorumlb.lbctl.option.ProvableWait;
+import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.WaitLevel;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -59,18 +59,18 @@ public final class PoolUpgrade implements SessionCommand {
     private boolean yes;
 
     @Mixin
-    private final ProvableWait wait = new ProvableWait();
+    private final InstallWaitOption wait = new InstallWaitOption();
 
     @Override
     public ExitCode run(Session session) {
-        boolean asks = algorithm.isPresent() || slots.isPresent();
-        if (cancel && (asks || plan)) {
+        boolean changeRequested = algorithm.isPresent() || slots.isPresent();
+        if (cancel && (changeRequested || plan)) {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "--cancel cannot be combined with other options: 'lbctl pool upgrade %s --cancel'".formatted(name));
         }
         var request = UpgradePoolRequest.newBuilder().setPool(name).setMayBreak(yes);
-        algorithm.ifPresent(given -> request.setAlgorithm(version(given)));
+        algorithm.ifPresent(given -> request.setAlgorithm(parseAlgorithm(given)));
         slots.ifPresent(request::setSlots);
         if (cancel) {
             return session.write(
@@ -78,55 +78,55 @@ public final class PoolUpgrade implements SessionCommand {
                     (response, page) -> page.line("pool %s keeps its current slot table, revision %d"
                             .formatted(name, response.getRevision())));
         }
-        UpgradePoolRequest question =
-                request.build().toBuilder().setDryRun(true).build();
-        var view = new UpgradeView(name, asks);
-        if (plan || !asks) {
-            session.show(stub -> stub.upgradePool(question), view);
-            return ExitCode.YES;
+        UpgradePoolRequest dryRun = request.build().toBuilder().setDryRun(true).build();
+        var view = new UpgradeView(name, changeRequested);
+        if (plan || !changeRequested) {
+            session.show(stub -> stub.upgradePool(dryRun), view);
+            return ExitCode.SUCCESS;
         }
-        UpgradePoolResponse planned = session.ask(stub -> stub.upgradePool(question));
+        UpgradePoolResponse planned = session.query(stub -> stub.upgradePool(dryRun));
         if (planned.getPlan().getBroken() > 0 && !yes) {
             session.print(planned, view);
-            session.say("nothing was changed, because connections would break; add --yes to proceed");
-            return ExitCode.NO;
+            session.report("nothing was changed, because connections would break; add --yes to proceed");
+            return ExitCode.FAILURE;
         }
         session.allowLongerWaits(UPGRADE_MAX);
         WaitLevel level = wait.level(WaitLevel.INSTALLED);
-        ExitCode ended = session.writeProvable(
+        ExitCode exitCode = session.writeAndWait(
                 level,
                 stub -> stub.upgradePool(request.build()),
                 name,
                 UpgradePoolResponse::getRevision,
                 planned.hasPlan()
-                        ? "pool %s is upgrading: %s".formatted(name, UpgradeView.change(planned.getPlan()))
+                        ? "pool %s is upgrading: %s".formatted(name, UpgradeView.describe(planned.getPlan()))
                         : "pool %s already has the requested slot table".formatted(name));
         if (level == WaitLevel.NONE || level == WaitLevel.COMMITTED) {
-            return ended;
+            return exitCode;
         }
-        return ended == ExitCode.YES ? inUse(session, question) : waiting(session, ended);
+        return exitCode == ExitCode.SUCCESS ? checkInUse(session, dryRun) : reportPending(session, exitCode);
     }
 
     /** Accepts 2, v2 and V2. */
-    private static HashAlgorithm version(String given) {
-        String word = EnumWord.lower(given.strip());
-        return EnumWord.parse(HashAlgorithm.values(), word.startsWith("v") ? word : "v" + word, "--algorithm");
+    private static HashAlgorithm parseAlgorithm(String given) {
+        String text = EnumNames.lower(given.strip());
+        return EnumNames.parse(HashAlgorithm.values(), text.startsWith("v") ? text : "v" + text, "--algorithm");
     }
 
     /**
      * Checks that the new table is in use. If the upgrade was abandoned or cancelled during the wait, the wait verified
      * the previous table.
      */
-    private ExitCode inUse(Session session, UpgradePoolRequest question) {
-        if (!session.ask(stub -> stub.upgradePool(question)).hasPlan()) {
-            return ExitCode.YES;
+    private ExitCode checkInUse(Session session, UpgradePoolRequest dryRun) {
+        if (!session.query(stub -> stub.upgradePool(dryRun)).hasPlan()) {
+            return ExitCode.SUCCESS;
         }
-        session.say("pool %s keeps its previous slot table: the upgrade was cancelled or timed out".formatted(name));
-        return ExitCode.NO;
+        session.report("pool %s keeps its previous slot table: the upgrade was cancelled or timed out".formatted(name));
+        return ExitCode.FAILURE;
     }
 
-    private ExitCode waiting(Session session, ExitCode ended) {
-        session.say("run 'lbctl pool upgrade %s' to see the pending nodes, or add --cancel to abort".formatted(name));
-        return ended;
+    private ExitCode reportPending(Session session, ExitCode exitCode) {
+        session.report(
+                "run 'lbctl pool upgrade %s' to see the pending nodes, or add --cancel to abort".formatted(name));
+        return exitCode;
     }
 }

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.pool;
 import io.quorumlb.lbctl.option.RevisionConverter;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.lbctl.session.AwaitedProof;
+import io.quorumlb.lbctl.session.InstallTarget;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import picocli.CommandLine.Command;
@@ -38,6 +38,6 @@ public final class PoolWait implements SessionCommand {
         if (generation > 0 && revision > 0) {
             throw new CommandFailure(ExitCode.USAGE, "--generation and --revision are mutually exclusive");
         }
-        return session.prove(new AwaitedProof(pool, generation, revision));
+        return session.awaitInstalled(new InstallTarget(pool, generation, revision));
     }
 }

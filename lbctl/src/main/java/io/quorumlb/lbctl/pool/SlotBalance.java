@@ -18,7 +18,7 @@ public record SlotBalance(int members, double average, double deviation, double 
                 .mapToDouble(count -> (count - average) * (count - average))
                 .average()
                 .orElse(0);
-        int most = slots.stream().mapToInt(Integer::intValue).max().orElse(0);
-        return new SlotBalance(slots.size(), average, Math.sqrt(variance), average == 0 ? 0 : most / average);
+        int max = slots.stream().mapToInt(Integer::intValue).max().orElse(0);
+        return new SlotBalance(slots.size(), average, Math.sqrt(variance), average == 0 ? 0 : max / average);
     }
 }

@@ -1,10 +1,10 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.ClusterStatusView;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.Page;
-import io.quorumlb.lbctl.output.SlotPicture;
-import io.quorumlb.lbctl.output.StatusView;
+import io.quorumlb.lbctl.output.SlotMap;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.proto.v1.GetPoolSlotsResponse;
@@ -26,21 +26,21 @@ record SlotsView(String pool) implements View<GetPoolSlotsResponse> {
             page.line("pool %s has no generation yet".formatted(pool));
             return;
         }
-        String head = "pool %s, generation %d, algorithm %s, %d slots, digest %s"
+        String heading = "pool %s, generation %d, algorithm %s, %d slots, digest %s"
                 .formatted(
                         pool,
                         slots.getGeneration(),
-                        EnumWord.lower(HashAlgorithm.class, slots.getAlgorithmValue()),
+                        EnumNames.lower(HashAlgorithm.class, slots.getAlgorithmValue()),
                         slots.getOwnersCount(),
-                        StatusView.digest(slots.getExpectedDigest()));
-        page.line(new Cell(head, Cell.Tone.PLAIN), verdict(slots));
-        page.line("reason: " + slots.getReason()).gap();
-        page.table(shares(slots)).line(statistics(slots)).gap();
-        picture(slots, page);
+                        ClusterStatusView.shortDigest(slots.getExpectedDigest()));
+        page.line(new Cell(heading, Cell.Tone.PLAIN), verdict(slots));
+        page.line("reason: " + slots.getReason()).blankLine();
+        page.table(shares(slots)).line(statistics(slots)).blankLine();
+        drawMap(slots, page);
     }
 
     private static Cell verdict(GetPoolSlotsResponse slots) {
-        return switch (SlotsDigest.check(slots)) {
+        return switch (DigestCheck.check(slots)) {
             case EQUAL -> new Cell(" (recomputed locally: equal)", Cell.Tone.PLAIN);
             case DIFFERENT -> new Cell(" (recomputed locally: DIFFERENT)", Cell.Tone.BAD);
             case NOT_CHECKED -> new Cell("", Cell.Tone.PLAIN);
@@ -59,7 +59,7 @@ record SlotsView(String pool) implements View<GetPoolSlotsResponse> {
                     Cell.of(member.getEffectiveWeight()),
                     Cell.of(member.getSlots()),
                     Cell.of(String.format(Locale.ROOT, "%.2f", share)),
-                    Cell.of(SlotPicture.letter(i)));
+                    Cell.of(SlotMap.letter(i)));
         }
         return table;
     }
@@ -72,24 +72,24 @@ record SlotsView(String pool) implements View<GetPoolSlotsResponse> {
     }
 
     private static String statistics(GetPoolSlotsResponse slots) {
-        SlotBalance spread = SlotBalance.of(slots.getMembersList().stream()
+        SlotBalance balance = SlotBalance.of(slots.getMembersList().stream()
                 .filter(member -> member.getEffectiveWeight() > 0)
                 .map(MemberShare::getSlots)
                 .toList());
         return String.format(
                 Locale.ROOT,
                 "%d eligible members: average %.2f slots, standard deviation %.2f, max/average %.4f",
-                spread.members(),
-                spread.average(),
-                spread.deviation(),
-                spread.overprovision());
+                balance.members(),
+                balance.average(),
+                balance.deviation(),
+                balance.overprovision());
     }
 
-    private static void picture(GetPoolSlotsResponse slots, Page page) {
+    private static void drawMap(GetPoolSlotsResponse slots, Page page) {
         Map<Integer, Integer> indexById = new TreeMap<>();
         for (int i = 0; i < slots.getMembersCount(); i++) {
             indexById.put(slots.getMembers(i).getId(), i);
         }
-        SlotPicture.draw(slots.getOwnersCount(), slot -> indexById.getOrDefault(slots.getOwners(slot), -1), page);
+        SlotMap.draw(slots.getOwnersCount(), slot -> indexById.getOrDefault(slots.getOwners(slot), -1), page);
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.output.Cell;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.output.View;
@@ -19,25 +19,25 @@ import java.util.Locale;
  * Shows the effect of a pool upgrade and the nodes it is waiting for.
  *
  * @param pool the pool name
- * @param asked true if the user requested a new table, false for a status query
+ * @param changeRequested true if the user requested a new table, false for a status query
  */
-record UpgradeView(String pool, boolean asked) implements View<UpgradePoolResponse> {
-    private static final double ALL = 100;
+record UpgradeView(String pool, boolean changeRequested) implements View<UpgradePoolResponse> {
+    private static final double PERCENT = 100;
 
     /** The memory that one slot's flow uses in Open vSwitch. */
-    private static final double ROW_KIB = 0.7;
+    private static final double FLOW_KIB = 0.7;
 
     @Override
     public void show(UpgradePoolResponse response, Page page) {
         if (!response.hasPlan()) {
             page.line(
-                    asked
+                    changeRequested
                             ? "pool %s already has the requested slot table".formatted(pool)
                             : "pool %s has no pending upgrade; start one with --algorithm or --slots".formatted(pool));
             return;
         }
         PoolUpgradePlan plan = response.getPlan();
-        page.line("pool %s: %s".formatted(pool, change(plan)));
+        page.line("pool %s: %s".formatted(pool, describe(plan)));
         page.line("%s of the slots move to another member; %s connections are kept"
                 .formatted(percent(plan.getMoved(), plan), plan.getBroken() == 0 ? "all" : "most"));
         if (plan.getBroken() > 0) {
@@ -46,7 +46,7 @@ record UpgradeView(String pool, boolean asked) implements View<UpgradePoolRespon
                             .formatted(percent(plan.getBroken(), plan), plan.getSlotsBefore() / plan.getSlots()),
                     Cell.Tone.BAD));
         }
-        page.gap().table(members(plan)).gap();
+        page.blankLine().table(members(plan)).blankLine();
         page.line("per switch: %d slot flows instead of %d (%s); all pools use %d of %d"
                 .formatted(
                         plan.getRows(),
@@ -54,7 +54,7 @@ record UpgradeView(String pool, boolean asked) implements View<UpgradePoolRespon
                         memory(plan.getRows() - plan.getRowsBefore()),
                         plan.getAllRows(),
                         plan.getAllRowsMax()));
-        if (plan.getNodesCount() > 0 && !asked) {
+        if (plan.getNodesCount() > 0 && !changeRequested) {
             page.line("waiting until %s for all in-service nodes to build the same table"
                     .formatted(Instant.ofEpochMilli(plan.getUpgrade().getUntilMillis())));
             page.table(nodes(plan));
@@ -62,13 +62,13 @@ record UpgradeView(String pool, boolean asked) implements View<UpgradePoolRespon
     }
 
     /** Returns for example {@code algorithm v1 -> v2, slots 1024 -> 4096}. */
-    static String change(PoolUpgradePlan plan) {
+    static String describe(PoolUpgradePlan plan) {
         List<String> changes = new ArrayList<>();
         if (plan.getAlgorithmBefore() != plan.getAlgorithm()) {
             changes.add("algorithm %s -> %s"
                     .formatted(
-                            EnumWord.lower(HashAlgorithm.class, plan.getAlgorithmBeforeValue()),
-                            EnumWord.lower(HashAlgorithm.class, plan.getAlgorithmValue())));
+                            EnumNames.lower(HashAlgorithm.class, plan.getAlgorithmBeforeValue()),
+                            EnumNames.lower(HashAlgorithm.class, plan.getAlgorithmValue())));
         }
         if (plan.getSlotsBefore() != plan.getSlots()) {
             changes.add("slots %d -> %d".formatted(plan.getSlotsBefore(), plan.getSlots()));
@@ -77,14 +77,17 @@ record UpgradeView(String pool, boolean asked) implements View<UpgradePoolRespon
     }
 
     private static String percent(int part, PoolUpgradePlan plan) {
-        return String.format(Locale.ROOT, "%.1f %%", ALL * part / plan.getWhole());
+        return String.format(Locale.ROOT, "%.1f %%", PERCENT * part / plan.getWhole());
     }
 
-    private static String memory(int rows) {
-        return rows == 0
+    private static String memory(int flows) {
+        return flows == 0
                 ? "no additional memory"
                 : String.format(
-                        Locale.ROOT, "about %.1f MiB %s", Math.abs(rows) * ROW_KIB / 1024, rows > 0 ? "more" : "less");
+                        Locale.ROOT,
+                        "about %.1f MiB %s",
+                        Math.abs(flows) * FLOW_KIB / 1024,
+                        flows > 0 ? "more" : "less");
     }
 
     private static Table members(PoolUpgradePlan plan) {

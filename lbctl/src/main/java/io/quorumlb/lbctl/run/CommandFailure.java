@@ -15,10 +15,10 @@ public final class CommandFailure extends RuntimeException {
      * Creates a failure.
      *
      * @param code the exit code
-     * @param sentence the cause and the next step
+     * @param message the cause and the next step
      */
-    public CommandFailure(ExitCode code, String sentence) {
-        this(code, List.of(sentence));
+    public CommandFailure(ExitCode code, String message) {
+        this(code, List.of(message));
     }
 
     /** Creates a failure with a multi-line message. */
@@ -59,7 +59,7 @@ public final class CommandFailure extends RuntimeException {
     }
 
     /** Returns the message: the cause and the next step. */
-    public String sentence() {
+    public String message() {
         return String.valueOf(getMessage());
     }
 }

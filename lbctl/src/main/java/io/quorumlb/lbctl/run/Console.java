@@ -35,7 +35,7 @@ public record Console(PrintStream out, PrintStream err, Colour colour, Map<Strin
     }
 
     /** Returns true if standard output is a terminal. */
-    public boolean terminal() {
+    public boolean isTerminal() {
         return colour == Colour.ON || Boolean.getBoolean("lbctl.terminal");
     }
 
@@ -44,12 +44,12 @@ public record Console(PrintStream out, PrintStream err, Colour colour, Map<Strin
      *
      * @return false if the output is closed or its disk is full; further writes are then lost
      */
-    public boolean flushed() {
+    public boolean flush() {
         return !out.checkError();
     }
 
     /** Prints a diagnostic line to standard error. */
-    public void say(String sentence) {
-        err.println("lbctl: " + PlainText.of(sentence));
+    public void printMessage(String message) {
+        err.println("lbctl: " + PlainText.of(message));
     }
 }

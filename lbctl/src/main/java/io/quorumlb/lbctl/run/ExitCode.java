@@ -3,9 +3,9 @@ package io.quorumlb.lbctl.run;
 /** The exit status of the process. */
 public enum ExitCode {
     /** The command succeeded, or the condition is true. */
-    YES(0),
+    SUCCESS(0),
     /** The cluster responded negatively: not converged, rejected, or not verified in time. */
-    NO(1),
+    FAILURE(1),
     /** The result is unknown: no node responded, too few nodes reported, or a write may or may not have committed. */
     UNKNOWN(2),
     /** The command line is invalid; no request was sent. */

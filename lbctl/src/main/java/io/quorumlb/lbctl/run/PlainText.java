@@ -12,17 +12,17 @@ public final class PlainText {
 
     /** Returns the text with control characters escaped as in Java, for example \\u001b. */
     public static String of(String text) {
-        if (text.codePoints().noneMatch(PlainText::isActive)) {
+        if (text.codePoints().noneMatch(PlainText::isControl)) {
             return text;
         }
         var plain = new StringBuilder();
-        text.codePoints().forEach(letter -> {
-            if (letter == '\n') {
+        text.codePoints().forEach(codePoint -> {
+            if (codePoint == '\n') {
                 plain.append("\\n");
-            } else if (isActive(letter)) {
-                plain.append("\\u%04x".formatted(letter));
+            } else if (isControl(codePoint)) {
+                plain.append("\\u%04x".formatted(codePoint));
             } else {
-                plain.appendCodePoint(letter);
+                plain.appendCodePoint(codePoint);
             }
         });
         return plain.toString();
@@ -30,7 +30,7 @@ public final class PlainText {
 
     /** Returns true if the text has no character that {@link #of} would escape, except line feeds. */
     public static boolean isPlainLines(String text) {
-        return text.codePoints().noneMatch(letter -> letter != '\n' && isActive(letter));
+        return text.codePoints().noneMatch(codePoint -> codePoint != '\n' && isControl(codePoint));
     }
 
     /**
@@ -44,14 +44,14 @@ public final class PlainText {
     }
 
     /** Matches C0 and C1 controls, line and paragraph separators, and bidirectional controls. */
-    private static boolean isActive(int letter) {
-        return Character.isISOControl(letter)
-                || letter == 0x061c
-                || letter == 0x200e
-                || letter == 0x200f
-                || letter == 0x2028
-                || letter == 0x2029
-                || (letter >= 0x202a && letter <= 0x202e)
-                || (letter >= 0x2066 && letter <= 0x2069);
+    private static boolean isControl(int codePoint) {
+        return Character.isISOControl(codePoint)
+                || codePoint == 0x061c
+                || codePoint == 0x200e
+                || codePoint == 0x200f
+                || codePoint == 0x2028
+                || codePoint == 0x2029
+                || (codePoint >= 0x202a && codePoint <= 0x202e)
+                || (codePoint >= 0x2066 && codePoint <= 0x2069);
     }
 }

@@ -8,29 +8,29 @@ public final class Progress {
     private static final Duration PERIOD = Duration.ofSeconds(2);
 
     private final Console console;
-    private final String what;
-    private final AtomicLong all = new AtomicLong();
+    private final String label;
+    private final AtomicLong total = new AtomicLong();
     private final AtomicLong done = new AtomicLong();
-    private TimeBudget silence = new TimeBudget(PERIOD);
+    private TimeBudget nextReport = new TimeBudget(PERIOD);
 
     /** Creates a reporter with a label, for example {@code tables built}. */
-    public Progress(Console console, String what) {
+    public Progress(Console console, String label) {
         this.console = console;
-        this.what = what;
+        this.label = label;
     }
 
     /** Adds to the total amount of work. */
     public void expect(long more) {
-        all.addAndGet(more);
+        total.addAndGet(more);
     }
 
     /** Records one completed unit of work. */
     public void advance() {
-        long so = done.incrementAndGet();
+        long count = done.incrementAndGet();
         synchronized (this) {
-            if (!silence.remaining().isPositive()) {
-                silence = new TimeBudget(PERIOD);
-                console.say("%s: %d of %d".formatted(what, so, all.get()));
+            if (!nextReport.remaining().isPositive()) {
+                nextReport = new TimeBudget(PERIOD);
+                console.printMessage("%s: %d of %d".formatted(label, count, total.get()));
             }
         }
     }

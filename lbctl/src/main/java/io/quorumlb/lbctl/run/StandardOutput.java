@@ -8,28 +8,28 @@ import java.nio.charset.StandardCharsets;
 
 /** A UTF-8 stream that records why a write failed. A closed pipe is harmless, but a full disk is an error. */
 public final class StandardOutput extends PrintStream {
-    private final Noting to;
+    private final ErrorRecordingStream target;
 
     /** Creates a stream that writes to the target when it is flushed or its buffer is full. */
-    public StandardOutput(OutputStream to) {
-        this(new Noting(to));
+    public StandardOutput(OutputStream target) {
+        this(new ErrorRecordingStream(target));
     }
 
-    private StandardOutput(Noting to) {
-        super(to, false, StandardCharsets.UTF_8);
-        this.to = to;
+    private StandardOutput(ErrorRecordingStream target) {
+        super(target, false, StandardCharsets.UTF_8);
+        this.target = target;
     }
 
     /** Returns true if the reader closed the pipe, as {@code head} does. */
-    public boolean readerHasLeft() {
-        return to.reason.contains("Broken pipe");
+    public boolean isBrokenPipe() {
+        return target.reason.contains("Broken pipe");
     }
 
-    private static final class Noting extends FilterOutputStream {
+    private static final class ErrorRecordingStream extends FilterOutputStream {
         private String reason = "";
 
-        Noting(OutputStream to) {
-            super(to);
+        ErrorRecordingStream(OutputStream target) {
+            super(target);
         }
 
         @Override

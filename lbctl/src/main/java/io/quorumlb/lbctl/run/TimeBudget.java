@@ -32,13 +32,13 @@ public final class TimeBudget {
     }
 
     /** Returns the elapsed time. */
-    Duration spent() {
+    Duration elapsed() {
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     /** Returns the remaining time, or zero after the limit. */
     public Duration remaining() {
-        Duration left = limit.minus(spent());
+        Duration left = limit.minus(elapsed());
         return left.isNegative() ? Duration.ZERO : left;
     }
 }

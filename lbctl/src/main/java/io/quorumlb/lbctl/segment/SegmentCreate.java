@@ -57,7 +57,7 @@ public final class SegmentCreate implements SessionCommand {
             segment.setPrefix(prefix);
         }
         prefix6.ifPresent(segment::setPrefix6);
-        gateways.forEach(gateway -> segment.addGateways(gateway(gateway)));
+        gateways.forEach(gateway -> segment.addGateways(parseGateway(gateway)));
         var request = CreateSegmentRequest.newBuilder().setSegment(segment).build();
         return session.write(
                 stub -> stub.createSegment(request),
@@ -70,7 +70,7 @@ public final class SegmentCreate implements SessionCommand {
      *
      * @throws CommandFailure if the text is not NODE=ADDRESS
      */
-    public static Gateway gateway(String text) {
+    public static Gateway parseGateway(String text) {
         int equals = text.indexOf('=');
         if (equals <= 0 || equals == text.length() - 1) {
             throw new CommandFailure(

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.segment;
 
-import io.quorumlb.lbctl.option.ListOptions;
+import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.Page;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 @Command(description = "List segments.")
 public final class SegmentList implements SessionCommand {
     @Mixin
-    private final ListOptions options = new ListOptions();
+    private final SelectorOption options = new SelectorOption();
 
     @Override
     public ExitCode run(Session session) {
@@ -31,7 +31,7 @@ public final class SegmentList implements SessionCommand {
                                 stub.listSegments(request.setPageToken(token).build()),
                         ListSegmentsResponse::getNextPageToken),
                 SegmentList::view);
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     private static void view(ListSegmentsResponse response, Page page) {
@@ -50,14 +50,14 @@ public final class SegmentList implements SessionCommand {
                                 .map(gateway -> gateway.getNode() + "=" + gateway.getAddress())
                                 .collect(Collectors.joining(", "))),
                         Cell.of(segment.getGatewaysList().stream()
-                                .filter(SegmentList::away)
+                                .filter(SegmentList::isFailedOver)
                                 .map(gateway -> gateway.getAddress() + " at " + gateway.getOwner())
                                 .collect(Collectors.joining(", ")))));
         table.show();
     }
 
     /** Older nodes do not report an owner. */
-    private static boolean away(Gateway gateway) {
+    private static boolean isFailedOver(Gateway gateway) {
         return !gateway.getOwner().isEmpty() && !gateway.getOwner().equals(gateway.getNode());
     }
 }

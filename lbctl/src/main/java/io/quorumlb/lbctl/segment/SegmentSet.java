@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.segment;
 
-import io.quorumlb.lbctl.option.LabelChange;
+import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -46,24 +46,24 @@ public final class SegmentSet implements SessionCommand {
     private Optional<String> prefix6 = Optional.empty();
 
     @Mixin
-    private final LabelChange labels = new LabelChange();
+    private final LabelUpdateOptions labels = new LabelUpdateOptions();
 
     @Override
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
-        var _ = changed(Segment.getDefaultInstance());
+        var _ = update(Segment.getDefaultInstance());
         var request = ListSegmentsRequest.newBuilder().setName(name).build();
         return session.change(
                 stub -> stub.listSegments(request),
                 ListSegmentsResponse::getRevision,
-                (present, site) -> present.getSegmentsList().forEach(before -> site.addSegments(changed(before))));
+                (current, site) -> current.getSegmentsList().forEach(before -> site.addSegments(update(before))));
     }
 
-    private Segment changed(Segment before) {
-        Segment.Builder segment = before.toBuilder().clearLabels().putAllLabels(labels.of(before.getLabelsMap()));
+    private Segment update(Segment before) {
+        Segment.Builder segment = before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
         prefix.ifPresent(text -> segment.setPrefix(text.equals(NONE) ? "" : text));
         prefix6.ifPresent(text -> segment.setPrefix6(text.equals(NONE) ? "" : text));
-        List<Gateway> given = gateways.stream().map(SegmentCreate::gateway).toList();
+        List<Gateway> given = gateways.stream().map(SegmentCreate::parseGateway).toList();
         List<Gateway> kept = before.getGatewaysList().stream()
                 .filter(gateway -> keeps(gateway, given))
                 .toList();
@@ -77,12 +77,12 @@ public final class SegmentSet implements SessionCommand {
      * Returns true if a gateway survives the update. Adding an address family must keep the other family's gateways,
      * which its members reply through.
      */
-    private boolean keeps(Gateway present, List<Gateway> given) {
+    private boolean keeps(Gateway existing, List<Gateway> given) {
         if (prefix.isEmpty() && prefix6.isEmpty()) {
             return given.isEmpty();
         }
-        boolean removed = (isIpv6(present) ? prefix6 : prefix).equals(Optional.of(NONE));
-        return !removed && given.stream().noneMatch(gateway -> isIpv6(gateway) == isIpv6(present));
+        boolean removed = (isIpv6(existing) ? prefix6 : prefix).equals(Optional.of(NONE));
+        return !removed && given.stream().noneMatch(gateway -> isIpv6(gateway) == isIpv6(existing));
     }
 
     private static boolean isIpv6(Gateway gateway) {

@@ -21,6 +21,6 @@ public final class SegmentShow implements SessionCommand {
                 stub -> stub.listSegments(request),
                 (response, page) -> response.getSegmentsList()
                         .forEach(segment -> new ObjectFields().add(segment).show(page)));
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 }

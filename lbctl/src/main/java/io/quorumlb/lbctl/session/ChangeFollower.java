@@ -16,25 +16,25 @@ import java.util.function.Consumer;
 /** Reads committed changes page by page; any node can serve each page. */
 public final class ChangeFollower {
     /** The time for which a node holds a request open while there is no change. */
-    private static final Duration WAIT = Duration.ofSeconds(10);
+    private static final Duration LONG_POLL = Duration.ofSeconds(10);
 
-    private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-    private final ClusterClient control;
+    private final ClusterClient client;
     private final Console console;
-    private final Duration patience;
+    private final Duration timeout;
     private final Consumer<CommittedChange> entries;
 
     /**
      * Creates a follower.
      *
-     * @param patience the time for which the cluster may be unreachable
+     * @param timeout the time for which the cluster may be unreachable
      * @param entries receives the changes of each Raft log entry
      */
-    ChangeFollower(ClusterClient control, Console console, Duration patience, Consumer<CommittedChange> entries) {
-        this.control = control;
+    ChangeFollower(ClusterClient client, Console console, Duration timeout, Consumer<CommittedChange> entries) {
+        this.client = client;
         this.console = console;
-        this.patience = patience;
+        this.timeout = timeout;
         this.entries = entries;
     }
 
@@ -44,17 +44,17 @@ public final class ChangeFollower {
      * @param revision prints only the changes at this configuration revision; empty prints all
      */
     public ExitCode history(Optional<Long> revision) {
-        ListChangesResponse kept = control.read(stub -> stub.listChanges(ListChangesRequest.getDefaultInstance()));
-        long after = kept.getSince();
-        while (after < kept.getIndex()) {
+        ListChangesResponse retained = client.read(stub -> stub.listChanges(ListChangesRequest.getDefaultInstance()));
+        long after = retained.getSince();
+        while (after < retained.getIndex()) {
             var request = ListChangesRequest.newBuilder().setAfterIndex(after).build();
-            ListChangesResponse next = control.read(stub -> stub.listChanges(request));
-            if (!show(of(revision, next)) || next.getIndex() <= after) {
-                return ExitCode.YES;
+            ListChangesResponse next = client.read(stub -> stub.listChanges(request));
+            if (!show(filterByRevision(revision, next)) || next.getIndex() <= after) {
+                return ExitCode.SUCCESS;
             }
             after = next.getIndex();
         }
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     /**
@@ -66,37 +66,37 @@ public final class ChangeFollower {
     public ExitCode live(OptionalLong since) {
         long after = since.isPresent()
                 ? since.getAsLong()
-                : control.read(stub -> stub.listChanges(ListChangesRequest.getDefaultInstance()))
+                : client.read(stub -> stub.listChanges(ListChangesRequest.getDefaultInstance()))
                         .getIndex();
         ListChangesResponse next;
         do {
             next = next(after);
             after = Math.max(after, next.getIndex());
         } while (show(next));
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     /** Retries until a node responds. */
     private ListChangesResponse next(long after) {
         var request = ListChangesRequest.newBuilder()
                 .setAfterIndex(after)
-                .setWaitMillis((int) WAIT.toMillis())
+                .setWaitMillis((int) LONG_POLL.toMillis())
                 .build();
-        var budget = new TimeBudget(patience);
+        var budget = new TimeBudget(timeout);
         while (true) {
             try {
-                return control.readEach(WAIT.plus(patience), stub -> stub.listChanges(request));
-            } catch (CommandFailure nobody) {
-                if (nobody.code() != ExitCode.UNKNOWN || !budget.remaining().isPositive()) {
-                    throw nobody;
+                return client.readEach(LONG_POLL.plus(timeout), stub -> stub.listChanges(request));
+            } catch (CommandFailure failure) {
+                if (failure.code() != ExitCode.UNKNOWN || !budget.remaining().isPositive()) {
+                    throw failure;
                 }
-                console.say("no node is responding; retrying from index %d".formatted(after));
-                LockSupport.parkNanos(BETWEEN_ATTEMPTS.toNanos());
+                console.printMessage("no node is responding; retrying from index %d".formatted(after));
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
         }
     }
 
-    private static ListChangesResponse of(Optional<Long> revision, ListChangesResponse page) {
+    private static ListChangesResponse filterByRevision(Optional<Long> revision, ListChangesResponse page) {
         return revision.isEmpty()
                 ? page
                 : page.toBuilder()
@@ -110,6 +110,6 @@ public final class ChangeFollower {
     /** Prints the changes. Returns false if the output is closed. */
     private boolean show(ListChangesResponse response) {
         response.getChangesList().forEach(entries);
-        return console.flushed();
+        return console.flush();
     }
 }

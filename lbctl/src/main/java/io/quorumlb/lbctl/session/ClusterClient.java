@@ -3,15 +3,15 @@ package io.quorumlb.lbctl.session;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.Status;
-import io.quorumlb.lbctl.client.CallAttempt.Answered;
 import io.quorumlb.lbctl.client.CallAttempt.Lost;
-import io.quorumlb.lbctl.client.CallAttempt.NotDone;
-import io.quorumlb.lbctl.client.CallAttempt.Refused;
+import io.quorumlb.lbctl.client.CallAttempt.NotExecuted;
+import io.quorumlb.lbctl.client.CallAttempt.Rejected;
+import io.quorumlb.lbctl.client.CallAttempt.Responded;
 import io.quorumlb.lbctl.client.ClusterConnection;
 import io.quorumlb.lbctl.client.NodeClient;
-import io.quorumlb.lbctl.client.RequestIdentity;
-import io.quorumlb.lbctl.client.StatusSentence;
-import io.quorumlb.lbctl.output.Age;
+import io.quorumlb.lbctl.client.RequestIdInterceptor;
+import io.quorumlb.lbctl.client.StatusMessages;
+import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  */
 final class ClusterClient implements AutoCloseable {
     /** The maximum time to reach one node while other nodes remain to be tried. */
-    private static final Duration CONNECT_LIMIT = Duration.ofMillis(1500);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1500);
 
     /** The minimum time per node for a poll, even after the budget: a node may itself wait 2 s for a peer. */
     private static final Duration POLL_MIN = Duration.ofSeconds(3);
@@ -38,15 +38,15 @@ final class ClusterClient implements AutoCloseable {
     private static final Duration POLL_MAX = Duration.ofSeconds(5);
 
     private final ClusterConnection connection;
-    private final List<NodeClient> lines;
+    private final List<NodeClient> nodes;
     private final TimeBudget budget;
     private final Console console;
-    private int first;
+    private int preferred;
 
     /** Creates the client without connecting. */
     ClusterClient(ClusterConnection connection, TimeBudget budget, Console console) {
         this.connection = connection;
-        this.lines = connection.endpoints().stream()
+        this.nodes = connection.endpoints().stream()
                 .map(endpoint -> new NodeClient(endpoint, connection))
                 .toList();
         this.budget = budget;
@@ -59,7 +59,7 @@ final class ClusterClient implements AutoCloseable {
      * @throws CommandFailure if a node rejects it, or no node responds within the budget
      */
     <R> R read(Function<ControlServiceBlockingStub, R> call) {
-        return ask(call, Kind.READ, budget::remaining);
+        return callWithFailover(call, Kind.READ, budget::remaining);
     }
 
     /**
@@ -69,7 +69,7 @@ final class ClusterClient implements AutoCloseable {
      * @throws CommandFailure if a node rejects it, or no node responds in time
      */
     <R> R readWithin(Duration limit, Function<ControlServiceBlockingStub, R> call) {
-        return ask(call, Kind.READ, new TimeBudget(limit)::remaining);
+        return callWithFailover(call, Kind.READ, new TimeBudget(limit)::remaining);
     }
 
     /**
@@ -79,7 +79,7 @@ final class ClusterClient implements AutoCloseable {
      * @throws CommandFailure if a node rejects it, or no node responds in time
      */
     <R> R readEach(Duration each, Function<ControlServiceBlockingStub, R> call) {
-        return readWithin(each.multipliedBy(lines.size()), call);
+        return readWithin(each.multipliedBy(nodes.size()), call);
     }
 
     /**
@@ -89,9 +89,9 @@ final class ClusterClient implements AutoCloseable {
      * @throws CommandFailure if a node rejects it, or no node responds in time
      */
     <R> R poll(Function<ControlServiceBlockingStub, R> call) {
-        Duration least = POLL_MIN.multipliedBy(lines.size());
-        TimeBudget time = budget.remaining().compareTo(least) < 0 ? new TimeBudget(least) : budget;
-        return ask(call, Kind.POLL, time::remaining);
+        Duration minimum = POLL_MIN.multipliedBy(nodes.size());
+        TimeBudget time = budget.remaining().compareTo(minimum) < 0 ? new TimeBudget(minimum) : budget;
+        return callWithFailover(call, Kind.POLL, time::remaining);
     }
 
     /**
@@ -100,8 +100,8 @@ final class ClusterClient implements AutoCloseable {
      * @throws CommandFailure if it is rejected, reaches no node, or has an unknown outcome
      */
     <R> R write(Function<ControlServiceBlockingStub, R> call) {
-        RequestIdentity identity = RequestIdentity.unique();
-        return ask(stub -> call.apply(stub.withInterceptors(identity)), Kind.WRITE, budget::remaining);
+        RequestIdInterceptor requestId = RequestIdInterceptor.unique();
+        return callWithFailover(stub -> call.apply(stub.withInterceptors(requestId)), Kind.WRITE, budget::remaining);
     }
 
     private enum Kind {
@@ -110,43 +110,45 @@ final class ClusterClient implements AutoCloseable {
         WRITE
     }
 
-    private <R> R ask(Function<ControlServiceBlockingStub, R> call, Kind kind, Supplier<Duration> remaining) {
+    private <R> R callWithFailover(
+            Function<ControlServiceBlockingStub, R> call, Kind kind, Supplier<Duration> remaining) {
         List<String> failed = new ArrayList<>();
         boolean lost = false;
-        int start = first;
-        for (int i = 0; i < lines.size() && remaining.get().isPositive(); i++) {
-            int index = (start + i) % lines.size();
-            NodeClient line = lines.get(index);
-            int left = lines.size() - i;
+        int start = preferred;
+        for (int i = 0; i < nodes.size() && remaining.get().isPositive(); i++) {
+            int index = (start + i) % nodes.size();
+            NodeClient node = nodes.get(index);
+            int left = nodes.size() - i;
             Duration share = remaining.get().dividedBy(left);
-            Duration connect = left > 1 && share.compareTo(CONNECT_LIMIT) > 0 ? CONNECT_LIMIT : share;
-            Duration patience = kind == Kind.POLL && share.compareTo(POLL_MAX) > 0 ? POLL_MAX : share;
-            Supplier<Duration> answer = left == 1 ? remaining : () -> patience;
-            switch (line.ask(call, connect, answer)) {
-                case Answered<R>(R response) -> {
-                    first = index;
+            Duration connect = left > 1 && share.compareTo(CONNECT_TIMEOUT) > 0 ? CONNECT_TIMEOUT : share;
+            Duration perNode = kind == Kind.POLL && share.compareTo(POLL_MAX) > 0 ? POLL_MAX : share;
+            Supplier<Duration> responseTimeout = left == 1 ? remaining : () -> perNode;
+            switch (node.call(call, connect, responseTimeout)) {
+                case Responded<R>(R response) -> {
+                    preferred = index;
                     printWarnings(response);
                     return response;
                 }
-                case Refused<R>(var status) -> {
+                case Rejected<R>(var status) -> {
                     if (status.getCode() == Status.Code.UNAUTHENTICATED) {
                         connection
-                                .withheld()
-                                .ifPresent(why -> console.say("the client certificate was not presented: it " + why));
+                                .withheldReason()
+                                .ifPresent(reason ->
+                                        console.printMessage("the client certificate was not presented: it " + reason));
                     }
-                    throw StatusSentence.failure(status);
+                    throw StatusMessages.failure(status);
                 }
-                case NotDone<R>(String reason) -> failed.add(line.endpoint() + " " + reason);
+                case NotExecuted<R>(String reason) -> failed.add(node.endpoint() + " " + reason);
                 case Lost<R>(String reason) -> {
                     lost = true;
-                    failed.add(line.endpoint() + " " + reason);
+                    failed.add(node.endpoint() + " " + reason);
                 }
             }
             if (left > 1) {
-                console.say("%s; trying the next node".formatted(failed.getLast()));
+                console.printMessage("%s; trying the next node".formatted(failed.getLast()));
             }
         }
-        throw nobodyAnswered(failed, outcome(kind, lost));
+        throw noNodeResponded(failed, outcome(kind, lost));
     }
 
     /** Prints the warnings of any response that has the field. */
@@ -156,7 +158,7 @@ final class ClusterClient implements AutoCloseable {
             if (field != null
                     && field.getJavaType() == FieldDescriptor.JavaType.STRING
                     && message.getField(field) instanceof List<?> warnings) {
-                warnings.forEach(warning -> console.say("warning: " + warning));
+                warnings.forEach(warning -> console.printMessage("warning: " + warning));
             }
         }
     }
@@ -168,18 +170,18 @@ final class ClusterClient implements AutoCloseable {
         };
     }
 
-    private CommandFailure nobodyAnswered(List<String> failed, String outcome) {
-        String who = failed.isEmpty()
-                ? "timed out after " + Age.exact(budget.limit().toMillis())
+    private CommandFailure noNodeResponded(List<String> failed, String outcome) {
+        String reasons = failed.isEmpty()
+                ? "timed out after " + DurationText.exact(budget.limit().toMillis())
                 : String.join(", ", failed);
         return new CommandFailure(
                 ExitCode.UNKNOWN,
                 "no node is available: %s; %sretry, or select other nodes with --endpoints or %s"
-                        .formatted(who, outcome, GlobalOptions.ENDPOINTS_VARIABLE));
+                        .formatted(reasons, outcome, GlobalOptions.ENDPOINTS_VARIABLE));
     }
 
     @Override
     public void close() {
-        lines.forEach(NodeClient::close);
+        nodes.forEach(NodeClient::close);
     }
 }

@@ -6,7 +6,7 @@ import io.quorumlb.lbctl.client.LocalNode;
 import io.quorumlb.lbctl.context.ConnectionSettings;
 import io.quorumlb.lbctl.context.ContextFile;
 import io.quorumlb.lbctl.context.Contexts;
-import io.quorumlb.lbctl.option.TimeConverter;
+import io.quorumlb.lbctl.option.DurationConverter;
 import io.quorumlb.lbctl.output.OutputFormat;
 import io.quorumlb.lbctl.run.CommandFailure;
 import java.time.Duration;
@@ -31,33 +31,33 @@ public final class GlobalOptions {
 
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(5);
 
-    private final Held<String> endpoints = Held.empty();
-    private final Held<String> context = Held.empty();
-    private final Held<String> tlsCa = Held.empty();
-    private final Held<String> tlsCert = Held.empty();
-    private final Held<String> tlsKey = Held.empty();
-    private final Held<String> tlsServerName = Held.empty();
-    private final Held<String> tokenFile = Held.empty();
-    private final Held<Duration> timeout = Held.empty();
-    private final Held<OutputFormat> output = Held.of(OutputFormat.TABLE);
-    private final Held<Boolean> watch = Held.of(false);
-    private final Held<Duration> interval = Held.of(Duration.ofSeconds(2));
-    private final Held<Boolean> help = Held.of(false);
+    private final OptionValue<String> endpoints = OptionValue.empty();
+    private final OptionValue<String> context = OptionValue.empty();
+    private final OptionValue<String> tlsCa = OptionValue.empty();
+    private final OptionValue<String> tlsCert = OptionValue.empty();
+    private final OptionValue<String> tlsKey = OptionValue.empty();
+    private final OptionValue<String> tlsServerName = OptionValue.empty();
+    private final OptionValue<String> tokenFile = OptionValue.empty();
+    private final OptionValue<Duration> timeout = OptionValue.empty();
+    private final OptionValue<OutputFormat> output = OptionValue.of(OutputFormat.TABLE);
+    private final OptionValue<Boolean> watch = OptionValue.of(false);
+    private final OptionValue<Duration> interval = OptionValue.of(Duration.ofSeconds(2));
+    private final OptionValue<Boolean> help = OptionValue.of(false);
 
     /** The value of an option, or its default. */
-    private static final class Held<V> implements IGetter, ISetter {
+    private static final class OptionValue<V> implements IGetter, ISetter {
         private @Nullable V value;
 
-        private Held(@Nullable V value) {
+        private OptionValue(@Nullable V value) {
             this.value = value;
         }
 
-        static <V> Held<V> empty() {
-            return new Held<>(null);
+        static <V> OptionValue<V> empty() {
+            return new OptionValue<>(null);
         }
 
-        static <V> Held<V> of(V value) {
-            return new Held<>(value);
+        static <V> OptionValue<V> of(V value) {
+            return new OptionValue<>(value);
         }
 
         Optional<V> value() {
@@ -140,32 +140,32 @@ public final class GlobalOptions {
                         .build());
     }
 
-    private static OptionSpec.Builder option(Held<?> held, Class<?> type, String... names) {
+    private static OptionSpec.Builder option(OptionValue<?> holder, Class<?> type, String... names) {
         return OptionSpec.builder(names)
                 .type(type)
                 .scopeType(ScopeType.INHERIT)
-                .initialValue(held.value)
-                .getter(held)
-                .setter(held);
+                .initialValue(holder.value)
+                .getter(holder)
+                .setter(holder);
     }
 
-    private static OptionSpec text(Held<String> held, String name, String label, String description) {
-        return option(held, String.class, name)
+    private static OptionSpec text(OptionValue<String> holder, String name, String label, String description) {
+        return option(holder, String.class, name)
                 .paramLabel(label)
                 .description(description)
                 .build();
     }
 
-    private static OptionSpec time(Held<Duration> held, String name, String description) {
-        return option(held, Duration.class, name)
+    private static OptionSpec time(OptionValue<Duration> holder, String name, String description) {
+        return option(holder, Duration.class, name)
                 .paramLabel("TIME")
-                .converters(new TimeConverter.Wait())
+                .converters(new DurationConverter.Wait())
                 .description(description)
                 .build();
     }
 
     /** Returns the connection settings given as options. */
-    ConnectionSettings given() {
+    ConnectionSettings connectionSettings() {
         SortedMap<String, String> values = new TreeMap<>();
         endpoints.value().ifPresent(value -> values.put(ConnectionSettings.ENDPOINTS, value));
         tlsCa.value().ifPresent(value -> values.put(ConnectionSettings.TLS_CA, value));
@@ -189,12 +189,12 @@ public final class GlobalOptions {
      * @throws CommandFailure if a setting is malformed or a file is unusable
      */
     ClusterConnection connection(Map<String, String> environment) {
-        ConnectionSettings options = given();
+        ConnectionSettings options = connectionSettings();
         ConnectionSettings variables = ConnectionSettings.of(environment);
         Contexts contexts = ContextFile.read(environment);
         Optional<String> name = context(environment).or(contexts::current);
-        ConnectionSettings kept = name.map(contexts::get).orElseGet(() -> new ConnectionSettings(new TreeMap<>()));
-        ConnectionSettings all = options.over(variables).over(kept);
+        ConnectionSettings saved = name.map(contexts::get).orElseGet(() -> new ConnectionSettings(new TreeMap<>()));
+        ConnectionSettings all = options.withDefaults(variables).withDefaults(saved);
         String origin;
         if (options.get(ConnectionSettings.ENDPOINTS).isPresent()) {
             origin = "--endpoints";
@@ -203,8 +203,8 @@ public final class GlobalOptions {
         } else {
             origin = "context " + name.orElse("");
         }
-        if (all.values().isEmpty() && LocalNode.OF_MACHINE.reachable()) {
-            return ClusterConnection.of(LocalNode.OF_MACHINE.endpoints(), all);
+        if (all.values().isEmpty() && LocalNode.DEFAULT.reachable()) {
+            return ClusterConnection.of(LocalNode.DEFAULT.endpoints(), all);
         }
         String text = all.get(ConnectionSettings.ENDPOINTS).orElse(ENDPOINTS_DEFAULT);
         return ClusterConnection.of(Endpoint.parseAll(text, origin), all);
@@ -216,8 +216,8 @@ public final class GlobalOptions {
     }
 
     /** Returns the value of {@code --timeout}, or the given default. */
-    Duration timeout(Duration otherwise) {
-        return timeout.value().orElse(otherwise);
+    Duration timeout(Duration fallback) {
+        return timeout.value().orElse(fallback);
     }
 
     /** Returns true if the user chose the timeout. */

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.session;
 
-import io.quorumlb.lbctl.client.StatusSentence;
-import io.quorumlb.lbctl.output.EnumWord;
+import io.quorumlb.lbctl.client.StatusMessages;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.proto.v1.Guard;
@@ -16,7 +16,7 @@ import java.util.Set;
 /** Reports the guards that block changes in the pools affected by a write, each at most once per command. */
 final class GuardReport {
     /** The timeout per node; a node may wait 2 s for the write's revision. */
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Console console;
     private final Set<String> reported = new HashSet<>();
@@ -29,7 +29,7 @@ final class GuardReport {
      * Prints the holds not yet reported. Returns true if a guard blocks the configuration of one of the pools. The
      * write is already committed, so a failed check does not fail the command.
      */
-    boolean check(ClusterClient control, Collection<String> pools, long revision) {
+    boolean check(ClusterClient client, Collection<String> pools, long revision) {
         if (pools.isEmpty()) {
             return false;
         }
@@ -39,11 +39,11 @@ final class GuardReport {
                 .build();
         List<GuardHold> holds;
         try {
-            holds = control.readEach(LIMIT, stub -> stub.listGuardHolds(request))
+            holds = client.readEach(NODE_TIMEOUT, stub -> stub.listGuardHolds(request))
                     .getHoldsList();
         } catch (CommandFailure e) {
-            if (!e.sentence().contains(StatusSentence.UNKNOWN_CALL) && reported.add("")) {
-                console.say("could not check whether a guard blocks the change: see 'lbctl status'");
+            if (!e.message().contains(StatusMessages.UNKNOWN_CALL) && reported.add("")) {
+                console.printMessage("could not check whether a guard blocks the change: see 'lbctl status'");
             }
             return false;
         }
@@ -54,15 +54,15 @@ final class GuardReport {
     }
 
     private void print(GuardHold hold) {
-        String guard = EnumWord.lower(Guard.class, hold.getGuardValue()).replace('_', '-');
+        String guard = EnumNames.lower(Guard.class, hold.getGuardValue()).replace('_', '-');
         boolean configuration = hold.getGuard() == Guard.GUARD_DISRUPTION;
-        console.say("pool %s: %s by the %s guard: %s"
+        console.printMessage("pool %s: %s by the %s guard: %s"
                 .formatted(
                         hold.getPool(),
                         configuration ? "committed, but NOT IN EFFECT, blocked" : "a health change is blocked",
                         guard,
                         hold.getDetail()));
-        console.say(
+        console.printMessage(
                 "review it with 'lbctl pool plan %1$s'; allow it with 'lbctl pool override %1$s --guard %2$s --generation %3$d'%4$s"
                         .formatted(
                                 hold.getPool(),

@@ -17,13 +17,13 @@ final class InstallWait {
     /** Added to the call's wait time, so that the response with the pending nodes can still arrive. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
-    private final ClusterClient control;
+    private final ClusterClient client;
     private final TimeBudget budget;
     private final Console console;
 
     /** Creates a wait that ends when the budget expires. */
-    InstallWait(ClusterClient control, TimeBudget budget, Console console) {
-        this.control = control;
+    InstallWait(ClusterClient client, TimeBudget budget, Console console) {
+        this.client = client;
         this.budget = budget;
         this.console = console;
     }
@@ -33,8 +33,8 @@ final class InstallWait {
      *
      * @throws CommandFailure if no node responds or a node rejects the request; a preceding write stays committed
      */
-    WaitForGenerationResponse await(AwaitedProof proof) {
-        return await(proof, () -> false);
+    WaitForGenerationResponse await(InstallTarget target) {
+        return await(target, () -> false);
     }
 
     /**
@@ -42,19 +42,19 @@ final class InstallWait {
      *
      * @param held checks for such a guard and reports it
      */
-    WaitForGenerationResponse await(AwaitedProof proof, BooleanSupplier held) {
-        String told = "";
+    WaitForGenerationResponse await(InstallTarget target, BooleanSupplier held) {
+        String lastProgress = "";
         while (true) {
             Duration slice = budget.remaining().compareTo(SLICE) < 0 ? budget.remaining() : SLICE;
             TimeBudget turn = new TimeBudget(slice);
-            WaitForGenerationResponse answer = ask(proof, slice);
-            if (answer.getProven() || !budget.remaining().isPositive()) {
-                return answer;
+            WaitForGenerationResponse response = query(target, slice);
+            if (response.getProven() || !budget.remaining().isPositive()) {
+                return response;
             }
-            String now = ProofView.progress(answer, proof);
-            if (!held.getAsBoolean() && !now.equals(told)) {
-                console.say(now);
-                told = now;
+            String progress = VerificationView.progress(response, target);
+            if (!held.getAsBoolean() && !progress.equals(lastProgress)) {
+                console.printMessage(progress);
+                lastProgress = progress;
             }
             // Avoid a busy loop if the node responds early.
             LockSupport.parkNanos(turn.remaining().toNanos());
@@ -62,22 +62,22 @@ final class InstallWait {
     }
 
     /** Returns the current verification state without waiting. */
-    WaitForGenerationResponse peek(AwaitedProof proof) {
-        return ask(proof, Duration.ZERO);
+    WaitForGenerationResponse peek(InstallTarget target) {
+        return query(target, Duration.ZERO);
     }
 
-    private WaitForGenerationResponse ask(AwaitedProof proof, Duration slice) {
+    private WaitForGenerationResponse query(InstallTarget target, Duration slice) {
         // 0 would select the node's default timeout.
         int millis = (int) Math.max(1, slice.toMillis());
         try {
-            return control.readEach(slice.plus(GRACE), stub -> stub.waitForGeneration(proof.within(millis)));
+            return client.readEach(slice.plus(GRACE), stub -> stub.waitForGeneration(target.toRequest(millis)));
         } catch (CommandFailure e) {
             if (e.code() != ExitCode.UNKNOWN) {
                 throw e;
             }
             throw new CommandFailure(
                     ExitCode.UNKNOWN,
-                    "cannot determine whether %s is installed: %s".formatted(proof.words(), e.sentence()));
+                    "cannot determine whether %s is installed: %s".formatted(target.describe(), e.message()));
         }
     }
 }

@@ -12,17 +12,19 @@ import java.util.function.Function;
 /**
  * A paginated list RPC.
  *
- * @param ask requests the page with a token; the empty token selects the first page
- * @param next returns a page's next-page token, empty on the last page
- * @param joined appends a page to the preceding ones
+ * @param fetch requests the page with a token; the empty token selects the first page
+ * @param nextToken returns a page's next-page token, empty on the last page
+ * @param merge appends a page to the preceding ones
  */
 public record PagedList<R>(
-        BiFunction<ControlServiceBlockingStub, String, R> ask, Function<R, String> next, BinaryOperator<R> joined) {
+        BiFunction<ControlServiceBlockingStub, String, R> fetch,
+        Function<R, String> nextToken,
+        BinaryOperator<R> merge) {
     /** Returns a list whose pages are merged as protobuf messages. Each page must have a next_page_token field. */
     @SuppressWarnings("unchecked") // toBuilder().build() preserves the message type
     public static <R extends Message> PagedList<R> of(
-            BiFunction<ControlServiceBlockingStub, String, R> ask, Function<R, String> next) {
-        return new PagedList<>(ask, next, (all, page) -> {
+            BiFunction<ControlServiceBlockingStub, String, R> fetch, Function<R, String> nextToken) {
+        return new PagedList<>(fetch, nextToken, (all, page) -> {
             FieldDescriptor token = page.getDescriptorForType().findFieldByName("next_page_token");
             return (R) all.toBuilder()
                     .mergeFrom(page)
@@ -43,11 +45,11 @@ public record PagedList<R>(
      * @throws CommandFailure if a page token repeats
      */
     R all(UnaryRead<R> read) {
-        R all = read.of(stub -> ask.apply(stub, ""));
-        for (String token = next.apply(all); !token.isEmpty(); token = next.apply(all)) {
-            String from = token;
-            all = joined.apply(all, read.of(stub -> ask.apply(stub, from)));
-            if (next.apply(all).equals(from)) {
+        R all = read.of(stub -> fetch.apply(stub, ""));
+        for (String token = nextToken.apply(all); !token.isEmpty(); token = nextToken.apply(all)) {
+            String pageToken = token;
+            all = merge.apply(all, read.of(stub -> fetch.apply(stub, pageToken)));
+            if (nextToken.apply(all).equals(pageToken)) {
                 throw new CommandFailure(ExitCode.UNKNOWN, "the node repeated a page token; use another node");
             }
         }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class ServingWait {
     private static final Duration PERIOD = Duration.ofMillis(500);
 
-    private final ClusterClient control;
+    private final ClusterClient client;
     private final UnaryOperator<Duration> extension;
     private final TimeBudget initial;
     private TimeBudget budget;
@@ -32,10 +32,10 @@ final class ServingWait {
      *
      * @param extension maps the time that a member needs to pass its probes to an extension of the budget
      */
-    ServingWait(ClusterClient control, TimeBudget budget, Console console, UnaryOperator<Duration> extension) {
+    ServingWait(ClusterClient client, TimeBudget budget, Console console, UnaryOperator<Duration> extension) {
         this.extension = extension;
         this.initial = budget;
-        this.control = control;
+        this.client = client;
         this.budget = budget;
         this.console = console;
     }
@@ -47,17 +47,17 @@ final class ServingWait {
     ExitCode await(List<MemberPath> members) {
         for (MemberPath member : members) {
             if (!member.equals(members.getFirst()) && !budget.remaining().isPositive()) {
-                console.say(
+                console.printMessage(
                         "timed out before checking whether %s and the remaining members are serving: raise --timeout, or see 'lbctl member list'"
                                 .formatted(member));
                 return ExitCode.UNKNOWN;
             }
             ExitCode found = await(member);
-            if (found != ExitCode.YES) {
+            if (found != ExitCode.SUCCESS) {
                 return found;
             }
         }
-        return ExitCode.YES;
+        return ExitCode.SUCCESS;
     }
 
     private ExitCode await(MemberPath member) {
@@ -65,45 +65,49 @@ final class ServingWait {
                 .setPool(member.pool())
                 .setMember(member.member())
                 .build();
-        String told = "";
+        String lastReason = "";
         while (true) {
-            ExplainMemberResponse found = control.poll(stub -> stub.explainMember(request));
+            ExplainMemberResponse found = client.poll(stub -> stub.explainMember(request));
             if (found.getEffectiveWeight() > 0) {
-                return proven(member, found.getGeneration());
+                return awaitInstalled(member, found.getGeneration());
             }
             budget = initial.plus(extension.apply(
                     Duration.ofMillis(found.getMonitor().getIntervalMillis()).multipliedBy(found.getRise())));
             boolean last = budget.remaining().compareTo(PERIOD) < 0;
             String reason = "%s is not serving%s: %s%s"
-                    .formatted(member, staysOut(found) ? "" : " yet", found.getRulingDetail(), lastFailure(found));
-            if (!reason.equals(told) && (last || !isNew(found))) {
-                console.say(reason);
-                told = reason;
+                    .formatted(
+                            member,
+                            isAdministrativelyOut(found) ? "" : " yet",
+                            found.getRulingDetail(),
+                            lastFailure(found));
+            if (!reason.equals(lastReason) && (last || !awaitsFirstProbes(found))) {
+                console.printMessage(reason);
+                lastReason = reason;
             }
-            if (staysOut(found)) {
-                return ExitCode.NO;
+            if (isAdministrativelyOut(found)) {
+                return ExitCode.FAILURE;
             }
             if (last) {
-                console.say("the member may serve later: raise --timeout, or see 'lbctl member explain %s'"
+                console.printMessage("the member may serve later: raise --timeout, or see 'lbctl member explain %s'"
                         .formatted(member));
-                return ExitCode.NO;
+                return ExitCode.FAILURE;
             }
             LockSupport.parkNanos(PERIOD.toNanos());
         }
     }
 
-    private ExitCode proven(MemberPath member, long generation) {
+    private ExitCode awaitInstalled(MemberPath member, long generation) {
         WaitForGenerationResponse proof =
-                new InstallWait(control, budget, console).await(new AwaitedProof(member.pool(), generation, 0));
-        console.say(
+                new InstallWait(client, budget, console).await(new InstallTarget(member.pool(), generation, 0));
+        console.printMessage(
                 proof.getProven()
                         ? "%s is serving on %d nodes".formatted(member, proof.getProvenByCount())
-                        : ProofView.progress(proof, new AwaitedProof(member.pool(), generation, 0)));
-        return ProofView.exitCode(proof);
+                        : VerificationView.progress(proof, new InstallTarget(member.pool(), generation, 0)));
+        return VerificationView.exitCode(proof);
     }
 
     /** Returns true if an operator has taken the member out of traffic, so that waiting is pointless. */
-    private static boolean staysOut(ExplainMemberResponse found) {
+    private static boolean isAdministrativelyOut(ExplainMemberResponse found) {
         return switch (found.getRuling()) {
             case RULING_GONE, RULING_DRAINED, RULING_WEIGHT_ZERO, RULING_CEILING_ZERO, RULING_HELD_DOWN -> true;
             default -> false;
@@ -111,7 +115,7 @@ final class ServingWait {
     }
 
     /** Returns true while the member's first probes are pending, which is not worth reporting. */
-    private static boolean isNew(ExplainMemberResponse found) {
+    private static boolean awaitsFirstProbes(ExplainMemberResponse found) {
         return found.getRuling() == Ruling.RULING_NO_MAJORITY
                 && lastFailure(found).isEmpty();
     }

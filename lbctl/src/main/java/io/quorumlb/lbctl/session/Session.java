@@ -37,8 +37,8 @@ import java.util.function.Predicate;
 
 /** One invocation of a command: its options, its cluster connection and its console. */
 public final class Session {
-    private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(500);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
 
     /** Default time for commands that wait for the nodes to install a table or to probe a member. */
     private static final Duration WAIT_DEFAULT = Duration.ofSeconds(60);
@@ -86,17 +86,17 @@ public final class Session {
         try {
             return show(call, view);
         } catch (CommandFailure e) {
-            throw e.code() == ExitCode.NO ? e.withCode(ExitCode.UNKNOWN) : e;
+            throw e.code() == ExitCode.FAILURE ? e.withCode(ExitCode.UNKNOWN) : e;
         }
     }
 
     /** Fetches all pages of a list, prints them as one response and returns it. */
     public <R extends Message> R showAll(PagedList<R> list, View<? super R> view) {
         if (options.interval().isPresent()) {
-            return new RepeatedView(console, options).show(list, view);
+            return new RefreshingView(console, options).show(list, view);
         }
-        try (ClusterClient control = connect(requestBudget())) {
-            R all = list.all(control::read);
+        try (ClusterClient client = connect(requestBudget())) {
+            R all = list.all(client::read);
             output().print(all, view);
             return all;
         }
@@ -107,24 +107,24 @@ public final class Session {
      * another client changed the configuration in between.
      *
      * @param revision returns the configuration revision of the read response
-     * @param wanted adds the desired objects to a manifest
+     * @param desired adds the desired objects to a manifest
      */
     public <R extends Message> ExitCode change(
             Function<ControlServiceBlockingStub, R> read,
             Function<R, Long> revision,
-            BiConsumer<R, Site.Builder> wanted) {
-        try (ClusterClient control = connect(requestBudget())) {
-            R present = control.read(read);
+            BiConsumer<R, Site.Builder> desired) {
+        try (ClusterClient client = connect(requestBudget())) {
+            R current = client.read(read);
             var site = Site.newBuilder();
-            wanted.accept(present, site);
+            desired.accept(current, site);
             var request = ApplyRequest.newBuilder()
                     .setSite(site)
-                    .setOptions(WriteOptions.newBuilder().setExpectedRevision(revision.apply(present)))
+                    .setOptions(WriteOptions.newBuilder().setExpectedRevision(revision.apply(current)))
                     .build();
-            ApplyResponse response = control.write(stub -> stub.apply(request));
+            ApplyResponse response = client.write(stub -> stub.apply(request));
             output().print(response, ApplyView.DONE);
-            guards.check(control, ApplyView.proving(response.getChangesList()), response.getRevision());
-            return ExitCode.YES;
+            guards.check(client, ApplyView.affectedPools(response.getChangesList()), response.getRevision());
+            return ExitCode.SUCCESS;
         }
     }
 
@@ -139,14 +139,14 @@ public final class Session {
     /**
      * Reads, derives a write from the response, sends it and prints the result.
      *
-     * @param wanted builds the write from the read response
+     * @param desired builds the write from the read response
      */
     public <R extends Message, W extends Message> ExitCode readAndWrite(
-            Function<ControlServiceBlockingStub, R> read, Function<R, Write<W>> wanted) {
-        try (ClusterClient control = connect(requestBudget())) {
-            Write<W> write = wanted.apply(control.read(read));
-            output().print(control.write(write.call()), write.view());
-            return ExitCode.YES;
+            Function<ControlServiceBlockingStub, R> read, Function<R, Write<W>> desired) {
+        try (ClusterClient client = connect(requestBudget())) {
+            Write<W> write = desired.apply(client.read(read));
+            output().print(client.write(write.call()), write.view());
+            return ExitCode.SUCCESS;
         }
     }
 
@@ -156,8 +156,8 @@ public final class Session {
     }
 
     /** Returns the connection settings given as options. */
-    public ConnectionSettings given() {
-        return options.given();
+    public ConnectionSettings connectionSettings() {
+        return options.connectionSettings();
     }
 
     /** Returns the saved contexts. */
@@ -171,12 +171,12 @@ public final class Session {
     }
 
     /** Saves the contexts and reports the file name. */
-    public void keep(Contexts contexts, String done) {
-        console.say("%s in %s".formatted(done, ContextFile.write(contexts, console.environment())));
+    public void saveContexts(Contexts contexts, String done) {
+        console.printMessage("%s in %s".formatted(done, ContextFile.write(contexts, console.environment())));
     }
 
     /** Prints text to standard output unchanged. */
-    public void copy(String text) {
+    public void printRaw(String text) {
         console.out().print(text);
     }
 
@@ -186,16 +186,16 @@ public final class Session {
      * @param limit the total time for all nodes, unless {@code --timeout} is set
      */
     public <R extends Message> R writeSilently(Duration limit, Function<ControlServiceBlockingStub, R> call) {
-        try (ClusterClient control = connect(new TimeBudget(options.timeout(limit)))) {
-            return control.write(call);
+        try (ClusterClient client = connect(new TimeBudget(options.timeout(limit)))) {
+            return client.write(call);
         }
     }
 
     /** Sends a write request, prints the response and returns the exit code. */
     public <R extends Message> ExitCode write(Function<ControlServiceBlockingStub, R> call, View<? super R> view) {
-        try (ClusterClient control = connect(requestBudget())) {
-            output().print(control.write(call), view);
-            return ExitCode.YES;
+        try (ClusterClient client = connect(requestBudget())) {
+            output().print(client.write(call), view);
+            return ExitCode.SUCCESS;
         }
     }
 
@@ -210,24 +210,24 @@ public final class Session {
             Function<R, ? extends Collection<String>> pools,
             Function<R, Long> revision,
             View<? super R> view) {
-        try (ClusterClient control = connect(requestBudget())) {
-            R response = control.write(call);
+        try (ClusterClient client = connect(requestBudget())) {
+            R response = client.write(call);
             output().print(response, view);
-            return guards.check(control, pools.apply(response), revision.apply(response));
+            return guards.check(client, pools.apply(response), revision.apply(response));
         }
     }
 
     /**
-     * Writes like {@link #writeProvable(WaitLevel, Function, String, Function, String, View)} and prints a summary
+     * Writes like {@link #writeAndWait(WaitLevel, Function, String, Function, String, View)} and prints a summary
      * line.
      */
-    public <R extends Message> ExitCode writeProvable(
+    public <R extends Message> ExitCode writeAndWait(
             WaitLevel level,
             Function<ControlServiceBlockingStub, R> call,
             String pool,
             Function<R, Long> revision,
             String done) {
-        return writeProvable(
+        return writeAndWait(
                 level,
                 call,
                 pool,
@@ -237,7 +237,7 @@ public final class Session {
     }
 
     /** Sends a write request and waits for the given level. Prints the response if the level needs no verification. */
-    public <R extends Message> ExitCode writeProvable(
+    public <R extends Message> ExitCode writeAndWait(
             WaitLevel level,
             Function<ControlServiceBlockingStub, R> call,
             String pool,
@@ -245,10 +245,10 @@ public final class Session {
             String done,
             View<? super R> view) {
         return switch (level) {
-            case INSTALLED, SERVING, GONE -> writeAndProve(call, pool, revision, done);
+            case INSTALLED, SERVING, GONE -> writeAndVerify(call, pool, revision, done);
             case NONE, COMMITTED -> {
                 writeAndCheckGuards(call, _ -> List.of(pool), revision, view);
-                yield ExitCode.YES;
+                yield ExitCode.SUCCESS;
             }
         };
     }
@@ -260,14 +260,14 @@ public final class Session {
      * @param revision returns the revision of the write
      * @param done a summary of the write, for the user
      */
-    private <R extends Message> ExitCode writeAndProve(
+    private <R extends Message> ExitCode writeAndVerify(
             Function<ControlServiceBlockingStub, R> call, String pool, Function<R, Long> revision, String done) {
         TimeBudget budget = waitBudget();
         // The write keeps the short timeout, so that an unresponsive node is skipped quickly.
-        try (ClusterClient control = connect(requestBudget())) {
-            long written = revision.apply(control.write(call));
-            console.say("%s, committed as revision %d".formatted(done, written));
-            return prove(control, budget, AwaitedProof.ofRevision(pool, written));
+        try (ClusterClient client = connect(requestBudget())) {
+            long written = revision.apply(client.write(call));
+            console.printMessage("%s, committed as revision %d".formatted(done, written));
+            return awaitInstalled(client, budget, InstallTarget.ofRevision(pool, written));
         }
     }
 
@@ -279,78 +279,79 @@ public final class Session {
      * @param members returns the members that must also be serving
      * @param revision returns the revision of the write
      */
-    public <R extends Message> ExitCode writeAndProveAll(
+    public <R extends Message> ExitCode writeAndVerifyAll(
             Function<ControlServiceBlockingStub, R> call,
             Function<R, SortedSet<String>> pools,
             Function<R, List<MemberPath>> members,
             Function<R, Long> revision,
             View<? super R> view) {
         TimeBudget budget = waitBudget();
-        try (ClusterClient control = connect(requestBudget())) {
-            R response = control.write(call);
+        try (ClusterClient client = connect(requestBudget())) {
+            R response = client.write(call);
             output().print(response, view);
-            guards.check(control, pools.apply(response), revision.apply(response));
-            ExitCode worst = ExitCode.YES;
+            guards.check(client, pools.apply(response), revision.apply(response));
+            ExitCode worst = ExitCode.SUCCESS;
             for (String pool : pools.apply(response)) {
-                ExitCode ended = prove(control, budget, AwaitedProof.ofRevision(pool, revision.apply(response)));
+                ExitCode ended =
+                        awaitInstalled(client, budget, InstallTarget.ofRevision(pool, revision.apply(response)));
                 worst = ended.status() > worst.status() ? ended : worst;
             }
-            return worst == ExitCode.YES ? servingWait(control, budget).await(members.apply(response)) : worst;
+            return worst == ExitCode.SUCCESS ? servingWait(client, budget).await(members.apply(response)) : worst;
         }
     }
 
     /** Waits until the nodes have verified a pool's table and prints the state of each node. */
-    public ExitCode prove(AwaitedProof awaited) {
+    public ExitCode awaitInstalled(InstallTarget target) {
         TimeBudget budget = waitBudget();
-        try (ClusterClient control = connect(budget)) {
-            return prove(control, budget, awaited);
+        try (ClusterClient client = connect(budget)) {
+            return awaitInstalled(client, budget, target);
         }
     }
 
-    private ExitCode prove(ClusterClient control, TimeBudget budget, AwaitedProof awaited) {
-        var wait = new InstallWait(control, budget, console);
+    private ExitCode awaitInstalled(ClusterClient client, TimeBudget budget, InstallTarget target) {
+        var wait = new InstallWait(client, budget, console);
         BooleanSupplier held =
-                () -> awaited.generation() == 0 && guards.check(control, List.of(awaited.pool()), awaited.revision());
+                () -> target.generation() == 0 && guards.check(client, List.of(target.pool()), target.revision());
         // Only an operator ends a hold, so waiting for that takes an explicit --timeout.
         boolean heldAtStart = held.getAsBoolean();
         if (heldAtStart && options.hasTimeout()) {
-            console.say("waiting for an override until --timeout");
+            console.printMessage("waiting for an override until --timeout");
         }
-        var proof = heldAtStart && !options.hasTimeout() ? wait.peek(awaited) : wait.await(awaited, held);
+        var proof = heldAtStart && !options.hasTimeout() ? wait.peek(target) : wait.await(target, held);
         if (!proof.getProven() && held.getAsBoolean()) {
             output().print(
                             proof,
                             (_, page) -> page.line(
                                     new Cell("NOT PROVEN", Cell.Tone.BAD),
-                                    Cell.of(": pool %s, a guard blocks the change".formatted(awaited.pool()))));
+                                    Cell.of(": pool %s, a guard blocks the change".formatted(target.pool()))));
         } else {
-            output().print(proof, new ProofView(awaited.pool()));
+            output().print(proof, new VerificationView(target.pool()));
         }
-        return ProofView.exitCode(proof);
+        return VerificationView.exitCode(proof);
     }
 
-    private ServingWait servingWait(ClusterClient control, TimeBudget budget) {
-        return new ServingWait(control, budget, console, probing -> options.hasTimeout() ? Duration.ZERO : probing);
+    private ServingWait servingWait(ClusterClient client, TimeBudget budget) {
+        return new ServingWait(client, budget, console, probing -> options.hasTimeout() ? Duration.ZERO : probing);
     }
 
-    /** Checks that the timeout is long enough for {@link #awaitQuiet}. */
-    public void requireTimeForQuiet() {
-        QuietWait.require(options.timeout());
+    /** Checks that the timeout is long enough for {@link #awaitDrained}. */
+    public void requireTimeForDrain() {
+        DrainWait.requireTimeout(options.timeout());
     }
 
     /** Waits until no node has forwarded a packet to the member for the quiet period, and reports the result. */
-    public ExitCode awaitQuiet(String pool, String member) {
+    public ExitCode awaitDrained(String pool, String member) {
         TimeBudget budget = waitBudget();
-        try (ClusterClient control = connect(budget)) {
-            return new QuietWait(control, budget, console).await(pool, member);
+        try (ClusterClient client = connect(budget)) {
+            return new DrainWait(client, budget, console).await(pool, member);
         }
     }
 
     /** Waits until the members receive traffic on every node, and reports the result. */
     public ExitCode awaitServing(List<MemberPath> members) {
         TimeBudget budget = waitBudget();
-        try (ClusterClient control = connect(budget)) {
-            return servingWait(control, budget).await(members);
+        try (ClusterClient client = connect(budget)) {
+            return servingWait(client, budget).await(members);
         }
     }
 
@@ -361,60 +362,60 @@ public final class Session {
      * @param ended returns true for the response that ends the polling
      * @throws CommandFailure if a node rejects the request, or no node responds until the time is up
      */
-    public <R extends Message> R askUntil(
+    public <R extends Message> R pollUntil(
             Duration limit, Function<ControlServiceBlockingStub, R> call, Predicate<R> ended) {
         TimeBudget budget = new TimeBudget(options.timeout(limit));
         Optional<R> last = Optional.empty();
-        try (ClusterClient control = connect(budget)) {
+        try (ClusterClient client = connect(budget)) {
             while (true) {
                 try {
-                    R answer = control.readWithin(ANSWER_MAX, call);
-                    last = Optional.of(answer);
-                    if (ended.test(answer)) {
-                        return answer;
+                    R response = client.readWithin(POLL_TIMEOUT, call);
+                    last = Optional.of(response);
+                    if (ended.test(response)) {
+                        return response;
                     }
-                } catch (CommandFailure nobody) {
-                    if (nobody.code() != ExitCode.UNKNOWN || budget.remaining().compareTo(BETWEEN_QUESTIONS) < 0) {
-                        throw nobody;
+                } catch (CommandFailure failure) {
+                    if (failure.code() != ExitCode.UNKNOWN || budget.remaining().compareTo(POLL_INTERVAL) < 0) {
+                        throw failure;
                     }
-                    console.say("no node is responding; retrying");
+                    console.printMessage("no node is responding; retrying");
                 }
-                if (last.isPresent() && budget.remaining().compareTo(BETWEEN_QUESTIONS) < 0) {
+                if (last.isPresent() && budget.remaining().compareTo(POLL_INTERVAL) < 0) {
                     return last.get();
                 }
-                LockSupport.parkNanos(BETWEEN_QUESTIONS.toNanos());
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
         }
     }
 
     /** Sends a read request without printing the response. */
-    public <R extends Message> R ask(Function<ControlServiceBlockingStub, R> call) {
+    public <R extends Message> R query(Function<ControlServiceBlockingStub, R> call) {
         return read(PagedList.single(call));
     }
 
     /** Fetches all pages of a list without printing them. */
     public <R extends Message> R read(PagedList<R> list) {
-        try (ClusterClient control = connect(requestBudget())) {
-            return list.all(control::read);
+        try (ClusterClient client = connect(requestBudget())) {
+            return list.all(client::read);
         }
     }
 
     /** Follows committed changes and prints the events of each Raft log entry as they arrive. */
     public ExitCode follow(Function<ChangeFollower, ExitCode> work) {
-        try (ClusterClient control = connect(requestBudget())) {
-            var lines = new ChangeLines(console, options.output());
-            return work.apply(new ChangeFollower(control, console, options.timeout(), lines::write));
+        try (ClusterClient client = connect(requestBudget())) {
+            var lines = new ChangePrinter(console, options.output());
+            return work.apply(new ChangeFollower(client, console, options.timeout(), lines::write));
         }
     }
 
     /** Prints a message to standard error. */
-    public void say(String sentence) {
-        console.say(sentence);
+    public void report(String message) {
+        console.printMessage(message);
     }
 
     /** Returns a progress indicator for local work. */
-    public Progress progress(String what) {
-        return new Progress(console, what);
+    public Progress progress(String task) {
+        return new Progress(console, task);
     }
 
     private ClusterClient connect(TimeBudget budget) {

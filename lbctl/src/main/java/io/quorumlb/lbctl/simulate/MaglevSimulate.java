@@ -8,9 +8,9 @@ import io.quorumlb.lbctl.run.Progress;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.InvalidTableException;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.maglev.TableRefusedException;
 import io.quorumlb.proto.v1.MaglevSimulation;
 import io.quorumlb.proto.v1.SimulatedMember;
 import java.util.ArrayList;
@@ -85,7 +85,7 @@ public final class MaglevSimulate implements SessionCommand {
         session.print(simulation, new SimulationView(SimulationView.Picture.parse(picture)));
         boolean possible = simulation.getTablesList().stream()
                 .anyMatch(table -> table.getRefusal().isEmpty());
-        return possible ? ExitCode.YES : ExitCode.NO;
+        return possible ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 
     private MaglevSimulation simulate(List<TableMember> given, Progress progress) {
@@ -115,8 +115,8 @@ public final class MaglevSimulate implements SessionCommand {
     private PoolDefinition definition(HashAlgoVersion version, List<TableMember> given) {
         try {
             return PoolDefinition.of(version, poolId, slots, given);
-        } catch (TableRefusedException e) {
-            throw new CommandFailure(ExitCode.USAGE, e.refusal().message());
+        } catch (InvalidTableException e) {
+            throw new CommandFailure(ExitCode.USAGE, e.error().message());
         }
     }
 }

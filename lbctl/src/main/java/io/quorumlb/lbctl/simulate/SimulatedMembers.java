@@ -46,12 +46,12 @@ final class SimulatedMembers {
                 number("effective weight", effective, key)));
     }
 
-    private static int number(String what, String text, String key) {
+    private static int number(String label, String text, String key) {
         if (text.matches("[0-9]{1,4}") && Integer.parseInt(text) <= TableMember.WEIGHT_MAX) {
             return Integer.parseInt(text);
         }
         throw new IllegalArgumentException(
-                "%s '%s' of member %s is not an integer in 0..%d".formatted(what, text, key, TableMember.WEIGHT_MAX));
+                "%s '%s' of member %s is not an integer in 0..%d".formatted(label, text, key, TableMember.WEIGHT_MAX));
     }
 
     /**
@@ -78,13 +78,13 @@ final class SimulatedMembers {
         }
     }
 
-    private void add(String[] words) {
-        if (words.length > 3) {
+    private void add(String[] fields) {
+        if (fields.length > 3) {
             throw new IllegalArgumentException(
-                    "found %d fields; expected ADDRESS:PORT [WEIGHT [EFFECTIVE]]".formatted(words.length));
+                    "found %d fields; expected ADDRESS:PORT [WEIGHT [EFFECTIVE]]".formatted(fields.length));
         }
-        String weight = words.length > 1 ? words[1] : "1";
-        add(words[0], weight, words.length > 2 ? words[2] : weight);
+        String weight = fields.length > 1 ? fields[1] : "1";
+        add(fields[0], weight, fields.length > 2 ? fields[2] : weight);
     }
 
     /**

@@ -6,8 +6,8 @@ import io.quorumlb.maglev.Movement;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableBuilder;
+import io.quorumlb.maglev.TableError;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.maglev.TableRefusal;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.SimulatedFailure;
 import io.quorumlb.proto.v1.SimulatedTable;
@@ -52,7 +52,7 @@ final class Simulation {
                         })
                 .setDigest(table.digest().hex())
                 .setGenerationDigest(definition.digest().hex())
-                .setRefusal(definition.refusal().map(TableRefusal::message).orElse(""))
+                .setRefusal(definition.validate().map(TableError::message).orElse(""))
                 .setAverage(balance.average())
                 .setStandardDeviation(balance.deviation())
                 .setCoefficientOfVariation(balance.variation())
@@ -63,21 +63,21 @@ final class Simulation {
         for (int slot = 0; slot < table.slots(); slot++) {
             result.addOwners(indexById.getOrDefault(table.owner(slot), -1) + 1);
         }
-        List<Integer> taking = taking();
-        progress.expect(taking.size());
-        taking.forEach(member -> result.addFailures(failure(member)));
-        pairs(taking, result);
+        List<Integer> eligible = eligibleMembers();
+        progress.expect(eligible.size());
+        eligible.forEach(member -> result.addFailures(failure(member)));
+        simulatePairs(eligible, result);
         return result.build();
     }
 
-    private List<Integer> taking() {
-        List<Integer> taking = new ArrayList<>();
+    private List<Integer> eligibleMembers() {
+        List<Integer> eligible = new ArrayList<>();
         for (int i = 0; i < definition.members().size(); i++) {
             if (definition.members().get(i).effectiveWeight() > 0) {
-                taking.add(i);
+                eligible.add(i);
             }
         }
-        return taking;
+        return eligible;
     }
 
     private SlotTable without(int... failed) {
@@ -108,22 +108,22 @@ final class Simulation {
     }
 
     /** Simulates all ordered pairs, or an evenly spaced sample if there are too many. */
-    private void pairs(List<Integer> taking, SimulatedTable.Builder result) {
-        long all = (long) taking.size() * (taking.size() - 1);
+    private void simulatePairs(List<Integer> eligible, SimulatedTable.Builder result) {
+        long all = (long) eligible.size() * (eligible.size() - 1);
         long step = Math.max(1, (all + pairsMax - 1) / pairsMax);
         progress.expect((all + step - 1) / step);
         List<SimulatedFailure> tried = new ArrayList<>();
         SlotTable afterFirst = table;
         int lastFirst = -1;
         for (long pair = 0; pair < all; pair += step) {
-            int first = (int) (pair / (taking.size() - 1));
-            int second = (int) (pair % (taking.size() - 1));
+            int first = (int) (pair / (eligible.size() - 1));
+            int second = (int) (pair % (eligible.size() - 1));
             second += second >= first ? 1 : 0;
             if (first != lastFirst) {
-                afterFirst = without(taking.get(first));
+                afterFirst = without(eligible.get(first));
                 lastFirst = first;
             }
-            tried.add(pair(taking.get(first), afterFirst, taking.get(second)));
+            tried.add(pair(eligible.get(first), afterFirst, eligible.get(second)));
         }
         tried.stream()
                 .max(Comparator.comparingInt(SimulatedFailure::getCollateral)

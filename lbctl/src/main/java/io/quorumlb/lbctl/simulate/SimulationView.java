@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.simulate;
 
 import io.quorumlb.lbctl.output.Cell;
+import io.quorumlb.lbctl.output.ClusterStatusView;
 import io.quorumlb.lbctl.output.Page;
-import io.quorumlb.lbctl.output.SlotPicture;
-import io.quorumlb.lbctl.output.StatusView;
+import io.quorumlb.lbctl.output.SlotMap;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -60,24 +60,24 @@ record SimulationView(Picture picture) implements View<MaglevSimulation> {
             page.line("version %s: digest %s, generation digest %s"
                     .formatted(
                             version(table),
-                            StatusView.digest(table.getDigest()),
-                            StatusView.digest(table.getGenerationDigest())));
+                            ClusterStatusView.shortDigest(table.getDigest()),
+                            ClusterStatusView.shortDigest(table.getGenerationDigest())));
             if (!table.getRefusal().isEmpty()) {
                 page.line(new Cell(
                         "version %s would be rejected: %s".formatted(version(table), table.getRefusal()),
                         Cell.Tone.BAD));
             }
         }
-        page.gap().table(shares(simulation));
-        left(page, simulation.getMembersCount());
-        page.gap().table(statistics(simulation));
-        page.gap().line("if one member fails:").table(failures(simulation));
-        left(page, simulation.getTables(0).getFailuresCount());
-        page.gap().line("if two members fail in sequence:").table(pairs(simulation));
-        drawn(simulation, page);
+        page.blankLine().table(shares(simulation));
+        showOmitted(page, simulation.getMembersCount());
+        page.blankLine().table(statistics(simulation));
+        page.blankLine().line("if one member fails:").table(failures(simulation));
+        showOmitted(page, simulation.getTables(0).getFailuresCount());
+        page.blankLine().line("if two members fail in sequence:").table(pairs(simulation));
+        drawMap(simulation, page);
     }
 
-    private static void left(Page page, int rows) {
+    private static void showOmitted(Page page, int rows) {
         if (rows > ROWS_MAX) {
             page.line("... and %d more: -o json shows all".formatted(rows - ROWS_MAX));
         }
@@ -102,7 +102,7 @@ record SimulationView(Picture picture) implements View<MaglevSimulation> {
                     decimals(2, member.getExactShare()),
                     Cell.of(simulation.getTables(0).getMemberSlots(i)),
                     Cell.of(simulation.getTables(1).getMemberSlots(i)),
-                    Cell.of(SlotPicture.letter(i)));
+                    Cell.of(SlotMap.letter(i)));
         }
         return rows;
     }
@@ -133,27 +133,27 @@ record SimulationView(Picture picture) implements View<MaglevSimulation> {
     private static Table failures(MaglevSimulation simulation) {
         Table rows = new Table(
                 "FAILS", ">V1 MOVED", ">V1 OF OTHERS", "USUAL", ">V2 MOVED", ">V2 OF OTHERS", "USUAL", ">V2 MAX/EXACT");
-        List<SimulatedFailure> ones = simulation.getTables(0).getFailuresList();
-        List<SimulatedFailure> twos = simulation.getTables(1).getFailuresList();
-        for (int i = 0; i < Math.min(ROWS_MAX, ones.size()); i++) {
+        List<SimulatedFailure> v1 = simulation.getTables(0).getFailuresList();
+        List<SimulatedFailure> v2 = simulation.getTables(1).getFailuresList();
+        for (int i = 0; i < Math.min(ROWS_MAX, v1.size()); i++) {
             rows.row(
-                    Cell.of(ones.get(i).getMembers(0)),
-                    Cell.of(ones.get(i).getMoved()),
-                    others(ones.get(i)),
-                    usual(ones.get(i)),
-                    Cell.of(twos.get(i).getMoved()),
-                    others(twos.get(i)),
-                    usual(twos.get(i)),
-                    decimals(4, twos.get(i).getOverprovision()));
+                    Cell.of(v1.get(i).getMembers(0)),
+                    Cell.of(v1.get(i).getMoved()),
+                    collateral(v1.get(i)),
+                    usual(v1.get(i)),
+                    Cell.of(v2.get(i).getMoved()),
+                    collateral(v2.get(i)),
+                    usual(v2.get(i)),
+                    decimals(4, v2.get(i).getOverprovision()));
         }
         return rows;
     }
 
-    private static Cell others(SimulatedFailure failure) {
+    private static Cell collateral(SimulatedFailure failure) {
         Cell.Tone tone = failure.getCollateral() == 0
                 ? Cell.Tone.GOOD
                 : failure.getCollateral() > failure.getUsualHigh() ? Cell.Tone.BAD : Cell.Tone.PLAIN;
-        return Cell.of(failure.getCollateral()).toned(tone);
+        return Cell.of(failure.getCollateral()).withTone(tone);
     }
 
     private static Cell usual(SimulatedFailure failure) {
@@ -175,15 +175,15 @@ record SimulationView(Picture picture) implements View<MaglevSimulation> {
         return rows;
     }
 
-    private void drawn(MaglevSimulation simulation, Page page) {
+    private void drawMap(MaglevSimulation simulation, Page page) {
         simulation.getTablesList().stream()
                 .filter(table -> picture.shows(table.getAlgorithm()))
                 .forEach(table -> {
-                    int step = SlotPicture.step(table.getOwnersCount());
-                    page.gap()
+                    int step = SlotMap.slotsPerCell(table.getOwnersCount());
+                    page.blankLine()
                             .line("slots of version %s%s:"
                                     .formatted(version(table), step == 1 ? "" : ", one in every %d".formatted(step)));
-                    SlotPicture.draw(table.getOwnersCount(), slot -> table.getOwners(slot) - 1, page);
+                    SlotMap.draw(table.getOwnersCount(), slot -> table.getOwners(slot) - 1, page);
                 });
     }
 }

@@ -98,19 +98,19 @@ abstract class DatapathContract extends EmptyPoolContract {
             List<Flow> before = slots(16, 1);
             install(datapath, before);
             Match ports = Match.of().with(Field.TCP_DST, 80);
-            Flow noPrerequisite = new Flow(new FlowKey(12, 5, ports), SwitchBench.OURS.value(), List.of());
+            Flow noPrerequisite = new Flow(new FlowKey(12, 5, ports), SwitchHarness.OURS.value(), List.of());
             Flow backwards = new Flow(
-                    new FlowKey(12, 5, Match.of()), SwitchBench.OURS.value(), List.of(new Instruction.GotoTable(3)));
+                    new FlowKey(12, 5, Match.of()), SwitchHarness.OURS.value(), List.of(new Instruction.GotoTable(3)));
             Flow writesWhatIsNotThere = new Flow(
                     new FlowKey(12, 5, Match.of()),
-                    SwitchBench.OURS.value(),
+                    SwitchHarness.OURS.value(),
                     List.of(Instruction.ApplyActions.of(new Action.SetField(Field.TCP_DST, 80))));
             for (Flow bad : List.of(noPrerequisite, backwards, writesWhatIsNotThere)) {
                 var desired = new ArrayList<>(slots(16, 2));
                 desired.add(3, bad);
                 String message = refused(
                         datapath, new FlowDelta(desired, List.of(slot(15, 1).key())));
-                String error = FlowRules.refusal(bad).orElseThrow();
+                String error = FlowRules.validate(bad).orElseThrow();
                 assertTrue(message.contains(error), () -> error + " expected: " + message);
                 assertTrue(datapath.connected(), "a refusal does not cost the connection");
                 assertTrue(delta(datapath, before).isEmpty());
@@ -158,18 +158,19 @@ abstract class DatapathContract extends EmptyPoolContract {
             assertEquals(List.of(), part.foreign());
             assertEquals(whole.ports(), part.ports());
             assertEquals(whole.groups(), part.groups());
-            assertEquals(List.of(), ReadBack.updated(whole, pools, part).differing(whole));
+            assertEquals(List.of(), ReadBack.merge(whole, pools, part).symmetricDifference(whole));
 
             List<Flow> fewer = new ArrayList<>(flows);
             fewer.removeIf(flow -> Cookie.pool(flow.cookie()) == 3);
             FlowDelta change = FlowDelta.between(whole.ownFlows(), fewer);
-            assertEquals(Optional.of(new TreeSet<>(List.of(3))), ReadBack.pools(change, whole.own()));
+            assertEquals(Optional.of(new TreeSet<>(List.of(3))), ReadBack.affectedPools(change, whole.own()));
             datapath.install(change);
             SortedSet<Integer> changed = new TreeSet<>(List.of(3));
             assertEquals(0, datapath.readBack(changed).own().size());
             assertEquals(
                     List.of(),
-                    ReadBack.updated(whole, changed, datapath.readBack(changed)).differing(datapath.readBack()));
+                    ReadBack.merge(whole, changed, datapath.readBack(changed))
+                            .symmetricDifference(datapath.readBack()));
         }
     }
 
@@ -215,10 +216,10 @@ abstract class DatapathContract extends EmptyPoolContract {
 
     @Test
     void aFrameLeavesByItsPortPastAllTables() throws DatapathException {
-        byte[] frame = ArpFrame.announcement(ContractSite.own(10), Ipv4Address.parse("10.99.0.10"))
+        byte[] frame = ArpFrame.announcement(ContractFixture.own(10), Ipv4Address.parse("10.99.0.10"))
                 .bytes();
         try (var datapath = bench().open()) {
-            install(datapath, List.of(new Flow(new FlowKey(0, 9, Match.of()), SwitchBench.OURS.value(), List.of())));
+            install(datapath, List.of(new Flow(new FlowKey(0, 9, Match.of()), SwitchHarness.OURS.value(), List.of())));
             long before = bench().sentOut(3);
             long beside = bench().sentOut(4);
             datapath.packetOut(3, frame);
@@ -280,7 +281,7 @@ abstract class DatapathContract extends EmptyPoolContract {
             install(datapath, desired);
             bench().alter(slot(2, 9));
             bench().remove(slot(3, 1).key());
-            Flow stray = new Flow(new FlowKey(11, 7, Match.of()), SwitchBench.OURS.value(), List.of());
+            Flow stray = new Flow(new FlowKey(11, 7, Match.of()), SwitchHarness.OURS.value(), List.of());
             bench().put(stray);
             FlowDelta repair = delta(datapath, desired);
             assertEquals(desired.subList(2, 4), repair.add());
@@ -291,7 +292,7 @@ abstract class DatapathContract extends EmptyPoolContract {
 
     @Test
     void anotherControllerAdoptsWhatIsThere() throws DatapathException {
-        List<Flow> desired = Pipeline.flows(ContractSite.intent());
+        List<Flow> desired = Pipeline.flows(ContractFixture.intent());
         try (var first = bench().open()) {
             install(first, desired);
         }

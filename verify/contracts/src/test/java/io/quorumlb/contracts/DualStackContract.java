@@ -13,8 +13,8 @@ import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.PipelineTable;
-import io.quorumlb.ovs.testbed.DualStackSite;
-import io.quorumlb.ovs.testbed.DualStackSite.Role;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.PacketHash;
 import io.quorumlb.simulated.ovs.Verdict;
@@ -50,15 +50,18 @@ abstract class DualStackContract extends ForwardingContract {
     }
 
     private static Request request(IpFamily family, int kind, Random random) {
-        IpAddress first = DualStackSite.vip(family, 1);
-        IpAddress second = DualStackSite.vip(family, 2);
-        IpAddress third = DualStackSite.vip(family, 3);
+        IpAddress first = DualStackFixture.vip(family, 1);
+        IpAddress second = DualStackFixture.vip(family, 2);
+        IpAddress third = DualStackFixture.vip(family, 3);
         int any = 1 + random.nextInt(65_535);
         var same = OptionalInt.empty();
         return switch (kind) {
             case 0 ->
                 new Request(
-                        family, Role.PORTS, tcp(family, first, 80, random), OptionalInt.of(DualStackSite.MEMBER_PORT));
+                        family,
+                        Role.PORTS,
+                        tcp(family, first, 80, random),
+                        OptionalInt.of(DualStackFixture.MEMBER_PORT));
             case 1 -> new Request(family, Role.PORTS, udp(family, first, 53, random), OptionalInt.of(5353));
             case 2 -> new Request(family, Role.PORTS, tcp(family, first, 9000 + random.nextInt(101), random), same);
             case 3 -> new Request(family, Role.PORTS, udp(family, first, 9000 + random.nextInt(5), random), same);
@@ -92,9 +95,9 @@ abstract class DualStackContract extends ForwardingContract {
 
     private static Packet ip(IpFamily family, IpAddress vip, int protocol, Random random) {
         return Packet.ip(
-                DualStackSite.UPLINK,
-                DualStackSite.ROUTER,
-                DualStackSite.own(10),
+                DualStackFixture.UPLINK,
+                DualStackFixture.ROUTER,
+                DualStackFixture.own(10),
                 client(family, random),
                 vip,
                 protocol);
@@ -102,7 +105,7 @@ abstract class DualStackContract extends ForwardingContract {
 
     private void installAll() throws Exception {
         try (var datapath = bench().open()) {
-            install(datapath, Pipeline.flows(DualStackSite.intent()));
+            install(datapath, Pipeline.flows(DualStackFixture.intent()));
         }
     }
 
@@ -138,14 +141,14 @@ abstract class DualStackContract extends ForwardingContract {
         installAll();
         for (Request request : dualStackRequests(270, 20_261_201)) {
             Packet packet = request.packet();
-            int pool = DualStackSite.pool(request.family(), request.role());
-            int owner = DualStackSite.table(request.family(), request.role())
+            int pool = DualStackFixture.pool(request.family(), request.role());
+            int owner = DualStackFixture.table(request.family(), request.role())
                     .owner(PacketHash.link(
-                            packet.values(), Action.PacketFields.SYMMETRIC_L3L4_UDP, pool, DualStackSite.SLOTS));
-            DualStackSite.Site member = DualStackSite.members().get(owner - 1);
+                            packet.values(), Action.PacketFields.SYMMETRIC_L3L4_UDP, pool, DualStackFixture.SLOTS));
+            DualStackFixture.Site member = DualStackFixture.members().get(owner - 1);
             int port = request.memberPort().orElse(packet.destinationPort());
             Packet arriving = withPorts(packet, packet.sourcePort(), port)
-                    .with(Field.ETH_SRC, DualStackSite.own(member.network()).value())
+                    .with(Field.ETH_SRC, DualStackFixture.own(member.network()).value())
                     .with(Field.ETH_DST, member.mac().value())
                     .with(Field.IP_TTL, 63)
                     .with(destination(request.family()), member.address());
@@ -153,15 +156,15 @@ abstract class DualStackContract extends ForwardingContract {
             Packet reply = withPorts(packet, port, packet.sourcePort())
                     .with(Field.IN_PORT, member.port())
                     .with(Field.ETH_SRC, member.mac().value())
-                    .with(Field.ETH_DST, DualStackSite.own(member.network()).value())
+                    .with(Field.ETH_DST, DualStackFixture.own(member.network()).value())
                     .with(source(request.family()), member.address())
                     .with(destination(request.family()), packet.source());
             Packet returned = withPorts(reply, packet.destinationPort(), packet.sourcePort())
-                    .with(Field.ETH_SRC, DualStackSite.own(10).value())
-                    .with(Field.ETH_DST, DualStackSite.ROUTER.value())
+                    .with(Field.ETH_SRC, DualStackFixture.own(10).value())
+                    .with(Field.ETH_DST, DualStackFixture.ROUTER.value())
                     .with(Field.IP_TTL, 63)
                     .with(source(request.family()), packet.destination());
-            assertEquals(new Verdict.Departure(DualStackSite.UPLINK, returned), leaves(reply));
+            assertEquals(new Verdict.Departure(DualStackFixture.UPLINK, returned), leaves(reply));
         }
     }
 
@@ -170,11 +173,11 @@ abstract class DualStackContract extends ForwardingContract {
     void everyCauseOfADropHasItsRow(IpFamily family) throws Exception {
         installAll();
         var random = new Random(1);
-        IpAddress ports = DualStackSite.vip(family, 1);
-        IpAddress everything = DualStackSite.vip(family, 3);
+        IpAddress ports = DualStackFixture.vip(family, 1);
+        IpAddress everything = DualStackFixture.vip(family, 3);
         Packet good = tcp(family, ports, 80, random);
         dropped(PipelineTable.LISTENER, 10, good.with(Field.TCP_DST, 81));
-        dropped(PipelineTable.LISTENER, 10, ip(family, DualStackSite.vip(family, 2), GRE, random));
+        dropped(PipelineTable.LISTENER, 10, ip(family, DualStackFixture.vip(family, 2), GRE, random));
         dropped(PipelineTable.LISTENER, 9000, good.with(Field.TCP_DST, 0));
         dropped(PipelineTable.LISTENER, 9000, udp(family, everything, 0, random));
         dropped(PipelineTable.TTL, 200, good.with(Field.IP_TTL, 1));
@@ -183,42 +186,42 @@ abstract class DualStackContract extends ForwardingContract {
         dropped(
                 PipelineTable.INGRESS,
                 10,
-                good.with(Field.ETH_DST, DualStackSite.own(20).value()));
-        dropped(PipelineTable.INGRESS, 10, good.with(destination(family), DualStackSite.vip(family, 9)));
-        DualStackSite.Site member = DualStackSite.members().stream()
+                good.with(Field.ETH_DST, DualStackFixture.own(20).value()));
+        dropped(PipelineTable.INGRESS, 10, good.with(destination(family), DualStackFixture.vip(family, 9)));
+        DualStackFixture.Site member = DualStackFixture.members().stream()
                 .filter(site -> site.family() == family && site.role() == Role.EVERYTHING)
                 .findFirst()
                 .orElseThrow();
         Packet reply = Packet.udp(
                 member.port(),
                 member.mac(),
-                DualStackSite.own(member.network()),
+                DualStackFixture.own(member.network()),
                 member.address(),
                 53,
                 client(family, random),
                 4_000);
-        assertEquals(DualStackSite.UPLINK, leaves(reply).port());
+        assertEquals(DualStackFixture.UPLINK, leaves(reply).port());
         dropped(PipelineTable.INGRESS, 930, reply.with(Field.IP_FRAG, 1));
         dropped(
                 PipelineTable.INGRESS,
                 910,
                 reply.with(
                         destination(family),
-                        DualStackSite.gateways(family, member.network()).getLast()));
+                        DualStackFixture.gateways(family, member.network()).getLast()));
         dropped(PipelineTable.UN_DNAT, 9000, reply.with(Field.UDP_SRC, 0));
         dropped(
                 PipelineTable.UN_DNAT,
                 0,
-                reply.with(source(family), DualStackSite.address(family, member.network(), 99)));
+                reply.with(source(family), DualStackFixture.address(family, member.network(), 99)));
         dropped(PipelineTable.RETURN_EGRESS, 200, reply.with(Field.IP_TTL, 1));
     }
 
     private static Packet icmp(IpFamily family, IpAddress to, int type) {
         return Packet.icmp(
-                DualStackSite.UPLINK,
-                DualStackSite.ROUTER,
-                DualStackSite.own(10),
-                DualStackSite.address(family, 50, 1),
+                DualStackFixture.UPLINK,
+                DualStackFixture.ROUTER,
+                DualStackFixture.own(10),
+                DualStackFixture.address(family, 50, 1),
                 to,
                 type);
     }
@@ -232,14 +235,14 @@ abstract class DualStackContract extends ForwardingContract {
         int reply = family == IpFamily.IPV4 ? 0 : 129;
         List<Packet> pings = new ArrayList<>();
         for (int vip = 1; vip <= 3; vip++) {
-            pings.add(icmp(family, DualStackSite.vip(family, vip), request));
+            pings.add(icmp(family, DualStackFixture.vip(family, vip), request));
         }
-        for (IpAddress gateway : DualStackSite.gateways(family, 30)) {
+        for (IpAddress gateway : DualStackFixture.gateways(family, 30)) {
             pings.add(Packet.icmp(
-                    DualStackSite.P3,
-                    DualStackSite.host(DualStackSite.P3),
-                    DualStackSite.own(30),
-                    DualStackSite.address(family, 30, 102),
+                    DualStackFixture.P3,
+                    DualStackFixture.host(DualStackFixture.P3),
+                    DualStackFixture.own(30),
+                    DualStackFixture.address(family, 30, 102),
                     gateway,
                     request));
         }
@@ -258,18 +261,18 @@ abstract class DualStackContract extends ForwardingContract {
     void neighbourSolicitationsForVipsAndGatewaysAreAnswered() throws Exception {
         installAll();
         var from = assertInstanceOf(Ipv6Address.class, IpAddress.parse("fe80::aa"));
-        List<IpAddress> asked = new ArrayList<>(DualStackSite.gateways(IpFamily.IPV6, 20));
-        asked.add(DualStackSite.vip(IpFamily.IPV6, 2));
+        List<IpAddress> asked = new ArrayList<>(DualStackFixture.gateways(IpFamily.IPV6, 20));
+        asked.add(DualStackFixture.vip(IpFamily.IPV6, 2));
         for (IpAddress wanted : asked) {
             boolean vip = wanted.equals(asked.getLast());
-            int port = vip ? DualStackSite.UPLINK : DualStackSite.P2;
-            MacAddress own = DualStackSite.own(vip ? 10 : 20);
-            Packet question = Packet.solicitation(port, DualStackSite.ROUTER, own, from, ipv6(wanted));
+            int port = vip ? DualStackFixture.UPLINK : DualStackFixture.P2;
+            MacAddress own = DualStackFixture.own(vip ? 10 : 20);
+            Packet question = Packet.solicitation(port, DualStackFixture.ROUTER, own, from, ipv6(wanted));
             var answer = leaves(question);
             assertEquals(port, answer.port());
             Packet advertisement = answer.packet();
             assertEquals(own, advertisement.sourceMac());
-            assertEquals(DualStackSite.ROUTER, advertisement.destinationMac());
+            assertEquals(DualStackFixture.ROUTER, advertisement.destinationMac());
             assertEquals(wanted, advertisement.source());
             assertEquals(from, advertisement.destination());
             assertEquals(136, advertisement.get(Field.ICMPV6_TYPE));
@@ -288,12 +291,13 @@ abstract class DualStackContract extends ForwardingContract {
     void questionsForOwnAddressesGoToTheNodeAndForOthersNowhere() throws Exception {
         installAll();
         var from = ipv6(IpAddress.parse("fe80::aa"));
-        var own = ipv6(DualStackSite.address(IpFamily.IPV6, 20, 11));
-        Packet unicast = Packet.solicitation(DualStackSite.P2, DualStackSite.ROUTER, DualStackSite.own(20), from, own);
-        assertEquals(DualStackSite.P2 + 1, leaves(unicast).port());
+        var own = ipv6(DualStackFixture.address(IpFamily.IPV6, 20, 11));
+        Packet unicast =
+                Packet.solicitation(DualStackFixture.P2, DualStackFixture.ROUTER, DualStackFixture.own(20), from, own);
+        assertEquals(DualStackFixture.P2 + 1, leaves(unicast).port());
         Packet multicast =
                 unicast.with(Field.ETH_DST, 0x3333_ff00_0011L).with(Field.IPV6_DST, IpAddress.parse("ff02::1:ff00:11"));
-        assertEquals(DualStackSite.P2 + 1, leaves(multicast).port());
+        assertEquals(DualStackFixture.P2 + 1, leaves(multicast).port());
         Packet other = multicast.with(Field.ND_TARGET, IpAddress.parse("fd00:20::253"));
         dropped(PipelineTable.INGRESS, 10, other);
         Packet linkLocal = unicast.with(Field.IPV6_DST, IpAddress.parse("fe80::20"));

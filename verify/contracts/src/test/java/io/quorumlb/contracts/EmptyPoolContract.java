@@ -12,9 +12,9 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.PipelineTable;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
-import io.quorumlb.ovs.testbed.DualStackSite;
-import io.quorumlb.ovs.testbed.DualStackSite.Role;
-import io.quorumlb.ovs.testbed.EmptyPoolSite;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.DualStackFixture.Role;
+import io.quorumlb.ovs.testbed.EmptyPoolFixture;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.PacketHash;
 import io.quorumlb.simulated.ovs.Verdict;
@@ -37,11 +37,11 @@ abstract class EmptyPoolContract extends DualStackContract {
         var random = new Random(20_261_202);
         return random.ints(CLIENTS, 1024, 65_536)
                 .mapToObj(port -> Packet.ip(
-                                DualStackSite.UPLINK,
-                                DualStackSite.ROUTER,
-                                DualStackSite.own(10),
-                                DualStackSite.address(family, 50, 1 + port % 99),
-                                DualStackSite.vip(family, 1),
+                                DualStackFixture.UPLINK,
+                                DualStackFixture.ROUTER,
+                                DualStackFixture.own(10),
+                                DualStackFixture.address(family, 50, 1 + port % 99),
+                                DualStackFixture.vip(family, 1),
                                 Packet.IPPROTO_TCP)
                         .with(Field.TCP_SRC, port)
                         .with(Field.TCP_DST, 80))
@@ -50,25 +50,26 @@ abstract class EmptyPoolContract extends DualStackContract {
 
     /** The packet leaves to the owner of its slot in the table, and the member's reply comes from the VIP. */
     private void served(Packet packet, int salt, SlotTable table) throws Exception {
-        int slot = PacketHash.link(packet.values(), Action.PacketFields.SYMMETRIC_L3L4_UDP, salt, DualStackSite.SLOTS);
-        DualStackSite.Site member = DualStackSite.members().get(table.owner(slot) - 1);
+        int slot =
+                PacketHash.link(packet.values(), Action.PacketFields.SYMMETRIC_L3L4_UDP, salt, DualStackFixture.SLOTS);
+        DualStackFixture.Site member = DualStackFixture.members().get(table.owner(slot) - 1);
         var sent = assertInstanceOf(Verdict.Sent.class, bench().trace(packet), packet::toString)
                 .first();
         assertEquals(member.port(), sent.port());
         assertEquals(member.mac(), sent.packet().destinationMac());
         assertEquals(member.address(), sent.packet().destination());
-        assertEquals(DualStackSite.MEMBER_PORT, sent.packet().destinationPort());
+        assertEquals(DualStackFixture.MEMBER_PORT, sent.packet().destinationPort());
         Packet reply = Packet.tcp(
                 member.port(),
                 member.mac(),
-                DualStackSite.own(member.network()),
+                DualStackFixture.own(member.network()),
                 member.address(),
-                DualStackSite.MEMBER_PORT,
+                DualStackFixture.MEMBER_PORT,
                 packet.source(),
                 packet.sourcePort());
         var returned = assertInstanceOf(Verdict.Sent.class, bench().trace(reply), reply::toString)
                 .first();
-        assertEquals(DualStackSite.UPLINK, returned.port());
+        assertEquals(DualStackFixture.UPLINK, returned.port());
         assertEquals(packet.destination(), returned.packet().source());
         assertEquals(80, returned.packet().sourcePort());
     }
@@ -77,7 +78,7 @@ abstract class EmptyPoolContract extends DualStackContract {
     @EnumSource(IpFamily.class)
     void withoutAMemberPacketsAreDroppedWhereThatIsCounted(IpFamily family) throws Exception {
         for (EmptyPolicy policy : List.of(new EmptyPolicy.Drop(), new EmptyPolicy.Withdraw())) {
-            install(EmptyPoolSite.empty(_ -> policy));
+            install(EmptyPoolFixture.empty(_ -> policy));
             for (Packet packet : clients(family)) {
                 var dropped = assertInstanceOf(Verdict.Dropped.class, bench().trace(packet), packet::toString);
                 assertEquals(PipelineTable.SLOTS.id(), dropped.table());
@@ -89,7 +90,7 @@ abstract class EmptyPoolContract extends DualStackContract {
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void rejectedPacketsGoToNoMemberAndFindNoSlot(IpFamily family) throws Exception {
-        install(EmptyPoolSite.empty(_ -> new EmptyPolicy.Reject()));
+        install(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()));
         for (Packet packet : clients(family)) {
             var dropped = assertInstanceOf(Verdict.Dropped.class, bench().trace(packet), packet::toString);
             assertEquals(
@@ -102,18 +103,21 @@ abstract class EmptyPoolContract extends DualStackContract {
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void failOpenGivesThemToAllEnabledMembers(IpFamily family) throws Exception {
-        install(EmptyPoolSite.empty(_ -> new EmptyPolicy.FailOpen()));
+        install(EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen()));
         for (Packet packet : clients(family)) {
-            served(packet, DualStackSite.pool(family, Role.PORTS), DualStackSite.table(family, Role.PORTS));
+            served(packet, DualStackFixture.pool(family, Role.PORTS), DualStackFixture.table(family, Role.PORTS));
         }
     }
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
     void aFallbackPoolTakesThemByItsOwnSlots(IpFamily family) throws Exception {
-        install(EmptyPoolSite.empty(EmptyPoolSite::fallback));
+        install(EmptyPoolFixture.empty(EmptyPoolFixture::fallback));
         for (Packet packet : clients(family)) {
-            served(packet, DualStackSite.pool(family, Role.ALL_PORTS), DualStackSite.table(family, Role.ALL_PORTS));
+            served(
+                    packet,
+                    DualStackFixture.pool(family, Role.ALL_PORTS),
+                    DualStackFixture.table(family, Role.ALL_PORTS));
         }
     }
 }

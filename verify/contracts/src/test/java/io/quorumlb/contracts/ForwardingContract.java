@@ -39,7 +39,7 @@ abstract class ForwardingContract {
     private static final int TRACKED = 0x20;
 
     /** Returns the switch; the same one for all tests of a class. */
-    abstract SwitchBench bench();
+    abstract SwitchHarness bench();
 
     @BeforeEach
     void empty() {
@@ -61,7 +61,7 @@ abstract class ForwardingContract {
     static Flow slot(int slot, int member) {
         return new Flow(
                 new FlowKey(11, 100, Match.of().with(Field.REG0, 1).with(Field.REG1, slot)),
-                SwitchBench.OURS.value() | slot,
+                SwitchHarness.OURS.value() | slot,
                 List.of(
                         Instruction.ApplyActions.of(new Action.SetField(Field.REG2, member)),
                         new Instruction.GotoTable(12)));
@@ -75,12 +75,14 @@ abstract class ForwardingContract {
     }
 
     static Packet request(IpAddress client, int port, IpAddress vip, int vipPort) {
-        return Packet.tcp(ContractSite.UPLINK, ContractSite.ROUTER, ContractSite.own(10), client, port, vip, vipPort);
+        return Packet.tcp(
+                ContractFixture.UPLINK, ContractFixture.ROUTER, ContractFixture.own(10), client, port, vip, vipPort);
     }
 
-    private static Packet reply(ContractSite.Site member, IpAddress client, int port) {
-        int network = member.port() == ContractSite.P2 ? 20 : 30;
-        return Packet.tcp(member.port(), member.mac(), ContractSite.own(network), member.address(), 8080, client, port);
+    private static Packet reply(ContractFixture.Site member, IpAddress client, int port) {
+        int network = member.port() == ContractFixture.P2 ? 20 : 30;
+        return Packet.tcp(
+                member.port(), member.mac(), ContractFixture.own(network), member.address(), 8080, client, port);
     }
 
     private void dropped(PipelineTable table, Packet packet) throws Exception {
@@ -98,8 +100,8 @@ abstract class ForwardingContract {
             int which = random.nextInt(8);
             packets.add(
                     which == 0
-                            ? request(client, port, ContractSite.OTHER_VIP, 80)
-                            : request(client, port, ContractSite.VIP, which < 3 ? 443 : 80));
+                            ? request(client, port, ContractFixture.OTHER_VIP, 80)
+                            : request(client, port, ContractFixture.VIP, which < 3 ? 443 : 80));
         }
         return packets;
     }
@@ -109,8 +111,8 @@ abstract class ForwardingContract {
     @Test
     void packetsAreCountedAndAReplacedFlowGoesOnCounting() throws Exception {
         try (var datapath = bench().open()) {
-            Flow kept = forward(5, SwitchBench.OURS.value(), 1, 3);
-            Flow replaced = forward(5, SwitchBench.OURS.value(), 2, 4);
+            Flow kept = forward(5, SwitchHarness.OURS.value(), 1, 3);
+            Flow replaced = forward(5, SwitchHarness.OURS.value(), 2, 4);
             install(datapath, List.of(kept, replaced));
             Packet first = requests(1).getFirst();
             for (int i = 0; i < 3; i++) {
@@ -118,7 +120,7 @@ abstract class ForwardingContract {
                 bench().send(first.with(Field.IN_PORT, 2));
             }
             // A change makes the switch bring its counters up to date.
-            Flow next = forward(5, SwitchBench.OURS.value(), 2, 5);
+            Flow next = forward(5, SwitchHarness.OURS.value(), 2, 5);
             var unrelated = slot(1, 1);
             install(datapath, List.of(kept, replaced, unrelated));
             assertEquals(List.of(3L, 3L), counted(datapath, kept, replaced));
@@ -158,25 +160,26 @@ abstract class ForwardingContract {
     @Test
     void aRequestGoesToTheMemberThatOwnsItsSlot() throws Exception {
         try (var datapath = bench().open()) {
-            install(datapath, Pipeline.flows(ContractSite.intent()));
+            install(datapath, Pipeline.flows(ContractFixture.intent()));
         }
         for (Packet packet : requests(TUPLES)) {
-            int pool =
-                    packet.destination().equals(ContractSite.OTHER_VIP) ? 3 : packet.destinationPort() == 443 ? 2 : 1;
-            SlotTable table = ContractSite.table(pool);
-            int owner = table.owner(
-                    PacketHash.link(packet.values(), Action.PacketFields.SYMMETRIC_L3L4_UDP, pool, ContractSite.SLOTS));
-            if (owner == SlotTable.NOBODY) {
+            int pool = packet.destination().equals(ContractFixture.OTHER_VIP)
+                    ? 3
+                    : packet.destinationPort() == 443 ? 2 : 1;
+            SlotTable table = ContractFixture.table(pool);
+            int owner = table.owner(PacketHash.link(
+                    packet.values(), Action.PacketFields.SYMMETRIC_L3L4_UDP, pool, ContractFixture.SLOTS));
+            if (owner == SlotTable.NO_OWNER) {
                 assertEquals(3, pool);
                 dropped(PipelineTable.SLOTS, packet);
                 continue;
             }
-            ContractSite.Site member = ContractSite.member(owner);
+            ContractFixture.Site member = ContractFixture.member(owner);
             var sent = assertInstanceOf(Verdict.Sent.class, bench().trace(packet), packet::toString);
-            int network = member.port() == ContractSite.P2 ? 20 : 30;
+            int network = member.port() == ContractFixture.P2 ? 20 : 30;
             Packet expected = Packet.tcp(
                             packet.inPort(),
-                            ContractSite.own(network),
+                            ContractFixture.own(network),
                             member.mac(),
                             packet.source(),
                             packet.sourcePort(),
@@ -190,44 +193,44 @@ abstract class ForwardingContract {
     @Test
     void aReplyCarriesTheVipAgainAlsoThatOfADrainedMember() throws Exception {
         try (var datapath = bench().open()) {
-            install(datapath, Pipeline.flows(ContractSite.intent()));
+            install(datapath, Pipeline.flows(ContractFixture.intent()));
         }
         var client = Ipv4Address.parse("10.50.3.4");
-        for (ContractSite.Site member : ContractSite.members()) {
+        for (ContractFixture.Site member : ContractFixture.members()) {
             Packet packet = reply(member, client, 4_000);
             var sent = assertInstanceOf(Verdict.Sent.class, bench().trace(packet), packet::toString);
             Packet expected = Packet.tcp(
                             packet.inPort(),
-                            ContractSite.own(10),
-                            ContractSite.ROUTER,
-                            member.pool() == 3 ? ContractSite.OTHER_VIP : ContractSite.VIP,
+                            ContractFixture.own(10),
+                            ContractFixture.ROUTER,
+                            member.pool() == 3 ? ContractFixture.OTHER_VIP : ContractFixture.VIP,
                             member.pool() == 2 ? 443 : 80,
                             client,
                             4_000)
                     .with(Field.IP_TTL, 63);
-            assertEquals(List.of(new Verdict.Departure(ContractSite.UPLINK, expected)), sent.departures());
+            assertEquals(List.of(new Verdict.Departure(ContractFixture.UPLINK, expected)), sent.departures());
         }
         dropped(
                 PipelineTable.UN_DNAT,
-                reply(ContractSite.member(1), client, 4_000).with(Field.TCP_SRC, 22));
+                reply(ContractFixture.member(1), client, 4_000).with(Field.TCP_SRC, 22));
     }
 
     @Test
     void whatIsNotForUsIsDroppedWhereThePipelineSays() throws Exception {
         try (var datapath = bench().open()) {
-            install(datapath, Pipeline.flows(ContractSite.intent()));
+            install(datapath, Pipeline.flows(ContractFixture.intent()));
         }
-        Packet good = request(Ipv4Address.parse("10.50.0.1"), 4_000, ContractSite.VIP, 80);
+        Packet good = request(Ipv4Address.parse("10.50.0.1"), 4_000, ContractFixture.VIP, 80);
         dropped(PipelineTable.INGRESS, good.with(Field.ETH_DST, 0x0200_0000_0a02L));
         dropped(PipelineTable.INGRESS, good.with(Field.IP_FRAG, 1));
         dropped(
                 PipelineTable.INGRESS,
-                good.with(Field.IN_PORT, ContractSite.P2 + 1L).with(Field.IN_PORT, 77));
+                good.with(Field.IN_PORT, ContractFixture.P2 + 1L).with(Field.IN_PORT, 77));
         dropped(PipelineTable.LISTENER, good.with(Field.TCP_DST, 81));
         dropped(PipelineTable.TTL, good.with(Field.IP_TTL, 1));
         dropped(
                 PipelineTable.RETURN_EGRESS,
-                reply(ContractSite.member(1), good.source(), 4_000).with(Field.IP_TTL, 1));
+                reply(ContractFixture.member(1), good.source(), 4_000).with(Field.IP_TTL, 1));
     }
 
     /** A row that reads the mark after it has written to the tracker reads nothing. */
@@ -235,53 +238,54 @@ abstract class ForwardingContract {
     void aPacketThatGoesOnFromTheTrackerIsUntracked() throws Exception {
         Match ip = Match.of().with(Field.ETH_TYPE, ETH_TYPE_IPV4);
         Match tracked = ip.with(Field.CT_STATE, TRACKED, TRACKED);
-        Instruction ask = Instruction.ApplyActions.of(new Action.Track(1, 1));
-        Instruction remember = Instruction.ApplyActions.of(new Action.Track(1, Action.Track.ON, true, List.of()));
+        Instruction ask = Instruction.ApplyActions.of(new Action.Conntrack(1, 1));
+        Instruction remember = Instruction.ApplyActions.of(
+                new Action.Conntrack(1, Action.Conntrack.NO_RECIRCULATION, true, List.of()));
         try (var datapath = bench().open()) {
             install(
                     datapath,
                     List.of(
                             row(0, 10, ip, ask),
                             row(1, 10, tracked, remember, new Instruction.GotoTable(2)),
-                            row(2, 20, tracked, Instruction.ApplyActions.of(new Action.Output(ContractSite.P2))),
-                            row(2, 10, ip, Instruction.ApplyActions.of(new Action.Output(ContractSite.P3)))));
+                            row(2, 20, tracked, Instruction.ApplyActions.of(new Action.Output(ContractFixture.P2))),
+                            row(2, 10, ip, Instruction.ApplyActions.of(new Action.Output(ContractFixture.P3)))));
         }
-        Verdict verdict = bench().trace(request(Ipv4Address.parse("10.50.0.1"), 4_000, ContractSite.VIP, 80));
+        Verdict verdict = bench().trace(request(Ipv4Address.parse("10.50.0.1"), 4_000, ContractFixture.VIP, 80));
         assertEquals(
-                ContractSite.P3,
+                ContractFixture.P3,
                 assertInstanceOf(Verdict.Sent.class, verdict).first().port());
     }
 
     private static Flow row(int table, int priority, Match match, Instruction... instructions) {
-        return new Flow(new FlowKey(table, priority, match), SwitchBench.OURS.value(), List.of(instructions));
+        return new Flow(new FlowKey(table, priority, match), SwitchHarness.OURS.value(), List.of(instructions));
     }
 
     @Test
     void arpForVipAndGatewayIsAnswered() throws Exception {
         try (var datapath = bench().open()) {
-            install(datapath, Pipeline.flows(ContractSite.intent()));
+            install(datapath, Pipeline.flows(ContractFixture.intent()));
         }
-        MacAddress asker = ContractSite.ROUTER;
+        MacAddress asker = ContractFixture.ROUTER;
         var from = Ipv4Address.parse("10.0.0.9");
-        Packet vip = Packet.arpRequest(ContractSite.UPLINK, asker, from, ContractSite.VIP);
+        Packet vip = Packet.arpRequest(ContractFixture.UPLINK, asker, from, ContractFixture.VIP);
         var answer = assertInstanceOf(Verdict.Sent.class, bench().trace(vip)).first();
-        assertEquals(ContractSite.UPLINK, answer.port());
-        assertEquals(ContractSite.own(10), answer.packet().sourceMac());
+        assertEquals(ContractFixture.UPLINK, answer.port());
+        assertEquals(ContractFixture.own(10), answer.packet().sourceMac());
         assertEquals(asker, answer.packet().destinationMac());
         assertEquals(2, answer.packet().get(Field.ARP_OP));
         assertEquals(vip.get(Field.ARP_TPA), answer.packet().get(Field.ARP_SPA));
-        assertEquals(ContractSite.own(10).value(), answer.packet().get(Field.ARP_SHA));
+        assertEquals(ContractFixture.own(10).value(), answer.packet().get(Field.ARP_SHA));
         assertEquals(asker.value(), answer.packet().get(Field.ARP_THA));
         assertEquals(vip.get(Field.ARP_SPA), answer.packet().get(Field.ARP_TPA));
-        Packet own = Packet.arpRequest(ContractSite.P2, asker, from, Ipv4Address.parse("10.20.0.11"));
+        Packet own = Packet.arpRequest(ContractFixture.P2, asker, from, Ipv4Address.parse("10.20.0.11"));
         assertEquals(
-                ContractSite.own(20).value(),
+                ContractFixture.own(20).value(),
                 assertInstanceOf(Verdict.Sent.class, bench().trace(own))
                         .first()
                         .packet()
                         .get(Field.ARP_SHA));
         dropped(
                 PipelineTable.INGRESS,
-                Packet.arpRequest(ContractSite.P2, asker, from, Ipv4Address.parse("10.20.0.252")));
+                Packet.arpRequest(ContractFixture.P2, asker, from, Ipv4Address.parse("10.20.0.252")));
     }
 }

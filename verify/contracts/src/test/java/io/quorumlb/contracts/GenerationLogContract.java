@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Origin;
@@ -63,7 +63,7 @@ abstract class GenerationLogContract {
 
     private void noTermHasTwoLeaders() {
         SortedMap<Long, NodeId> leaders = new TreeMap<>();
-        for (Recorder told : cluster.all()) {
+        for (LogEventRecorder told : cluster.all()) {
             long last = 0;
             for (LogEvent event : told.events()) {
                 if (event instanceof LogEvent.LeadershipChanged(Leadership now)) {
@@ -80,7 +80,7 @@ abstract class GenerationLogContract {
 
     private void equalIndicesHaveEqualStates() {
         SortedMap<Long, ClusterState> states = new TreeMap<>();
-        for (Recorder told : cluster.all()) {
+        for (LogEventRecorder told : cluster.all()) {
             long last = Long.MIN_VALUE;
             for (LogEvent.Advanced now : told.advances()) {
                 assertTrue(now.index() > last, told.node() + " goes from index " + last + " to " + now.index());
@@ -210,7 +210,7 @@ abstract class GenerationLogContract {
             assertEquals(number, cluster.told(leader).state().revision());
         }
         var refused = assertInstanceOf(ProposeOutcome.Committed.class, propose(leader, segment(1)));
-        assertInstanceOf(Outcome.Refused.class, refused.outcome());
+        assertInstanceOf(Outcome.Rejected.class, refused.outcome());
         allHave(cluster.told(leader).state());
     }
 
@@ -281,7 +281,7 @@ abstract class GenerationLogContract {
             }
             // The log tells: a new leader's first answer comes after everything that can still be committed.
             Outcome told = commit(rest, new Command.DeleteSegment("s" + doubtful));
-            if (told instanceof Outcome.Refused refused) {
+            if (told instanceof Outcome.Rejected refused) {
                 assertEquals(Outcome.Cause.NOT_FOUND, refused.cause());
                 assertFalse(applied, "applied and lost");
                 assertFalse(answer.join() instanceof ProposeOutcome.Committed, "acknowledged and lost");
@@ -409,18 +409,18 @@ abstract class GenerationLogContract {
     }
 
     private boolean handOver(NodeId from, Optional<NodeId> to) throws Exception {
-        return cluster.get(cluster.log(from).handOver(to));
+        return cluster.get(cluster.log(from).transferLeadership(to));
     }
 
     @Test
     void aClosedLogWritesNothingAndSaysSo() throws Exception {
         NodeId node = leader();
-        GenerationLog log = cluster.log(node);
+        ReplicatedLog log = cluster.log(node);
         cluster.stop(node);
         int events = cluster.told(node).events().size();
         assertEquals(new ProposeOutcome.NotLeader(Optional.empty()), cluster.get(log.propose(segment(1))));
         assertFalse(cluster.get(log.readBarrier()));
-        assertFalse(cluster.get(log.handOver(Optional.empty())));
+        assertFalse(cluster.get(log.transferLeadership(Optional.empty())));
         assertEquals(events, cluster.told(node).events().size());
         assertFalse(cluster.told(node).events().stream().anyMatch(LogEvent.Failed.class::isInstance));
     }

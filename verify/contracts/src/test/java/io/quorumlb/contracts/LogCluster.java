@@ -1,6 +1,6 @@
 package io.quorumlb.contracts;
 
-import io.quorumlb.consensus.log.GenerationLog;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.model.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,13 +22,13 @@ interface LogCluster extends AutoCloseable {
     boolean running(NodeId node);
 
     /** Returns the log of a node: the present one, or the last one if the node does not run. */
-    GenerationLog log(NodeId node);
+    ReplicatedLog log(NodeId node);
 
     /** Returns what the present or last process of a node was told. */
-    Recorder told(NodeId node);
+    LogEventRecorder told(NodeId node);
 
     /** Returns what all processes so far were told. */
-    List<Recorder> all();
+    List<LogEventRecorder> all();
 
     /** Cuts a node off from the others, both ways. */
     void cut(NodeId node);

@@ -16,11 +16,11 @@ class NewerDatapathContractTest extends OvsContract {
     private static Path directory;
 
     @SuppressWarnings("NullAway.Init") // set before all tests
-    private static OvsSwitchBench ovs;
+    private static OvsSwitchHarness ovs;
 
     @BeforeAll
     static void start() {
-        ovs = new OvsSwitchBench(new ContainerSwitch(directory));
+        ovs = new OvsSwitchHarness(new ContainerSwitch(directory));
     }
 
     @AfterAll
@@ -31,7 +31,7 @@ class NewerDatapathContractTest extends OvsContract {
     }
 
     @Override
-    OvsSwitchBench bench() {
+    OvsSwitchHarness bench() {
         return ovs;
     }
 }

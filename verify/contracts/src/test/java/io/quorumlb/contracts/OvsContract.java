@@ -10,7 +10,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.testbed.DualStackSite;
+import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Extends the switch contract for a real Open vSwitch: the simulated switch forwards every packet the same way. */
 abstract class OvsContract extends DatapathContract {
     @Override
-    abstract OvsSwitchBench bench();
+    abstract OvsSwitchHarness bench();
 
     /** Returns a verdict as a trace tells it: flows of the path by table and priority only. */
     private static Verdict told(Verdict verdict) {
@@ -35,7 +35,7 @@ abstract class OvsContract extends DatapathContract {
     }
 
     private void agree(List<Flow> flows, List<Packet> packets) throws Exception {
-        try (var model = new SimulatedSwitchBench()) {
+        try (var model = new SimulatedSwitchHarness()) {
             for (var bench : List.of(bench(), model)) {
                 try (var datapath = bench.open()) {
                     datapath.install(delta(datapath, flows));
@@ -57,13 +57,13 @@ abstract class OvsContract extends DatapathContract {
                         case 0 -> packet.with(Field.IP_TTL, random.nextInt(3));
                         case 1 -> packet.with(Field.TCP_DST, 79 + random.nextInt(3));
                         case 2 ->
-                            packet.with(Field.ETH_DST, ContractSite.own(20).value());
+                            packet.with(Field.ETH_DST, ContractFixture.own(20).value());
                         case 3 -> packet.with(Field.IP_FRAG, 1);
                         case 4 -> packet.with(Field.IN_PORT, 1 + random.nextInt(6));
                         default -> packet;
                     });
         }
-        agree(Pipeline.flows(ContractSite.intent()), packets);
+        agree(Pipeline.flows(ContractFixture.intent()), packets);
     }
 
     @Test
@@ -86,11 +86,11 @@ abstract class OvsContract extends DatapathContract {
                         case 3 -> packet.with(Field.IP_FRAG, 1);
                         case 4 -> packet.with(Field.IN_PORT, 1 + random.nextInt(6));
                         case 5 ->
-                            packet.with(Field.ETH_DST, DualStackSite.own(20).value());
+                            packet.with(Field.ETH_DST, DualStackFixture.own(20).value());
                         default -> packet;
                     });
         }
-        agree(Pipeline.flows(DualStackSite.intent()), packets);
+        agree(Pipeline.flows(DualStackFixture.intent()), packets);
     }
 
     /** Flows that no pipeline has: masks, overlaps, moves, several tables, hashes with other salts. */
@@ -120,7 +120,7 @@ abstract class OvsContract extends DatapathContract {
             for (int priority = 1; priority <= 6; priority++) {
                 flows.add(new Flow(
                         new FlowKey(table, priority, randomMatch(random)),
-                        SwitchBench.OURS.value() | flows.size(),
+                        SwitchHarness.OURS.value() | flows.size(),
                         randomInstructions(random, table)));
             }
         }

@@ -16,11 +16,11 @@ class OvsDatapathContractTest extends OvsContract {
     private static Path directory;
 
     @SuppressWarnings("NullAway.Init") // set before all tests
-    private static OvsSwitchBench ovs;
+    private static OvsSwitchHarness ovs;
 
     @BeforeAll
     static void start() {
-        ovs = new OvsSwitchBench(new RealSwitch.Here(new PrivateSwitch(directory)));
+        ovs = new OvsSwitchHarness(new RealSwitch.Here(new PrivateSwitch(directory)));
     }
 
     @AfterAll
@@ -31,7 +31,7 @@ class OvsDatapathContractTest extends OvsContract {
     }
 
     @Override
-    OvsSwitchBench bench() {
+    OvsSwitchHarness bench() {
         return ovs;
     }
 }

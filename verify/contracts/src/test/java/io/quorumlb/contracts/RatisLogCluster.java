@@ -1,6 +1,6 @@
 package io.quorumlb.contracts;
 
-import io.quorumlb.consensus.log.GenerationLog;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.raft.FreePorts;
 import io.quorumlb.consensus.raft.LogStart;
@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Three real Ratis servers in this JVM, with one {@link CutLink} for each pair.
+ * Three real Ratis servers in this JVM, with one {@link PartitionProxy} for each pair.
  *
  * <p>A running server keeps its peers' addresses, but a restarted one reads them from the Raft log, as the leader saw
  * them. Partition nodes only before any node has been restarted.
@@ -46,11 +46,11 @@ final class RatisLogCluster implements LogCluster {
     private final Path directory;
     private final long snapshotEntries;
     private final SortedMap<NodeId, Integer> ports = new TreeMap<>();
-    private final SortedMap<Pair, CutLink> links = new TreeMap<>();
-    private final SortedMap<NodeId, GenerationLog> logs = new ConcurrentSkipListMap<>();
+    private final SortedMap<Pair, PartitionProxy> links = new TreeMap<>();
+    private final SortedMap<NodeId, ReplicatedLog> logs = new ConcurrentSkipListMap<>();
     private final SortedMap<NodeId, Boolean> running = new ConcurrentSkipListMap<>();
-    private final SortedMap<NodeId, Recorder> recorders = new ConcurrentSkipListMap<>();
-    private final List<Recorder> all = new CopyOnWriteArrayList<>();
+    private final SortedMap<NodeId, LogEventRecorder> recorders = new ConcurrentSkipListMap<>();
+    private final List<LogEventRecorder> all = new CopyOnWriteArrayList<>();
 
     RatisLogCluster(Path directory, List<NodeId> nodes, long snapshotEntries) throws IOException {
         this.directory = directory;
@@ -59,7 +59,7 @@ final class RatisLogCluster implements LogCluster {
         for (NodeId from : nodes) {
             for (NodeId to : nodes) {
                 if (!from.equals(to)) {
-                    links.put(new Pair(from, to), new CutLink(port(to)));
+                    links.put(new Pair(from, to), new PartitionProxy(port(to)));
                 }
             }
         }
@@ -72,7 +72,7 @@ final class RatisLogCluster implements LogCluster {
     private RaftSettings settings(NodeId self) {
         SortedMap<NodeId, String> peers = new TreeMap<>();
         ports.forEach((node, port) -> {
-            CutLink link = links.get(new Pair(self, node));
+            PartitionProxy link = links.get(new Pair(self, node));
             peers.put(node, "127.0.0.1:" + (link == null ? port : link.port()));
         });
         return new RaftSettings(
@@ -97,7 +97,7 @@ final class RatisLogCluster implements LogCluster {
 
     @Override
     public void open(NodeId node) throws RaftStartException {
-        var recorder = new Recorder(node, this::ring);
+        var recorder = new LogEventRecorder(node, this::ring);
         recorders.put(node, recorder);
         all.add(recorder);
         logs.put(node, TunedLogs.open(settings(node), snapshotEntries, SEGMENT_BYTES, recorder));
@@ -116,17 +116,17 @@ final class RatisLogCluster implements LogCluster {
     }
 
     @Override
-    public GenerationLog log(NodeId node) {
+    public ReplicatedLog log(NodeId node) {
         return Optional.ofNullable(logs.get(node)).orElseThrow();
     }
 
     @Override
-    public Recorder told(NodeId node) {
+    public LogEventRecorder told(NodeId node) {
         return Optional.ofNullable(recorders.get(node)).orElseThrow();
     }
 
     @Override
-    public List<Recorder> all() {
+    public List<LogEventRecorder> all() {
         return List.copyOf(all);
     }
 
@@ -146,7 +146,7 @@ final class RatisLogCluster implements LogCluster {
 
     @Override
     public void heal() {
-        links.values().forEach(CutLink::heal);
+        links.values().forEach(PartitionProxy::heal);
     }
 
     @Override
@@ -171,6 +171,6 @@ final class RatisLogCluster implements LogCluster {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             nodes().stream().filter(this::running).forEach(node -> threads.execute(() -> stop(node)));
         }
-        links.values().forEach(CutLink::close);
+        links.values().forEach(PartitionProxy::close);
     }
 }

@@ -34,7 +34,7 @@ class RatisLogContractTest extends GenerationLogContract {
             for (NodeId node : NODES) {
                 cluster.open(node);
             }
-            cluster.until(() -> cluster.all().stream().anyMatch(Recorder::leads), () -> "somebody leads");
+            cluster.until(() -> cluster.all().stream().anyMatch(LogEventRecorder::leads), () -> "somebody leads");
             for (NodeId node : NODES) {
                 cluster.get(cluster.log(node).propose(segment(1)));
                 cluster.get(cluster.log(node).readBarrier());
@@ -55,7 +55,7 @@ class RatisLogContractTest extends GenerationLogContract {
         NodeId leader = leader();
         NodeId heir = follower();
         servers.cut(heir, leader);
-        var handedOver = servers.log(leader).handOver(Optional.of(heir));
+        var handedOver = servers.log(leader).transferLeadership(Optional.of(heir));
         CompletableFuture.delayedExecutor(1100, TimeUnit.MILLISECONDS).execute(servers::heal);
         assertTrue(servers.get(handedOver));
         assertEquals(heir, leader());

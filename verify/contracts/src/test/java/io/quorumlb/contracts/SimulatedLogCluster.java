@@ -1,6 +1,6 @@
 package io.quorumlb.contracts;
 
-import io.quorumlb.consensus.log.GenerationLog;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.simulated.log.EventQueue;
 import io.quorumlb.simulated.log.LogSettings;
@@ -25,9 +25,9 @@ final class SimulatedLogCluster implements LogCluster {
     private final EventQueue time = new EventQueue();
     private final SortedSet<NodeId> nodes;
     private final SortedSet<NodeId> cut = new TreeSet<>();
-    private final SortedMap<NodeId, GenerationLog> logs = new TreeMap<>();
-    private final SortedMap<NodeId, Recorder> recorders = new TreeMap<>();
-    private final List<Recorder> all = new ArrayList<>();
+    private final SortedMap<NodeId, ReplicatedLog> logs = new TreeMap<>();
+    private final SortedMap<NodeId, LogEventRecorder> recorders = new TreeMap<>();
+    private final List<LogEventRecorder> all = new ArrayList<>();
     private final SimulatedLog model;
 
     SimulatedLogCluster(long seed, SortedSet<NodeId> nodes, LogSettings settings) {
@@ -58,7 +58,7 @@ final class SimulatedLogCluster implements LogCluster {
 
     @Override
     public void open(NodeId node) {
-        var recorder = new Recorder(node, () -> {});
+        var recorder = new LogEventRecorder(node, () -> {});
         recorders.put(node, recorder);
         all.add(recorder);
         logs.put(node, model.open(node, recorder));
@@ -75,17 +75,17 @@ final class SimulatedLogCluster implements LogCluster {
     }
 
     @Override
-    public GenerationLog log(NodeId node) {
+    public ReplicatedLog log(NodeId node) {
         return Optional.ofNullable(logs.get(node)).orElseThrow();
     }
 
     @Override
-    public Recorder told(NodeId node) {
+    public LogEventRecorder told(NodeId node) {
         return Optional.ofNullable(recorders.get(node)).orElseThrow();
     }
 
     @Override
-    public List<Recorder> all() {
+    public List<LogEventRecorder> all() {
         return List.copyOf(all);
     }
 

@@ -14,6 +14,10 @@ class SimulatedLogContractTest extends GenerationLogContract {
         return new SimulatedLogCluster(
                 4_711,
                 nodes,
-                LogSettings.product().with().snapshotEntries(20).keptEntries(20).build());
+                LogSettings.defaults()
+                        .with()
+                        .snapshotEntries(20)
+                        .keptEntries(20)
+                        .build());
     }
 }

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class SimulatedLogTest {
     private static final LogSettings SMALL =
-            LogSettings.product().with().snapshotEntries(15).keptEntries(5).build();
+            LogSettings.defaults().with().snapshotEntries(15).keptEntries(5).build();
 
     /** One cluster under random faults. */
     private static final class Storm {
@@ -44,7 +44,7 @@ class SimulatedLogTest {
         private final EventQueue time = new EventQueue();
         private final List<NodeId> nodes;
         private final SimulatedLog log;
-        private final SortedMap<NodeId, GenerationLog> logs = new TreeMap<>();
+        private final SortedMap<NodeId, ReplicatedLog> logs = new TreeMap<>();
         private final SortedSet<NodeId> frozen = new TreeSet<>();
         private final SortedMap<Long, NodeId> leaders = new TreeMap<>();
         private final SortedMap<Long, ClusterState> states = new TreeMap<>();
@@ -108,11 +108,11 @@ class SimulatedLogTest {
                         assertTrue(other == null || other.equals(node), () -> "two leaders in term " + term);
                     }
                 }
-                case LogEvent.DiskPaced _, LogEvent.Failed _ -> throw new AssertionError(event);
+                case LogEvent.DiskLatencyChanged _, LogEvent.Failed _ -> throw new AssertionError(event);
             }
         }
 
-        private GenerationLog log(NodeId node) {
+        private ReplicatedLog log(NodeId node) {
             return Optional.ofNullable(logs.get(node)).orElseThrow();
         }
 
@@ -157,7 +157,7 @@ class SimulatedLogTest {
             NodeId node = any();
             if (log.running(node)) {
                 var _ = log(node)
-                        .handOver(random.nextBoolean() ? Optional.empty() : Optional.of(any()))
+                        .transferLeadership(random.nextBoolean() ? Optional.empty() : Optional.of(any()))
                         .thenAccept(done -> handedOver += done ? 1 : 0);
             }
         }

@@ -2,10 +2,10 @@ package io.quorumlb.contracts;
 
 /** Runs the switch contract against the simulated switch. */
 class SimulatedSwitchContractTest extends DatapathContract {
-    private final SwitchBench bench = new SimulatedSwitchBench();
+    private final SwitchHarness bench = new SimulatedSwitchHarness();
 
     @Override
-    SwitchBench bench() {
+    SwitchHarness bench() {
         return bench;
     }
 }

@@ -95,7 +95,7 @@ final class AlteredState {
                 command.expected(),
                 command.reason(),
                 command.cause(),
-                command.footing(),
+                command.basis(),
                 command.evidence(),
                 command.monitorTried(),
                 command.handoverFrom(),

@@ -37,7 +37,7 @@ final class ApiClients {
 
     private final World world;
     private final Operators operators;
-    private final Dice dice;
+    private final SeededRandom dice;
     private final Consumer<String> succeeded;
     private final SortedMap<String, ApiEndpoint> endpoints = new TreeMap<>();
     private long calls;
@@ -47,7 +47,7 @@ final class ApiClients {
     ApiClients(World world, Operators operators, Consumer<String> succeeded) {
         this.world = world;
         this.operators = operators;
-        this.dice = new Dice(world.settings.seed()).fork("api clients");
+        this.dice = new SeededRandom(world.settings.seed()).fork("api clients");
         this.succeeded = succeeded;
     }
 
@@ -92,7 +92,7 @@ final class ApiClients {
                 boolean attached = state.model()
                         .segments()
                         .find(member.segmentId())
-                        .filter(segment -> SimSite.SEGMENTS.contains(segment.name()))
+                        .filter(segment -> SimTopology.SEGMENTS.contains(segment.name()))
                         .isPresent();
                 if (!attached) {
                     call(OverrideGuardsRequest.newBuilder().setPool(pool.name()).build());
@@ -136,8 +136,8 @@ final class ApiClients {
             Optional<Outcome.Done> first,
             SimNode node,
             NodeState state,
-            List<Outcome.Refused> rejections) {
-        Attempt after(Outcome.Refused rejection) {
+            List<Outcome.Rejected> rejections) {
+        Attempt after(Outcome.Rejected rejection) {
             return new Attempt(
                     request,
                     first,
@@ -168,7 +168,7 @@ final class ApiClients {
             case ApiEndpoint.Proposed(Command.Requested write) ->
                 operators.submit(node, write, outcome -> finished(attempt, write, outcome));
             case ApiEndpoint.Transferred(Optional<NodeId> to) -> {
-                var _ = node.log().handOver(to).thenAccept(done -> {
+                var _ = node.log().transferLeadership(to).thenAccept(done -> {
                     if (done) {
                         succeeded.accept(method.getName());
                     }
@@ -182,8 +182,9 @@ final class ApiClients {
             }
             case ApiEndpoint.Rejected(Status status) -> {
                 if (status.getCode() == Status.Code.INTERNAL) {
-                    throw new Violation(
-                            Invariant.THE_CORE_GOES_ON, "%s fails on %s by a defect".formatted(text(request), node.id));
+                    throw new InvariantViolation(
+                            Invariant.CORE_NEVER_THROWS,
+                            "%s fails on %s by a defect".formatted(text(request), node.id));
                 }
                 if (first.isPresent() && status.getCode() != Status.Code.UNAVAILABLE) {
                     throw differs(request, first.get(), status);
@@ -200,7 +201,7 @@ final class ApiClients {
             if (running && first.isEmpty() && outcome instanceof ProposeOutcome.Unknown) {
                 retry(request, first);
             }
-        } else if (result instanceof Outcome.Refused refused && !awaitsNewerState(write, refused)) {
+        } else if (result instanceof Outcome.Rejected refused && !awaitsNewerState(write, refused)) {
             proceed(attempt.after(refused));
         } else if (first.isPresent()) {
             if (!result.equals(first.get())) {
@@ -218,7 +219,7 @@ final class ApiClients {
     }
 
     /** The endpoint would wait in real time and plan again; a lookup of a request ID expects an impossible revision. */
-    private static boolean awaitsNewerState(Command.Requested write, Outcome.Refused refused) {
+    private static boolean awaitsNewerState(Command.Requested write, Outcome.Rejected refused) {
         return refused.cause() == Outcome.Cause.CHANGED
                 && write.origin().expectedRevision().orElse(0) != Long.MAX_VALUE;
     }
@@ -236,9 +237,10 @@ final class ApiClients {
         }
     }
 
-    private static Violation differs(Message request, Outcome.Done first, Object now) {
-        return new Violation(
-                Invariant.WRITE_DONE_ONCE, "%s first returned %s, its retry %s".formatted(text(request), first, now));
+    private static InvariantViolation differs(Message request, Outcome.Done first, Object now) {
+        return new InvariantViolation(
+                Invariant.WRITE_APPLIED_ONCE,
+                "%s first returned %s, its retry %s".formatted(text(request), first, now));
     }
 
     private static String text(Message message) {

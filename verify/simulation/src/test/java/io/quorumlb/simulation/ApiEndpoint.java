@@ -9,15 +9,15 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.api.ControlEndpoint;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.gossip.PeerLinks;
-import io.quorumlb.node.gossip.PeerTally;
+import io.quorumlb.node.gossip.PeerStatistics;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.Examination;
@@ -58,7 +58,7 @@ final class ApiEndpoint {
     private final SimNode node;
     private final StateWatch watch;
     private final ServerServiceDefinition service;
-    private final Deque<Outcome.Refused> replayed = new ArrayDeque<>();
+    private final Deque<Outcome.Rejected> replayed = new ArrayDeque<>();
     private Optional<Result> result = Optional.empty();
 
     ApiEndpoint(World world, SimNode node) {
@@ -69,7 +69,7 @@ final class ApiEndpoint {
                 node.state().settings(),
                 new TreeMap<>(),
                 _ -> InsecureChannelCredentials.create(),
-                new PeerTally(_ -> {}),
+                new PeerStatistics(_ -> {}),
                 () -> node.now().nanos());
         this.service = new ControlEndpoint(
                         watch,
@@ -89,7 +89,7 @@ final class ApiEndpoint {
      * @param rejections the log's outcomes of the call's first proposals
      */
     Result call(
-            Descriptors.MethodDescriptor method, Message request, NodeState state, List<Outcome.Refused> rejections) {
+            Descriptors.MethodDescriptor method, Message request, NodeState state, List<Outcome.Rejected> rejections) {
         watch.publish(state);
         replayed.clear();
         replayed.addAll(rejections);
@@ -112,7 +112,7 @@ final class ApiEndpoint {
         result = result.or(() -> Optional.of(first));
     }
 
-    private final class InterceptingLog implements GenerationLog {
+    private final class InterceptingLog implements ReplicatedLog {
         @Override
         public CompletableFuture<ProposeOutcome> propose(Command command) {
             if (!replayed.isEmpty()) {
@@ -120,7 +120,7 @@ final class ApiEndpoint {
             }
             finish(new Proposed((Command.Requested) command));
             return CompletableFuture.completedFuture(
-                    new ProposeOutcome.Committed(new Outcome.Refused(Outcome.Cause.INVALID, "log", INTERCEPTED)));
+                    new ProposeOutcome.Committed(new Outcome.Rejected(Outcome.Cause.INVALID, "log", INTERCEPTED)));
         }
 
         /** A node that lags cannot wait here, so it gives up. */
@@ -130,7 +130,7 @@ final class ApiEndpoint {
         }
 
         @Override
-        public CompletableFuture<Boolean> handOver(Optional<NodeId> to) {
+        public CompletableFuture<Boolean> transferLeadership(Optional<NodeId> to) {
             finish(new Transferred(to));
             return CompletableFuture.completedFuture(false);
         }

@@ -27,18 +27,18 @@ class ApiWritesTest {
     private static final int WORLDS_LONG = 100;
 
     /** Returns the first worlds with faults of any kind from a seed on. */
-    private static Stream<Settings> worlds(long from, int count) {
+    private static Stream<WorldSettings> worlds(long from, int count) {
         return Stream.iterate(from, seed -> seed + 1)
-                .map(seed -> Settings.drawn(seed, 3))
-                .filter(settings -> settings.kind() == Settings.Kind.ANYTHING)
+                .map(seed -> WorldSettings.drawn(seed, 3))
+                .filter(settings -> settings.kind() == WorldSettings.Kind.ANYTHING)
                 .limit(count);
     }
 
-    private static void requireInvariants(Stream<Settings> worlds, Clients clients) {
+    private static void requireInvariants(Stream<WorldSettings> worlds, Clients clients) {
         List<String> failures = worlds.map(
-                        settings -> Simulation.run(settings, Planted.NOTHING, Transcript.none(), clients))
+                        settings -> Simulation.run(settings, PlantedBug.NOTHING, Transcript.none(), clients))
                 .filter(result -> result.violation().isPresent())
-                .map(Failure::line)
+                .map(FailureReport::line)
                 .toList();
         assertEquals(List.of(), failures, "see a world with: verify/simulation/simulate SEED --clients api");
     }
@@ -62,7 +62,7 @@ class ApiWritesTest {
         SortedSet<String> succeeded = new TreeSet<>();
         requireInvariants(worlds(1, 1), (world, operators) -> {
             var clients = new ApiClients(world, operators, succeeded::add);
-            var pool = new RequestObjects(world, new Dice(1))
+            var pool = new RequestObjects(world, new SeededRandom(1))
                     .pool("empty").toBuilder().clearFollow().clearPort();
             Message create = CreateListenerRequest.newBuilder()
                     .setListener(io.quorumlb.proto.v1.Listener.newBuilder()

@@ -42,7 +42,7 @@ final class ForgedVotes {
     List<NodeEvent> with(List<NodeEvent> events) {
         for (NodeEvent event : events) {
             if (event instanceof NodeEvent.GossipReceived(NodeId _, var message)) {
-                message.beats().stream().filter(this::newer).forEach(beat -> {
+                message.heartbeats().stream().filter(this::newer).forEach(beat -> {
                     heard.put(beat.owner(), beat);
                     heardAt.put(beat.owner(), world.now());
                 });

@@ -78,7 +78,7 @@ class FreshJvmTest {
         for (String seed : seeds) {
             MessageDigest digest = sha256();
             long[] lines = new long[1];
-            Simulation.run(Settings.drawn(Long.parseLong(seed), NODES), Planted.NOTHING, Transcript.to(line -> {
+            Simulation.run(WorldSettings.drawn(Long.parseLong(seed), NODES), PlantedBug.NOTHING, Transcript.to(line -> {
                 lines[0]++;
                 digest.update((line + "\n").getBytes(StandardCharsets.UTF_8));
             }));

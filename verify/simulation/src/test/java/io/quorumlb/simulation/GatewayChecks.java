@@ -19,9 +19,9 @@ import java.util.TreeSet;
 final class GatewayChecks {
     private static final int ANSWER_PRIORITY = 990;
 
-    private final Canon canon;
+    private final CommittedHistory canon;
 
-    GatewayChecks(Canon canon) {
+    GatewayChecks(CommittedHistory canon) {
         this.canon = canon;
     }
 
@@ -40,20 +40,20 @@ final class GatewayChecks {
             boolean owns = canon.at(index).model().segment(name).stream()
                     .anyMatch(segment ->
                             canon.at(index).gatewaysOf(segment, node.id).contains(arp.sender()));
-            if (!owns || !arp.senderMac().equals(SimSite.ownMac(node.id, name))) {
+            if (!owns || !arp.senderMac().equals(SimTopology.ownMac(node.id, name))) {
                 throw broken("%s tells in segment %s: %s, which the log gives to another at index %d"
                         .formatted(node.id, name, arp, index));
             }
         }
     }
 
-    private static Violation broken(String message) {
-        return new Violation(Invariant.GATEWAYS_FOLLOW_THE_LOG, message);
+    private static InvariantViolation broken(String message) {
+        return new InvariantViolation(Invariant.GATEWAYS_FOLLOW_THE_LOG, message);
     }
 
     private static String segmentAt(int port) {
-        return SimSite.SEGMENTS.stream()
-                .filter(name -> SimSite.port(name) == port)
+        return SimTopology.SEGMENTS.stream()
+                .filter(name -> SimTopology.port(name) == port)
                 .findFirst()
                 .orElseThrow(() -> broken("no segment is at port " + port));
     }
@@ -64,7 +64,7 @@ final class GatewayChecks {
         latest.movedGateways().forEach((gateway, owner) -> gaps.add("%s is at %s".formatted(gateway, owner)));
         for (SimNode node : nodes) {
             for (Segment segment : latest.model().segments().values()) {
-                if (!SimSite.SEGMENTS.contains(segment.name())) {
+                if (!SimTopology.SEGMENTS.contains(segment.name())) {
                     // No node is attached to it.
                     continue;
                 }
@@ -85,7 +85,7 @@ final class GatewayChecks {
             segment.gateways(home).stream()
                     .filter(address -> node.ovs.flows().stream()
                             .anyMatch(flow -> flow.key().priority() == ANSWER_PRIORITY
-                                    && is(flow.key().match(), Field.IN_PORT, SimSite.port(segment.name()))
+                                    && is(flow.key().match(), Field.IN_PORT, SimTopology.port(segment.name()))
                                     && address instanceof Ipv4Address(int bits)
                                     && is(flow.key().match(), Field.ARP_TPA, bits & 0xffff_ffffL)))
                     .forEach(answered::add);

@@ -15,8 +15,8 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.node.core.report.ServiceStanding;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.record.Defect;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.pipeline.Cookie;
@@ -44,8 +44,8 @@ class InjectedDefectTest {
     private static final Ipv4Address OTHER_VIP = Ipv4Address.parse("10.99.0.77");
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    private final World world = new World(Settings.drawn(1, 3), Planted.NOTHING, Transcript.none());
-    private final Operators operators = new Operators(world, new Dice(1));
+    private final World world = new World(WorldSettings.drawn(1, 3), PlantedBug.NOTHING, Transcript.none());
+    private final Operators operators = new Operators(world, new SeededRandom(1));
 
     @ParameterizedTest
     @EnumSource(names = {"POOL", "LISTENER"})
@@ -69,10 +69,10 @@ class InjectedDefectTest {
         assertEquals(before, otherFlows());
         until(
                 "web is serving and the other service degraded",
-                () -> services().equals(List.of(ServiceStanding.State.SERVING, ServiceStanding.State.DEGRADED)));
+                () -> services().equals(List.of(ServiceHealth.State.SERVING, ServiceHealth.State.DEGRADED)));
 
         inject(UnaryOperator.identity());
-        until("both serve", () -> services().stream().allMatch(ServiceStanding.State.SERVING::equals));
+        until("both serve", () -> services().stream().allMatch(ServiceHealth.State.SERVING::equals));
     }
 
     private static ClusterState withDuplicateMember(ClusterState state) {
@@ -103,35 +103,33 @@ class InjectedDefectTest {
 
     private void setUp() {
         world.nodes().forEach(SimNode::start);
-        SimSite.configuration(world.settings).forEach(this::write);
+        SimTopology.configuration(world.settings).forEach(this::write);
         Pool web = world.checks.canon.latest().model().pools().firstEntry().getValue();
         write(new Command.CreatePool(web.withId(0).withName("other").withMinEligible(1)));
-        var key = new MemberKey(SimSite.key(1).address(), 9090);
+        var key = new MemberKey(SimTopology.key(1).address(), 9090);
         write(new Command.CreateMember(
-                "other", SimSite.segmentOf(1), new Member(0, 0, 0, "one", key, 1, AdminState.ENABLED)));
-        write(new Command.CreateListener("other", SimSite.listener("other", OTHER_VIP)));
-        until(
-                "both serve",
-                () -> services().equals(List.of(ServiceStanding.State.SERVING, ServiceStanding.State.SERVING)));
+                "other", SimTopology.segmentOf(1), new Member(0, 0, 0, "one", key, 1, AdminState.ENABLED)));
+        write(new Command.CreateListener("other", SimTopology.listener("other", OTHER_VIP)));
+        until("both serve", () -> services().equals(List.of(ServiceHealth.State.SERVING, ServiceHealth.State.SERVING)));
         world.run(Duration.ofSeconds(5));
     }
 
     /** The write makes the nodes receive the state again. */
     private void inject(UnaryOperator<ClusterState> defect) {
         world.nodes().forEach(node -> node.inject(defect));
-        write(new Command.SetMemberCeiling(SimSite.POOL, SimSite.hostName(2), 1));
+        write(new Command.SetMemberCeiling(SimTopology.POOL, SimTopology.hostName(2), 1));
     }
 
     private void changeWeb(int weight) {
         long generation = world.checks.canon.latest().generationNumber(1);
-        write(new Command.SetMemberWeight(SimSite.POOL, SimSite.hostName(1), weight));
+        write(new Command.SetMemberWeight(SimTopology.POOL, SimTopology.hostName(1), weight));
         until("every switch forwards by a new generation of web", () -> {
             operators.overrideWhatIsHeld();
             return world.checks.canon.latest().generationNumber(1) > generation
                     && world.nodes().stream()
                             .allMatch(node -> world.checks
                                     .switches
-                                    .astray(node, 0, Corpus.SIZE)
+                                    .astray(node, 0, PacketCorpus.SIZE)
                                     .isEmpty());
         });
     }
@@ -149,10 +147,10 @@ class InjectedDefectTest {
                 .toList();
     }
 
-    private List<ServiceStanding.State> services() {
+    private List<ServiceHealth.State> services() {
         SimNode node = world.nodes().getFirst();
-        return ServiceStandings.of(node.state(), node.now()).stream()
-                .map(ServiceStanding::state)
+        return ServiceHealthEvaluator.of(node.state(), node.now()).stream()
+                .map(ServiceHealth::state)
                 .toList();
     }
 
@@ -172,7 +170,7 @@ class InjectedDefectTest {
             SimNode node = world.nodes().getFirst();
             assertTrue(
                     world.now() < end,
-                    () -> "not in time: " + what + ": " + ServiceStandings.of(node.state(), node.now()));
+                    () -> "not in time: " + what + ": " + ServiceHealthEvaluator.of(node.state(), node.now()));
             world.run(Duration.ofMillis(100));
         }
     }

@@ -5,19 +5,19 @@ enum Invariant {
     /**
      * A pool's generation number has one digest on every node at all times, and its definition builds to that digest.
      */
-    ONE_DIGEST_PER_NUMBER,
+    ONE_DIGEST_PER_GENERATION,
     /** Generation numbers increase by exactly one. */
-    NUMBERS_WITHOUT_GAPS,
+    GENERATIONS_ARE_CONSECUTIVE,
     /** Every node has the same state at the same index. */
     ONE_HISTORY,
     /** A node installs only committed generations. */
     ONLY_COMMITTED_IS_INSTALLED,
     /** A node reports a generation as verified only if the last flow dump showed exactly that generation. */
-    PROOF_IS_READ_FROM_THE_SWITCH,
+    VERIFIED_BY_READ_BACK,
     /** No slot leads to a member that no committed generation made eligible. */
     ONLY_ELIGIBLE_MEMBERS,
     /** Nothing is committed without a connected majority. */
-    NOTHING_WITHOUT_MAJORITY,
+    NO_COMMIT_WITHOUT_QUORUM,
     /**
      * Health changes a member's eligibility only if a majority of all voters has fresh, consecutive results that agree.
      */
@@ -29,11 +29,11 @@ enum Invariant {
     /** A majority of blind observers does not take a pool down that another voter sees up. */
     BLIND_MAJORITY_IS_HELD,
     /** A pool's algorithm or slot count changes only after every node in service has built the new table. */
-    UPGRADED_WHEN_ALL_HAVE_BUILT_IT,
+    UPGRADE_NEEDS_ALL_NODES,
     /** An acknowledged write is never lost. */
     ACKNOWLEDGED_WRITE_SURVIVES,
     /** A retried write returns its first result and is not applied again. */
-    WRITE_DONE_ONCE,
+    WRITE_APPLIED_ONCE,
     /** A packet whose slot keeps its owner goes to the same member before and after a change. */
     UNMOVED_SLOTS_KEEP_THEIR_MEMBER,
     /** A connection that predates a planned change stays with its member. */
@@ -42,7 +42,7 @@ enum Invariant {
      * After a start or pause, a node changes its switch only from a state at least as new as the Raft log was at that
      * time.
      */
-    NOTHING_OLD_AFTER_A_PAUSE,
+    NO_STALE_CHANGE_AFTER_PAUSE,
     /**
      * A node advertises a gateway only if the Raft log assigns it to that node, at an index no older than its last
      * pause.
@@ -51,19 +51,19 @@ enum Invariant {
     /** Foreign flows are never modified. */
     FOREIGN_FLOWS_STAY,
     /** The rate of generations stays bounded. */
-    NO_STORM_OF_GENERATIONS,
+    NO_GENERATION_STORM,
     /** No node receives an entry or state above its feature level. */
-    EVERY_ENTRY_IS_KNOWN,
+    ENTRIES_WITHIN_FEATURE_LEVEL,
     /** No event makes the core throw, in any state. */
-    THE_CORE_GOES_ON,
+    CORE_NEVER_THROWS,
     /** The nodes never all leave service voluntarily. */
-    SOMEBODY_SERVES,
+    ONE_NODE_STAYS_IN_SERVICE,
     /** While a minority of the nodes is down, the others remove a dead member within the bound. */
-    MAJORITY_GOES_ON,
+    MAJORITY_MAKES_PROGRESS,
     /** Under steady writes to a slow log, a dead member leaves every switch within the bound and a recovered one returns. */
     HEALTH_CHANGES_UNDER_WRITE_LOAD,
     /** A reply's source is the VIP that the client addressed, whichever node the reply passes. */
-    REPLIES_NAME_THE_VIP,
+    REPLIES_COME_FROM_THE_VIP,
     /** A service reported as serving is reachable, and one reported as down is not, except for stale reports. */
     STATUS_MATCHES_REACHABILITY,
     /** A node in maintenance announces nothing after its withdrawal, even across restarts. */

@@ -11,12 +11,12 @@ final class Nemesis {
     private static final Duration FOR_GOOD = Duration.ofHours(1);
 
     private final World world;
-    private final Dice dice;
-    private final PlannedWork work;
+    private final SeededRandom dice;
+    private final MaintenanceScenario work;
     private final List<Fault> active = new ArrayList<>();
     private boolean over;
 
-    Nemesis(World world, Dice dice, PlannedWork work) {
+    Nemesis(World world, SeededRandom dice, MaintenanceScenario work) {
         this.world = world;
         this.dice = dice;
         this.work = work;
@@ -24,7 +24,7 @@ final class Nemesis {
 
     /** Plans all faults of a world whose faults begin within the time from now. */
     void plan(Duration faults) {
-        var drawn = new Faults(world, dice);
+        var drawn = new FaultGenerator(world, dice);
         switch (world.settings.kind()) {
             case BLIND_OBSERVER -> blindObserver(drawn, faults);
             case BLIND_MAJORITY -> blindMajority(drawn, faults);
@@ -34,7 +34,7 @@ final class Nemesis {
         }
     }
 
-    private void anything(Faults drawn, Duration faults) {
+    private void anything(FaultGenerator drawn, Duration faults) {
         long every = dice.between(700, 4_000);
         for (long at = dice.between(0, every); at < faults.toMillis(); at += dice.between(every / 2, every * 3 / 2)) {
             put(Duration.ofMillis(at), drawn.any(), length());
@@ -44,7 +44,7 @@ final class Nemesis {
 
     /** By dice of its own: all else of a seed stays what it was. */
     private void maintenance(Duration faults) {
-        var drawn = new Dice(world.settings.seed()).fork("maintenance");
+        var drawn = new SeededRandom(world.settings.seed()).fork("maintenance");
         for (int i = drawn.below(3); i > 0; i--) {
             put(
                     drawn.between(Duration.ZERO, faults),
@@ -57,7 +57,7 @@ final class Nemesis {
      * The leader hears nobody while as many as it would need see a member down, and die. Then it sees the member down
      * itself, and hears again, from the others, what the dead had said.
      */
-    private void oldNews(Faults drawn, Duration faults) {
+    private void oldNews(FaultGenerator drawn, Duration faults) {
         NodeId leader = leader();
         List<SimNode> dying = world.nodes().stream()
                 .filter(node -> !node.id.equals(leader))
@@ -80,7 +80,7 @@ final class Nemesis {
 
     /** Takes as many nodes as the cluster can do without, for good; returns the others. */
     List<SimNode> loseMinority() {
-        var drawn = new Faults(world, dice);
+        var drawn = new FaultGenerator(world, dice);
         List<SimNode> others = new ArrayList<>(world.nodes());
         for (int lost = world.majority(); lost < world.nodes().size(); lost++) {
             SimNode node = dice.pick(others);
@@ -93,30 +93,31 @@ final class Nemesis {
     /** Lets a host of a member die for good; returns which. */
     int killHost() {
         int host = (int) dice.between(1, world.settings.members());
-        put(Duration.ZERO, new Faults(world, dice).dead(host), FOR_GOOD);
+        put(Duration.ZERO, new FaultGenerator(world, dice).dead(host), FOR_GOOD);
         return host;
     }
 
     /** Before it sees again, the node must have left traffic, if it was blind for long enough. */
-    private void blindObserver(Faults drawn, Duration faults) {
+    private void blindObserver(FaultGenerator drawn, Duration faults) {
         SimNode blind = dice.pick(world.nodes());
         put(Duration.ZERO, drawn.blind(List.of(blind.id)), faults);
-        if (faults.compareTo(Bound.blindLeaves(world.settings)) > 0) {
-            world.scheduler.after(Bound.blindLeaves(world.settings), () -> {
+        if (faults.compareTo(ConvergenceBound.blindLeaves(world.settings)) > 0) {
+            world.scheduler.after(ConvergenceBound.blindLeaves(world.settings), () -> {
                 if (world.checks.canon.latest().inService(blind.id)) {
-                    throw new Violation(
+                    throw new InvariantViolation(
                             Invariant.BLIND_OBSERVER_LEAVES,
                             "%s has reached no host for %d ms and is still in service"
                                     .formatted(
                                             blind.id,
-                                            Bound.blindLeaves(world.settings).toMillis()));
+                                            ConvergenceBound.blindLeaves(world.settings)
+                                                    .toMillis()));
                 }
             });
         }
     }
 
     /** Some go blind at once, others a little later; each sees again when it will. */
-    private void blindMajority(Faults drawn, Duration faults) {
+    private void blindMajority(FaultGenerator drawn, Duration faults) {
         List<SimNode> nodes = new ArrayList<>(world.nodes());
         for (int i = 0; i < world.majority(); i++) {
             SimNode blind = dice.pick(nodes);

@@ -13,7 +13,7 @@ record NodeClock(long offsetNanos, long driftPpm) {
     private static final long MILLION = 1_000_000;
 
     /** Returns the clock of most computers, or now and then one that is badly off. */
-    static NodeClock drawn(Dice dice) {
+    static NodeClock drawn(SeededRandom dice) {
         long drift = dice.percent(10) ? dice.between(-20_000, 20_000) : dice.between(-200, 200);
         return new NodeClock(dice.between(0, Duration.ofDays(400).toNanos()), drift);
     }

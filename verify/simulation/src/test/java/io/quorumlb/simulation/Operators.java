@@ -48,13 +48,13 @@ final class Operators {
     private record Acknowledged(Command command, Outcome.Done done) {}
 
     private final World world;
-    private final Dice dice;
+    private final SeededRandom dice;
     private final List<Acknowledged> acknowledged = new ArrayList<>();
     private boolean busy = true;
     private long overridesAgainAt;
     private long writes;
 
-    Operators(World world, Dice dice) {
+    Operators(World world, SeededRandom dice) {
         this.world = world;
         this.dice = dice;
     }
@@ -89,31 +89,32 @@ final class Operators {
                 .latest()
                 .model()
                 .presentMembersOf(world.checks.canon.latest().history().firstKey());
-        int host = (int) dice.between(1, Settings.HOSTS_MAX);
+        int host = (int) dice.between(1, WorldSettings.HOSTS_MAX);
         if (members.isEmpty() || dice.percent(15)) {
-            return SimSite.createMember(host, (int) dice.between(1, 3));
+            return SimTopology.createMember(host, (int) dice.between(1, 3));
         }
         Member member = dice.pick(members);
         return switch (dice.below(12)) {
             case 10 ->
                 new Command.PreparePoolUpgrade(
-                        SimSite.POOL,
+                        SimTopology.POOL,
                         dice.pick(List.of(HashAlgoVersion.values())),
                         world.settings.slots() << dice.below(2));
-            case 0, 1 -> new Command.SetMemberAdmin(SimSite.POOL, member.name(), AdminState.DRAINED);
-            case 2, 3, 4 -> new Command.SetMemberAdmin(SimSite.POOL, member.name(), AdminState.ENABLED);
-            case 5 -> new Command.SetMemberWeight(SimSite.POOL, member.name(), (int) dice.between(0, 4));
-            case 6 -> new Command.SetMemberCeiling(SimSite.POOL, member.name(), dice.below(member.weight() + 1));
-            case 7 -> new Command.HoldMember(SimSite.POOL, member.name(), Health.DOWN, duration(), "a deploy");
+            case 0, 1 -> new Command.SetMemberAdmin(SimTopology.POOL, member.name(), AdminState.DRAINED);
+            case 2, 3, 4 -> new Command.SetMemberAdmin(SimTopology.POOL, member.name(), AdminState.ENABLED);
+            case 5 -> new Command.SetMemberWeight(SimTopology.POOL, member.name(), (int) dice.between(0, 4));
+            case 6 -> new Command.SetMemberCeiling(SimTopology.POOL, member.name(), dice.below(member.weight() + 1));
+            case 7 -> new Command.HoldMember(SimTopology.POOL, member.name(), Health.DOWN, duration(), "a deploy");
             case 8 ->
                 dice.percent(70)
-                        ? new Command.HoldMember(SimSite.POOL, member.name(), Health.UP, duration(), "I know better")
-                        : new Command.ReleaseMember(SimSite.POOL, member.name());
+                        ? new Command.HoldMember(
+                                SimTopology.POOL, member.name(), Health.UP, duration(), "I know better")
+                        : new Command.ReleaseMember(SimTopology.POOL, member.name());
             case 9 ->
                 dice.percent(50)
-                        ? new Command.DrainMember(SimSite.POOL, member.name(), OptionalLong.of(duration()))
-                        : new Command.RampMember(SimSite.POOL, member.name(), duration(), (int) dice.between(1, 4));
-            default -> new Command.DeleteMember(SimSite.POOL, member.name());
+                        ? new Command.DrainMember(SimTopology.POOL, member.name(), OptionalLong.of(duration()))
+                        : new Command.RampMember(SimTopology.POOL, member.name(), duration(), (int) dice.between(1, 4));
+            default -> new Command.DeleteMember(SimTopology.POOL, member.name());
         };
     }
 
@@ -149,7 +150,8 @@ final class Operators {
 
     /** Proposes a write that already has its origin, and reports the last outcome. */
     void submit(SimNode node, Command.Requested write, Consumer<ProposeOutcome> result) {
-        Command.Requested command = write.stamped(Duration.ofNanos(world.now()).toMillis());
+        Command.Requested command =
+                write.withStampMillis(Duration.ofNanos(world.now()).toMillis());
         attempt(node, command, world.now(), result);
     }
 
@@ -180,7 +182,7 @@ final class Operators {
                         world.scheduler.after(ASK_AGAIN_AFTER, () -> attempt(node, command, world.now(), _ -> {}));
                     }
                 }
-                case ProposeOutcome.Committed(Outcome.Refused refused) -> result.accept(Optional.of(refused));
+                case ProposeOutcome.Committed(Outcome.Rejected refused) -> result.accept(Optional.of(refused));
                 case ProposeOutcome.NotLeader _, ProposeOutcome.TooNew _, ProposeOutcome.Unknown _ ->
                     result.accept(Optional.empty());
             }
@@ -259,7 +261,7 @@ final class Operators {
     private void require(Acknowledged write) {
         List<Command> done = world.checks.canon.done(write.done.revision());
         if (!done.contains(write.command)) {
-            throw new Violation(
+            throw new InvariantViolation(
                     Invariant.ACKNOWLEDGED_WRITE_SURVIVES,
                     "%s was acknowledged with revision %d, at which was done: %s"
                             .formatted(write.command, write.done.revision(), done));
@@ -275,7 +277,7 @@ final class Operators {
                 .orElse(0);
         for (SimNode node : world.nodes()) {
             if (node.state().cluster().revision() < last) {
-                throw new Violation(
+                throw new InvariantViolation(
                         Invariant.ACKNOWLEDGED_WRITE_SURVIVES,
                         "%s has revision %d, acknowledged was %d"
                                 .formatted(node.id, node.state().cluster().revision(), last));

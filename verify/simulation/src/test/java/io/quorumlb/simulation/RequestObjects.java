@@ -35,9 +35,9 @@ final class RequestObjects {
     static final Map<String, String> OWNED = Map.of("team", "api");
 
     private final World world;
-    private final Dice dice;
+    private final SeededRandom dice;
 
-    RequestObjects(World world, Dice dice) {
+    RequestObjects(World world, SeededRandom dice) {
         this.world = world;
         this.dice = dice;
     }
@@ -61,7 +61,7 @@ final class RequestObjects {
             if (dice.percent(80)) {
                 segment.addGateways(Gateway.newBuilder()
                         .setNode(node.id.value())
-                        .setAddress("10.%d.1.%d".formatted(network, 250 - SimSite.number(node.id))));
+                        .setAddress("10.%d.1.%d".formatted(network, 250 - SimTopology.number(node.id))));
             }
         }
         return segment.build();
@@ -77,12 +77,13 @@ final class RequestObjects {
                 .setMinEligible(1 + dice.below(2))
                 .putAllLabels(labels());
         if (dice.percent(20)) {
-            pool.setFollow(dice.percent(50) ? SimSite.POOL : dice.pick(POOLS)).setPort(9000 + POOLS.indexOf(name));
+            pool.setFollow(dice.percent(50) ? SimTopology.POOL : dice.pick(POOLS))
+                    .setPort(9000 + POOLS.indexOf(name));
         }
         return pool.build();
     }
 
-    /** The timing stays that of the world, by which {@link ProbeBook} counts. */
+    /** The timing stays that of the world, by which {@link ProbeOracle} counts. */
     HealthMonitor monitor() {
         var monitor = MonitorCodec.toWire(world.settings.monitor()).toBuilder();
         return switch (dice.below(3)) {
@@ -98,7 +99,7 @@ final class RequestObjects {
         };
     }
 
-    /** Flapping and timing stay those of the world, from which {@link Bound} is computed. */
+    /** Flapping and timing stay those of the world, from which {@link ConvergenceBound} is computed. */
     PoolGuards guards() {
         return GuardCodec.toWire(world.settings.guards()).toBuilder()
                 .setMovedMaxPercent(dice.pick(List.of(30, 60, 100)))
@@ -107,12 +108,12 @@ final class RequestObjects {
     }
 
     Member member(String pool) {
-        int host = (int) dice.between(1, Settings.HOSTS_MAX);
+        int host = (int) dice.between(1, WorldSettings.HOSTS_MAX);
         var member = Member.newBuilder()
                 .setPool(pool)
-                .setName(SimSite.hostName(host))
-                .setSegment(SimSite.segmentOf(host))
-                .setAddress(SimSite.key(host).address() + ":" + (8081 + dice.below(3)))
+                .setName(SimTopology.hostName(host))
+                .setSegment(SimTopology.segmentOf(host))
+                .setAddress(SimTopology.key(host).address() + ":" + (8081 + dice.below(3)))
                 .setWeight(dice.below(5))
                 .putAllLabels(labels());
         if (dice.percent(5)) {
@@ -140,7 +141,12 @@ final class RequestObjects {
             listener.setLoadBalancer(dice.pick(LOAD_BALANCERS));
         } else {
             listener.setVip(dice.pick(List.of(
-                    "10.99.0.20", "10.99.0.20", "10.99.0.20", "10.99.0.21", SimSite.VIP.toString(), "fd00:99::20")));
+                    "10.99.0.20",
+                    "10.99.0.20",
+                    "10.99.0.20",
+                    "10.99.0.21",
+                    SimTopology.VIP.toString(),
+                    "fd00:99::20")));
         }
         listener.setProtocol(dice.percent(70) ? Protocol.PROTOCOL_TCP : Protocol.PROTOCOL_UDP);
         switch (dice.below(10)) {
@@ -161,6 +167,6 @@ final class RequestObjects {
         if (policy != EmptyPolicy.EMPTY_POLICY_FALLBACK_POOL) {
             return "";
         }
-        return dice.percent(30) ? SimSite.POOL : dice.pick(POOLS);
+        return dice.percent(30) ? SimTopology.POOL : dice.pick(POOLS);
     }
 }

@@ -26,7 +26,7 @@ final class SimBird {
      * Plans up to two session losses, each of one node or of all. They have their own random stream, so the seed's other
      * faults stay the same, and many outlast {@link StatusChecks#STALENESS_MAX}.
      */
-    static void planSessionLosses(World world, Dice dice) {
+    static void planSessionLosses(World world, SeededRandom dice) {
         for (int i = dice.below(3); i > 0; i--) {
             List<SimNode> nodes = dice.percent(30) ? world.nodes() : List.of(dice.pick(world.nodes()));
             Duration start = dice.between(Duration.ZERO, world.settings.faults());

@@ -1,6 +1,6 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.consensus.log.GenerationLog;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
@@ -17,18 +17,18 @@ final class SimLog {
 
     private final World world;
     private final SimulatedLog model;
-    private final SortedMap<NodeId, GenerationLog> open = new TreeMap<>();
+    private final SortedMap<NodeId, ReplicatedLog> open = new TreeMap<>();
 
-    SimLog(World world, Dice dice) {
+    SimLog(World world, SeededRandom dice) {
         this.world = world;
-        var product = LogSettings.product()
+        var product = LogSettings.defaults()
                 .with()
                 .snapshotEntries(SNAPSHOT_ENTRIES)
                 .keptEntries(KEPT_ENTRIES)
                 .applier((state, command) -> world.checks.apply(state, command))
                 .build();
         this.model = new SimulatedLog(
-                new TreeSet<>(SimSite.nodes(world.settings.nodes())),
+                new TreeSet<>(SimTopology.nodes(world.settings.nodes())),
                 dice.between(0, Integer.MAX_VALUE),
                 world.scheduler,
                 (from, to) -> world.logLinks.delays(from, to).stream().findFirst(),
@@ -36,8 +36,8 @@ final class SimLog {
     }
 
     /** Returns the log as the node's running controller uses it. */
-    GenerationLog of(NodeId node) {
-        GenerationLog log = open.get(node);
+    ReplicatedLog of(NodeId node) {
+        ReplicatedLog log = open.get(node);
         if (log == null) {
             throw new IllegalStateException(node + " does not run");
         }
@@ -48,7 +48,7 @@ final class SimLog {
         int life = node.life();
         open.put(node.id, model.open(node.id, event -> {
             world.checks.log(node, event);
-            node.deliver(life, CoreEdge.event(event));
+            node.deliver(life, SimEffectPerformer.event(event));
         }));
         changed();
     }
@@ -81,7 +81,7 @@ final class SimLog {
     /** Returns how many entries are committed, applied or not. */
     long committed() {
         model.violation().ifPresent(text -> {
-            throw new Violation(Invariant.ONE_HISTORY, text);
+            throw new InvariantViolation(Invariant.ONE_HISTORY, text);
         });
         return model.chosen().size();
     }
@@ -93,7 +93,7 @@ final class SimLog {
                 : model.chosen()
                         .get((int) index - 1)
                         .command()
-                        .map(command -> FeatureLevels.needed(EntryCodec.toWire(command)))
+                        .map(command -> FeatureLevels.required(EntryCodec.toWire(command)))
                         .orElse(0);
     }
 

@@ -1,6 +1,6 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.consensus.log.GenerationLog;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
@@ -32,7 +32,7 @@ final class SimNode {
     final SimBird bird;
     private final World world;
     private final NodeClock clock;
-    private final CoreEdge edge;
+    private final SimEffectPerformer edge;
     private final List<NodeEvent> inbox = new ArrayList<>();
     private NodeState state;
     private Optional<UnaryOperator<ClusterState>> injected = Optional.empty();
@@ -51,20 +51,20 @@ final class SimNode {
     private long wallClockOffset;
     private long disturbedAt;
 
-    SimNode(World world, NodeId id, int featureLevel, Dice dice) {
+    SimNode(World world, NodeId id, int featureLevel, SeededRandom dice) {
         this.featureLevel = featureLevel;
         this.world = world;
         this.id = id;
         this.clock = NodeClock.drawn(dice.fork("clock"));
         this.ovs = new SimSwitch(world, this, dice.fork("switch"));
         this.bird = new SimBird(world, this);
-        this.edge = new CoreEdge(world, this, dice.fork("edge"));
+        this.edge = new SimEffectPerformer(world, this, dice.fork("edge"));
         this.state = initial(1);
     }
 
     private NodeState initial(long incarnation) {
         int said = world.mischief.said(featureLevel);
-        return NodeState.initial(CoreEdge.settings(world.settings, id, incarnation, said), now());
+        return NodeState.initial(SimEffectPerformer.settings(world.settings, id, incarnation, said), now());
     }
 
     /** Returns what the version that the node runs knows of the log. */
@@ -88,7 +88,7 @@ final class SimNode {
         return state;
     }
 
-    GenerationLog log() {
+    ReplicatedLog log() {
         return world.log.of(id);
     }
 
@@ -217,8 +217,8 @@ final class SimNode {
         try {
             step = NodeCore.step(state, taken, now());
         } catch (RuntimeException e) {
-            throw new Violation(
-                    Invariant.THE_CORE_GOES_ON,
+            throw new InvariantViolation(
+                    Invariant.CORE_NEVER_THROWS,
                     "%s: %s at %s"
                             .formatted(
                                     id,
@@ -228,7 +228,8 @@ final class SimNode {
         state = step.state();
         if (injected.isEmpty() && !state.defectsInEffect().isEmpty()) {
             // Containment keeps the controller running, but the exception is a bug all the same.
-            throw new Violation(Invariant.THE_CORE_GOES_ON, "%s contained %s".formatted(id, state.defectsInEffect()));
+            throw new InvariantViolation(
+                    Invariant.CORE_NEVER_THROWS, "%s contained %s".formatted(id, state.defectsInEffect()));
         }
         step.effects().forEach(effect -> {
             world.noteEffect(this, effect);

@@ -16,8 +16,8 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.SlotSets;
-import io.quorumlb.simulated.ovs.ConnectionMemory;
 import io.quorumlb.simulated.ovs.Packet;
+import io.quorumlb.simulated.ovs.SimulatedConntrack;
 import io.quorumlb.simulated.ovs.SimulatedSwitch;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.time.Duration;
@@ -41,11 +41,11 @@ final class SimSwitch {
     private static final long FOREIGN_COOKIE = 0xf00dL;
 
     /** Packets to send through it. */
-    final Corpus corpus;
+    final PacketCorpus corpus;
 
     private final World world;
     private final SimNode node;
-    private final Dice dice;
+    private final SeededRandom dice;
     private final SimulatedSwitch model;
     private final List<Flow> foreign = new ArrayList<>();
     private Duration slowness = Duration.ZERO;
@@ -60,14 +60,14 @@ final class SimSwitch {
     private SortedMap<Integer, List<Integer>> ownersRead = new TreeMap<>();
     private long troubleAt;
 
-    SimSwitch(World world, SimNode node, Dice dice) {
+    SimSwitch(World world, SimNode node, SeededRandom dice) {
         this.world = world;
         this.node = node;
         this.dice = dice;
-        this.corpus = new Corpus(node.id, this);
+        this.corpus = new PacketCorpus(node.id, this);
         this.model = new SimulatedSwitch(
                 new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
-                SimSite.ports(node.id).values());
+                SimTopology.ports(node.id).values());
     }
 
     /** Reads the switch after a while; the answer comes after another. */
@@ -199,7 +199,7 @@ final class SimSwitch {
         return model.trace(packet);
     }
 
-    Verdict trace(Packet packet, ConnectionMemory memory) {
+    Verdict trace(Packet packet, SimulatedConntrack memory) {
         return model.trace(packet, memory);
     }
 
@@ -211,19 +211,19 @@ final class SimSwitch {
         if (ownTrafficVersion != model.version()) {
             ownTrafficVersion = model.version();
             ownTraffic.clear();
-            SimSite.SEGMENTS.stream().filter(this::passes).forEach(ownTraffic::add);
+            SimTopology.SEGMENTS.stream().filter(this::passes).forEach(ownTraffic::add);
         }
         return ownTraffic.contains(segment);
     }
 
     private boolean passes(String segment) {
-        int port = SimSite.port(segment);
-        int internal = SimSite.internal(segment);
-        var mac = SimSite.ownMac(node.id, segment);
-        var own = SimSite.own(node.id, segment);
-        var there = SimSite.key(SimSite.hostIn(segment)).ipv4().orElseThrow();
-        Packet out = Packet.tcp(internal, mac, world.hosts.mac(SimSite.hostIn(segment)), own, 40_000, there, 8080);
-        Packet back = Packet.tcp(port, world.hosts.mac(SimSite.hostIn(segment)), mac, there, 8080, own, 40_000);
+        int port = SimTopology.port(segment);
+        int internal = SimTopology.internal(segment);
+        var mac = SimTopology.ownMac(node.id, segment);
+        var own = SimTopology.own(node.id, segment);
+        var there = SimTopology.key(SimTopology.hostIn(segment)).ipv4().orElseThrow();
+        Packet out = Packet.tcp(internal, mac, world.hosts.mac(SimTopology.hostIn(segment)), own, 40_000, there, 8080);
+        Packet back = Packet.tcp(port, world.hosts.mac(SimTopology.hostIn(segment)), mac, there, 8080, own, 40_000);
         return leavesBy(out, port) && leavesBy(back, internal);
     }
 
@@ -247,7 +247,7 @@ final class SimSwitch {
     void cut() {
         tell(new NodeEvent.SwitchLost("the connection was cut"));
         cuts++;
-        model.cut();
+        model.disconnect();
     }
 
     /** Says something unasked, if there is a connection to say it on. */
@@ -262,7 +262,7 @@ final class SimSwitch {
         trouble();
         cuts--;
         if (cuts == 0) {
-            model.mend();
+            model.reconnect();
         }
     }
 
@@ -313,13 +313,13 @@ final class SimSwitch {
             foreign.add(flow);
             model.put(flow);
         }
-        tell(new NodeEvent.SwitchTouched());
+        tell(new NodeEvent.FlowsModified());
     }
 
     void removeForeign() {
         foreign.forEach(flow -> model.remove(flow.key()));
         foreign.clear();
-        tell(new NodeEvent.SwitchTouched());
+        tell(new NodeEvent.FlowsModified());
     }
 
     List<Flow> foreign() {
@@ -341,7 +341,7 @@ final class SimSwitch {
                 model.alter(flow.key(), this::bent);
             }
         }
-        tell(new NodeEvent.SwitchTouched());
+        tell(new NodeEvent.FlowsModified());
     }
 
     private Flow bent(Flow flow) {

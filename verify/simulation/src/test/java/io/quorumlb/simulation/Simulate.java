@@ -57,8 +57,8 @@ final class Simulate {
         return options.containsKey(name) ? Long.parseLong(options.getOrDefault(name, "")) : otherwise;
     }
 
-    private Planted planted() {
-        return Planted.valueOf(options.getOrDefault("--planted", Planted.NOTHING.name()));
+    private PlantedBug planted() {
+        return PlantedBug.valueOf(options.getOrDefault("--planted", PlantedBug.NOTHING.name()));
     }
 
     private Clients clients() {
@@ -70,9 +70,9 @@ final class Simulate {
     }
 
     private int one() {
-        var settings = Settings.drawn(number("seed", 1), (int) number("--nodes", 3));
+        var settings = WorldSettings.drawn(number("seed", 1), (int) number("--nodes", 3));
         var result = Simulation.run(settings, planted(), Transcript.to(out::println), clients());
-        out.println(Failure.line(result));
+        out.println(FailureReport.line(result));
         return result.violation().isPresent() ? 1 : 0;
     }
 
@@ -87,7 +87,7 @@ final class Simulate {
             failed.addAll(part(from, count - count / 5, 3));
             failed.addAll(part(from, count / 5, 5));
         }
-        failed.stream().limit(TRANSCRIPTS_MAX).forEach(result -> out.println(Failure.text(result, planted())));
+        failed.stream().limit(TRANSCRIPTS_MAX).forEach(result -> out.println(FailureReport.text(result, planted())));
         out.println("in so many worlds nodes told operators: " + saidIn);
         out.printf(
                 Locale.ROOT,
@@ -101,7 +101,7 @@ final class Simulate {
 
     private List<Simulation.Result> part(long from, int count, int nodes) {
         var progress = new Progress(count, nodes);
-        return Seeds.run(from, count, nodes, planted(), progress::ended, _ -> false).stream()
+        return SeedRunner.run(from, count, nodes, planted(), progress::ended, _ -> false).stream()
                 .filter(result -> result.violation().isPresent())
                 .toList();
     }
@@ -133,7 +133,7 @@ final class Simulate {
                     Math.max(longestConvergence, result.convergence().toMillis());
             if (result.violation().isPresent()) {
                 failed++;
-                out.println("FAILED " + Failure.line(result));
+                out.println("FAILED " + FailureReport.line(result));
             }
             long now = System.nanoTime();
             if (now - told > REPORT_EVERY_NANOS || ended == count) {

@@ -30,8 +30,8 @@ final class Simulation {
      * @param said how often each kind of event was told to operators, by its code
      */
     record Result(
-            Settings settings,
-            Optional<Violation> violation,
+            WorldSettings settings,
+            Optional<InvariantViolation> violation,
             long events,
             Duration time,
             Duration convergence,
@@ -43,29 +43,29 @@ final class Simulation {
     private static final Duration VIP_CHANGES = Duration.ofSeconds(5);
 
     private final World world;
-    private final Dice dice;
+    private final SeededRandom dice;
     private final Operators operators;
     private final Nemesis nemesis;
     private Duration convergence = Duration.ZERO;
 
-    private Simulation(Settings settings, Planted planted, Transcript transcript) {
+    private Simulation(WorldSettings settings, PlantedBug planted, Transcript transcript) {
         this.world = new World(settings, planted, transcript);
-        this.dice = new Dice(settings.seed()).fork("simulation");
+        this.dice = new SeededRandom(settings.seed()).fork("simulation");
         this.operators = new Operators(world, dice.fork("operators"));
-        this.nemesis = new Nemesis(world, dice.fork("nemesis"), new PlannedWork(world, operators));
+        this.nemesis = new Nemesis(world, dice.fork("nemesis"), new MaintenanceScenario(world, operators));
     }
 
-    static Result run(Settings settings, Planted planted, Transcript transcript) {
+    static Result run(WorldSettings settings, PlantedBug planted, Transcript transcript) {
         return run(settings, planted, transcript, Clients.NONE);
     }
 
-    /** Runs a world; the clients write in it if it is of kind {@link Settings.Kind#ANYTHING}. */
-    static Result run(Settings settings, Planted planted, Transcript transcript, Clients clients) {
+    /** Runs a world; the clients write in it if it is of kind {@link WorldSettings.Kind#ANYTHING}. */
+    static Result run(WorldSettings settings, PlantedBug planted, Transcript transcript, Clients clients) {
         var simulation = new Simulation(settings, planted, transcript);
-        Optional<Violation> violation = Optional.empty();
+        Optional<InvariantViolation> violation = Optional.empty();
         try {
             simulation.run(clients);
-        } catch (Violation found) {
+        } catch (InvariantViolation found) {
             violation = Optional.of(found);
             simulation.world.note(() -> "VIOLATION " + found.getMessage());
         }
@@ -88,20 +88,20 @@ final class Simulation {
         for (SimNode node : world.nodes()) {
             world.scheduler.after(dice.millis(0, 400), node::start);
         }
-        configure(new ArrayDeque<>(SimSite.configuration(world.settings)));
+        configure(new ArrayDeque<>(SimTopology.configuration(world.settings)));
         convergeWithin(SETUP_MAX);
         world.checks.setUp();
         watchService();
-        if (world.settings.kind() == Settings.Kind.MINORITY_LOST) {
+        if (world.settings.kind() == WorldSettings.Kind.MINORITY_LOST) {
             loseMinority();
-        } else if (world.settings.kind() == Settings.Kind.WRITE_LOAD) {
+        } else if (world.settings.kind() == WorldSettings.Kind.WRITE_LOAD) {
             new WriteLoad(world, operators, world.settings.load()).run();
         } else {
             faults(clients);
         }
         nemesis.healAll();
         world.note(() -> "all faults have healed");
-        convergence = convergeForGood(Bound.of(world.settings));
+        convergence = convergeForGood(ConvergenceBound.of(world.settings));
         operators.requireAll();
         moveVip();
     }
@@ -119,35 +119,35 @@ final class Simulation {
             // Whoever operators have left without a member has no connections to keep.
             return;
         }
-        var move = new VipMove(world.nodes());
-        configure(new ArrayDeque<>(List.of(VipMove.begin())));
+        var move = new VipMigrationScenario(world.nodes());
+        configure(new ArrayDeque<>(List.of(VipMigrationScenario.begin())));
         world.run(VIP_CHANGES);
         convergeWithin(SETUP_MAX);
         move.connect();
-        move.talk(SimSite.VIP);
-        move.talk(VipMove.NEXT_VIP);
+        move.talk(SimTopology.VIP);
+        move.talk(VipMigrationScenario.NEXT_VIP);
         // Convergence asks for the old one's packets too: from here on they are dropped.
-        configure(new ArrayDeque<>(List.of(VipMove.end())));
+        configure(new ArrayDeque<>(List.of(VipMigrationScenario.end())));
         world.run(VIP_CHANGES);
-        move.talk(VipMove.NEXT_VIP);
+        move.talk(VipMigrationScenario.NEXT_VIP);
     }
 
     /** What was still under way when the faults healed may come after the first convergence. */
     private Duration convergeForGood(Duration bound) {
         long end = world.now() + bound.toNanos();
-        var convergence = new Convergence(world);
+        var convergence = new ConvergenceCheck(world);
         while (true) {
             Duration took = bound.minus(Duration.ofNanos(end - world.now()))
                     .plus(convergeWithin(Duration.ofNanos(end - world.now())));
             world.run(STAYS);
             Optional<String> astray = world.nodes().stream()
-                    .flatMap(node -> world.checks.switches.astray(node, 0, Corpus.SIZE).stream())
+                    .flatMap(node -> world.checks.switches.astray(node, 0, PacketCorpus.SIZE).stream())
                     .findFirst();
             if (astray.isEmpty() && convergence.gaps().isEmpty()) {
                 return took;
             }
             if (world.now() > end) {
-                throw new Violation(
+                throw new InvariantViolation(
                         Invariant.CONVERGES_WITHIN_BOUND,
                         "does not stay converged within %d ms: %s %s"
                                 .formatted(bound.toMillis(), convergence.gaps(), astray.orElse("")));
@@ -157,7 +157,7 @@ final class Simulation {
 
     private void faults(Clients clients) {
         Runnable stopClients = () -> {};
-        if (world.settings.kind() == Settings.Kind.ANYTHING) {
+        if (world.settings.kind() == WorldSettings.Kind.ANYTHING) {
             stopClients = clients.start(world, operators);
             operators.work();
         } else {
@@ -172,7 +172,7 @@ final class Simulation {
 
     /** Each old node becomes new at some time; somebody tries before and after whether the cluster is. */
     private void upgrade() {
-        var versions = new Dice(world.settings.seed()).fork("upgrades");
+        var versions = new SeededRandom(world.settings.seed()).fork("upgrades");
         Duration faults = world.settings.faults();
         for (SimNode node : world.nodes()) {
             if (node.featureLevel() < FeatureLevel.known()) {
@@ -189,8 +189,8 @@ final class Simulation {
         List<SimNode> others = nemesis.loseMinority();
         world.run(dice.millis(0, 3_000));
         int host = nemesis.killHost();
-        var convergence = new Convergence(world, others, new TreeSet<>(List.of(SimSite.hostName(host))));
-        convergeWithin(Bound.of(world.settings), convergence, Invariant.MAJORITY_GOES_ON);
+        var convergence = new ConvergenceCheck(world, others, new TreeSet<>(List.of(SimTopology.hostName(host))));
+        convergeWithin(ConvergenceBound.of(world.settings), convergence, Invariant.MAJORITY_MAKES_PROGRESS);
     }
 
     /** Writes the configuration, each command until it is done or was done. */
@@ -206,7 +206,7 @@ final class Simulation {
         }
         operators.write(node, command, outcome -> {
             boolean done = outcome.filter(answer -> answer instanceof Outcome.Done
-                            || (answer instanceof Outcome.Refused(var cause, String _, String _)
+                            || (answer instanceof Outcome.Rejected(var cause, String _, String _)
                                     && cause == Outcome.Cause.ALREADY_EXISTS))
                     .isPresent();
             if (done) {
@@ -224,15 +224,15 @@ final class Simulation {
     }
 
     private Duration convergeWithin(Duration bound) {
-        return convergeWithin(bound, new Convergence(world), Invariant.CONVERGES_WITHIN_BOUND);
+        return convergeWithin(bound, new ConvergenceCheck(world), Invariant.CONVERGES_WITHIN_BOUND);
     }
 
-    private Duration convergeWithin(Duration bound, Convergence convergence, Invariant invariant) {
+    private Duration convergeWithin(Duration bound, ConvergenceCheck convergence, Invariant invariant) {
         long start = world.now();
         List<String> gaps = convergence.gaps();
         while (!gaps.isEmpty()) {
             if (world.now() - start > bound.toNanos()) {
-                throw new Violation(
+                throw new InvariantViolation(
                         invariant,
                         "not converged after %d ms: %s".formatted(bound.toMillis(), String.join("; ", gaps)));
             }

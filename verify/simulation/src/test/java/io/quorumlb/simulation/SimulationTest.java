@@ -91,7 +91,7 @@ class SimulationTest {
 
     private static void holds(int nodes, long from, int count, Consumer<Simulation.Result> ended) {
         long start = System.nanoTime();
-        List<Simulation.Result> results = Seeds.run(from, count, nodes, ended);
+        List<Simulation.Result> results = SeedRunner.run(from, count, nodes, ended);
         List<Simulation.Result> failed = results.stream()
                 .filter(result -> result.violation().isPresent())
                 .toList();
@@ -106,8 +106,10 @@ class SimulationTest {
                 results.stream().mapToLong(Simulation.Result::events).sum() / 1e6);
         if (!failed.isEmpty()) {
             List<String> texts =
-                    new ArrayList<>(failed.stream().map(Failure::line).toList());
-            failed.stream().limit(TRANSCRIPTS_MAX).forEach(result -> texts.add(Failure.text(result, Planted.NOTHING)));
+                    new ArrayList<>(failed.stream().map(FailureReport::line).toList());
+            failed.stream()
+                    .limit(TRANSCRIPTS_MAX)
+                    .forEach(result -> texts.add(FailureReport.text(result, PlantedBug.NOTHING)));
             fail(String.join(System.lineSeparator(), texts));
         }
     }

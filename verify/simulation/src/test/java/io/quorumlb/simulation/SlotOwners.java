@@ -46,7 +46,7 @@ final class SlotOwners {
         found.forEach((pool, bySlot) -> {
             int slots = Math.max(SlotTable.SLOTS_MIN, 2 * Integer.highestOneBit(bySlot.lastKey()));
             Integer[] all = new Integer[slots];
-            Arrays.fill(all, SlotTable.NOBODY);
+            Arrays.fill(all, SlotTable.NO_OWNER);
             bySlot.forEach((slot, owner) -> all[slot] = owner);
             owners.put(pool, Arrays.asList(all));
         });
@@ -57,13 +57,13 @@ final class SlotOwners {
     static boolean holds(SortedMap<Integer, List<Integer>> held, int set, List<Integer> owners) {
         return Optional.ofNullable(held.get(set))
                 .map(owners::equals)
-                .orElseGet(() -> owners.stream().allMatch(owner -> owner == SlotTable.NOBODY));
+                .orElseGet(() -> owners.stream().allMatch(owner -> owner == SlotTable.NO_OWNER));
     }
 
     /** Returns the owner of a slot. */
     static int owner(SortedMap<Integer, List<Integer>> held, int set, int slot) {
         List<Integer> owners = held.getOrDefault(set, List.of());
-        return slot < owners.size() ? owners.get(slot) : SlotTable.NOBODY;
+        return slot < owners.size() ? owners.get(slot) : SlotTable.NO_OWNER;
     }
 
     private static long matched(Flow flow, Field field) {
@@ -76,7 +76,7 @@ final class SlotOwners {
     }
 
     private static int owner(Flow flow) {
-        long member = SlotTable.NOBODY;
+        long member = SlotTable.NO_OWNER;
         boolean handedOver = false;
         for (Instruction instruction : flow.instructions()) {
             switch (instruction) {
@@ -93,6 +93,6 @@ final class SlotOwners {
                 }
             }
         }
-        return handedOver ? (int) member : SlotTable.NOBODY;
+        return handedOver ? (int) member : SlotTable.NO_OWNER;
     }
 }

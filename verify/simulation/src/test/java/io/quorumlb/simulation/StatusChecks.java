@@ -7,8 +7,8 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.report.ServiceStanding;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.RouteState;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.Verdict;
@@ -58,14 +58,14 @@ final class StatusChecks {
             if (!observer.acting()) {
                 continue;
             }
-            for (ServiceStanding service : ServiceStandings.of(observer.state(), observer.now())) {
+            for (ServiceHealth service : ServiceHealthEvaluator.of(observer.state(), observer.now())) {
                 if (isCurrent(observer.state().cluster(), service.listener())) {
                     contradiction(observer, service).ifPresent(fact -> {
                         String claim = "%s reports listener %s as %s"
                                 .formatted(observer.id, service.listener().name(), service.state());
                         long since = wrongSince.getOrDefault(claim, world.now());
                         if (world.now() - since > STALENESS_MAX.toNanos()) {
-                            throw new Violation(
+                            throw new InvariantViolation(
                                     Invariant.STATUS_MATCHES_REACHABILITY,
                                     "%s %s for over %d ms, but %s"
                                             .formatted(claim, service.reasons(), STALENESS_MAX.toMillis(), fact));
@@ -95,7 +95,7 @@ final class StatusChecks {
                 .orElse(listener.poolId());
     }
 
-    private Optional<String> contradiction(SimNode observer, ServiceStanding service) {
+    private Optional<String> contradiction(SimNode observer, ServiceHealth service) {
         Listener listener = service.listener();
         return switch (service.state()) {
             case SERVING ->
@@ -124,14 +124,14 @@ final class StatusChecks {
     /** Returns true if {@code serving} claims that the node carries traffic. */
     private static boolean expected(SimNode observer, SimNode node) {
         return observer.state().settings().nodes().contains(node.id)
-                && observer.state().cluster().nodes().carries(node.id);
+                && observer.state().cluster().nodes().isForwarding(node.id);
     }
 
     /** A switch also forwards without a controller, or with one that is still starting. No report can show that. */
     private static boolean observable(SimNode observer, SimNode node) {
         return node.acting()
                 && ClusterViews.view(observer.state(), node.id, observer.now()).reachable()
-                && node.state().announcement().wish() != RouteState.Wish.UNDECIDED;
+                && node.state().announcement().desired() != RouteState.Desired.UNDECIDED;
     }
 
     /** Packets that an empty pool sends to any member, up or not, do not make a service reachable. */
@@ -149,7 +149,8 @@ final class StatusChecks {
         if (listener.vip().family() != IpFamily.IPV4 || !node.bird.advertises(listener.vip())) {
             return false;
         }
-        List<Integer> memberPorts = SimSite.SEGMENTS.stream().map(SimSite::port).toList();
+        List<Integer> memberPorts =
+                SimTopology.SEGMENTS.stream().map(SimTopology::port).toList();
         for (int client = 0; client < CLIENTS; client++) {
             if (node.ovs.trace(packet(node, listener, client)) instanceof Verdict.Sent sent
                     && memberPorts.contains(sent.first().port())
@@ -161,12 +162,12 @@ final class StatusChecks {
     }
 
     private static Packet packet(SimNode node, Listener listener, int client) {
-        int uplink = SimSite.port(SimSite.UPLINK);
-        var mac = SimSite.ownMac(node.id, SimSite.UPLINK);
+        int uplink = SimTopology.port(SimTopology.UPLINK);
+        var mac = SimTopology.ownMac(node.id, SimTopology.UPLINK);
         var source = new Ipv4Address(0x0a62_0001 + client * 251);
         int port = Math.max(1, listener.traffic().ports().first());
         return listener.traffic().transport().equals(Optional.of(Protocol.UDP))
-                ? Packet.udp(uplink, SimSite.ROUTER_MAC, mac, source, 20_000 + client, listener.vip(), port)
-                : Packet.tcp(uplink, SimSite.ROUTER_MAC, mac, source, 20_000 + client, listener.vip(), port);
+                ? Packet.udp(uplink, SimTopology.ROUTER_MAC, mac, source, 20_000 + client, listener.vip(), port)
+                : Packet.tcp(uplink, SimTopology.ROUTER_MAC, mac, source, 20_000 + client, listener.vip(), port);
     }
 }

@@ -28,18 +28,18 @@ final class SwitchChecks {
     private static final int SAMPLE = 8;
 
     private final World world;
-    private final Canon canon;
+    private final CommittedHistory canon;
     private int sampled;
 
-    SwitchChecks(World world, Canon canon) {
+    SwitchChecks(World world, CommittedHistory canon) {
         this.world = world;
         this.canon = canon;
     }
 
     void changeWanted(SimNode node, FlowDelta delta) {
         if (node.state().appliedIndex() < node.indexWhenWoken()) {
-            throw new Violation(
-                    Invariant.NOTHING_OLD_AFTER_A_PAUSE,
+            throw new InvariantViolation(
+                    Invariant.NO_STALE_CHANGE_AFTER_PAUSE,
                     "%s changes its switch with the state at index %d, but %d was committed when it woke"
                             .formatted(node.id, node.state().appliedIndex(), node.indexWhenWoken()));
         }
@@ -60,11 +60,11 @@ final class SwitchChecks {
                 .intValue();
         long digest = (written(marker, Field.REG1) << 32) | written(marker, Field.REG2);
         long number = written(marker, Field.REG3);
-        Optional<Canon.Committed> committed = canon.generation(pool, number);
+        Optional<CommittedHistory.Committed> committed = canon.generation(pool, number);
         if (committed
                 .filter(known -> known.generation().expected().prefix() == digest)
                 .isEmpty()) {
-            throw new Violation(
+            throw new InvariantViolation(
                     Invariant.ONLY_COMMITTED_IS_INSTALLED,
                     "%s installs generation %d of pool %d with digest %016x, committed is %s"
                             .formatted(
@@ -95,18 +95,18 @@ final class SwitchChecks {
 
     /** Returns what the switch holds now, and where some packets go. */
     Change before(SimNode node) {
-        List<Corpus.Fate> fates = sample(node);
+        List<PacketCorpus.Fate> fates = sample(node);
         return new Change(
                 node.ovs.owners(),
                 fates,
                 fates.stream().map(fate -> node.ovs.corpus.older(fate.client())).toList(),
-                OlderConnections.generations(node.ovs.flows()));
+                HandoverChecks.generations(node.ovs.flows()));
     }
 
-    private List<Corpus.Fate> sample(SimNode node) {
-        List<Corpus.Fate> fates = new ArrayList<>();
+    private List<PacketCorpus.Fate> sample(SimNode node) {
+        List<PacketCorpus.Fate> fates = new ArrayList<>();
         for (int i = 0; i < SAMPLE; i++) {
-            fates.add(node.ovs.corpus.fate((sampled + i) % Corpus.SIZE));
+            fates.add(node.ovs.corpus.fate((sampled + i) % PacketCorpus.SIZE));
         }
         sampled += SAMPLE;
         return fates;
@@ -127,7 +127,7 @@ final class SwitchChecks {
             }
             if (set >= FAIL_OPEN) {
                 if (!touched && !canon.wasFailOpen(set - FAIL_OPEN, owners)) {
-                    throw new Violation(
+                    throw new InvariantViolation(
                             Invariant.ONLY_ELIGIBLE_MEMBERS,
                             "the table of %s for want of members is not that over the members enabled at any time"
                                     .formatted(node.id));
@@ -136,15 +136,15 @@ final class SwitchChecks {
             }
             int pool = set;
             for (int owner : owners) {
-                if (owner != SlotTable.NOBODY && !canon.wasEligible(owner) && !touched) {
-                    throw new Violation(
+                if (owner != SlotTable.NO_OWNER && !canon.wasEligible(owner) && !touched) {
+                    throw new InvariantViolation(
                             Invariant.ONLY_ELIGIBLE_MEMBERS,
                             "a slot on %s leads to member %d, which no generation made eligible"
                                     .formatted(node.id, owner));
                 }
             }
             if (!touched && !canon.isCommitted(pool, owners)) {
-                throw new Violation(
+                throw new InvariantViolation(
                         Invariant.ONLY_COMMITTED_IS_INSTALLED,
                         "the table in the switch of %s after its change is that of no committed generation"
                                 .formatted(node.id));
@@ -154,11 +154,11 @@ final class SwitchChecks {
             requireReasonToOpen(node);
         }
         node.ovs.lostForeign().ifPresent(flow -> {
-            throw new Violation(Invariant.FOREIGN_FLOWS_STAY, "%s removed %s".formatted(node.id, flow));
+            throw new InvariantViolation(Invariant.FOREIGN_FLOWS_STAY, "%s removed %s".formatted(node.id, flow));
         });
         if (!touched) {
             before.fates().forEach(fate -> requireUnmoved(node, before, fate));
-            new OlderConnections(canon, node).requireThatTheyStay(before);
+            new HandoverChecks(canon, node).requireThatTheyStay(before);
         }
     }
 
@@ -170,13 +170,13 @@ final class SwitchChecks {
             boolean opens = set >>> 16 == 1;
             boolean rejects = set >>> 16 == 2;
             if (rejects && !(canon.hadPolicy(pool, new EmptyPolicy.Reject()) && canon.wasEmpty(pool))) {
-                throw new Violation(
+                throw new InvariantViolation(
                         Invariant.ONLY_ELIGIBLE_MEMBERS,
                         "%s refuses clients of pool %d, which has had members all the time".formatted(node.id, pool));
             }
             boolean reason = canon.hadPolicy(pool, new EmptyPolicy.FailOpen()) && canon.wasEmpty(pool);
             if (opens && !reason) {
-                throw new Violation(
+                throw new InvariantViolation(
                         Invariant.ONLY_ELIGIBLE_MEMBERS,
                         "%s gives packets to all enabled members, but its pool has had some that are up all the time"
                                 .formatted(node.id));
@@ -194,12 +194,12 @@ final class SwitchChecks {
      */
     record Change(
             SortedMap<Integer, List<Integer>> owners,
-            List<Corpus.Fate> fates,
-            List<Optional<Corpus.Destination>> older,
+            List<PacketCorpus.Fate> fates,
+            List<Optional<PacketCorpus.Destination>> older,
             SortedMap<Integer, Long> generations) {}
 
-    private void requireUnmoved(SimNode node, Change before, Corpus.Fate then) {
-        Corpus.Fate now = node.ovs.corpus.fate(then.client());
+    private void requireUnmoved(SimNode node, Change before, PacketCorpus.Fate then) {
+        PacketCorpus.Fate now = node.ovs.corpus.fate(then.client());
         if (then.member().isEmpty() || then.slot() < 0) {
             return;
         }
@@ -214,7 +214,7 @@ final class SwitchChecks {
                 .filter(member -> member.sameMember(then.member().get()))
                 .isPresent();
         if (!moved && !same) {
-            throw new Violation(
+            throw new InvariantViolation(
                     Invariant.UNMOVED_SLOTS_KEEP_THEIR_MEMBER,
                     "client %d, slot %d on %s went to %s and goes to %s"
                             .formatted(then.client(), then.slot(), node.id, then.member(), now.member()));
@@ -225,15 +225,15 @@ final class SwitchChecks {
     void claims(SimNode node) {
         for (PoolReport report : ReportBuilder.report(node.state(), node.now()).pools()) {
             if (report.state() == InstallState.CONVERGED && report.generation() > 0) {
-                Optional<Canon.Committed> committed = canon.generation(report.poolId(), report.generation());
+                Optional<CommittedHistory.Committed> committed = canon.generation(report.poolId(), report.generation());
                 boolean proven = committed
                         .filter(known -> SlotOwners.holds(node.ovs.ownersRead(), report.poolId(), known.owners())
                                 && report.installed()
                                         .equals(Optional.of(known.generation().expected())))
                         .isPresent();
                 if (!proven) {
-                    throw new Violation(
-                            Invariant.PROOF_IS_READ_FROM_THE_SWITCH,
+                    throw new InvariantViolation(
+                            Invariant.VERIFIED_BY_READ_BACK,
                             "%s says that it has proven generation %d of pool %d with digest %s, but the switch held something else"
                                     .formatted(node.id, report.generation(), report.poolId(), report.installed()));
                 }
@@ -244,7 +244,7 @@ final class SwitchChecks {
     /** Every packet of the corpus goes where the committed table says. */
     Optional<String> astray(SimNode node, int from, int to) {
         for (int client = from; client < to; client++) {
-            Corpus.Fate fate = node.ovs.corpus.fate(client);
+            PacketCorpus.Fate fate = node.ovs.corpus.fate(client);
             Optional<String> wrong = astray(node, fate);
             if (wrong.isPresent()) {
                 return wrong;
@@ -253,14 +253,14 @@ final class SwitchChecks {
         return Optional.empty();
     }
 
-    private Optional<String> astray(SimNode node, Corpus.Fate fate) {
+    private Optional<String> astray(SimNode node, PacketCorpus.Fate fate) {
         var pools = canon.latest().history();
         int pool = pools.firstKey();
-        Canon.Committed committed =
+        CommittedHistory.Committed committed =
                 canon.generation(pool, canon.latest().generationNumber(pool)).orElseThrow();
         boolean opens = canon.latest().empty(pool) && world.settings.whenEmpty() instanceof EmptyPolicy.FailOpen;
         List<Integer> owners = opens ? canon.failOpen(pool) : committed.owners();
-        if (owners.stream().allMatch(owner -> owner == SlotTable.NOBODY)) {
+        if (owners.stream().allMatch(owner -> owner == SlotTable.NO_OWNER)) {
             return fate.member()
                     .map(member -> "client %d on %s goes to %s, but nobody is eligible"
                             .formatted(fate.client(), node.id, member));
@@ -270,8 +270,8 @@ final class SwitchChecks {
         }
         TableMember owner =
                 committed.generation().member(owners.get(fate.slot())).orElseThrow();
-        int host = SimSite.host(owner.key().ipv4().orElseThrow());
-        var wanted = new Corpus.Destination(
+        int host = SimTopology.host(owner.key().ipv4().orElseThrow());
+        var wanted = new PacketCorpus.Destination(
                 owner.key().ipv4().orElseThrow(),
                 owner.key().port(),
                 canon.latest().model().members().values().stream()

@@ -40,7 +40,7 @@ final class Transcript {
         if (on) {
             for (NodeEvent event : events) {
                 if (!(event instanceof NodeEvent.Tick)) {
-                    add(nanos, node.id.value(), () -> "<- " + shortened(Words.of(event)));
+                    add(nanos, node.id.value(), () -> "<- " + shortened(TranscriptFormat.of(event)));
                 }
             }
         }
@@ -48,7 +48,7 @@ final class Transcript {
 
     void effect(long nanos, SimNode node, NodeEffect effect) {
         if (on) {
-            add(nanos, node.id.value(), () -> "-> " + shortened(Words.of(effect)));
+            add(nanos, node.id.value(), () -> "-> " + shortened(TranscriptFormat.of(effect)));
         }
     }
 

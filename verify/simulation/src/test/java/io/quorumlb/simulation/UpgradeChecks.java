@@ -2,7 +2,7 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Command.CommitGeneration.Footing;
+import io.quorumlb.consensus.machine.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.Digest;
 import java.util.List;
@@ -16,13 +16,13 @@ final class UpgradeChecks {
 
     void stepped(SimNode node) {
         node.state().datapath().built().values().stream()
-                .flatMap(table -> table.coming().stream())
+                .flatMap(table -> table.upgradeTable().stream())
                 .forEach(coming -> built.computeIfAbsent(node.id, _ -> new TreeSet<>())
                         .add(coming.digest().hex()));
     }
 
     void proposed(SimNode leader, Command.CommitGeneration command) {
-        if (command.footing() != Footing.UPGRADE) {
+        if (command.basis() != Basis.UPGRADE) {
             return;
         }
         ClusterState state = leader.state().cluster();
@@ -32,8 +32,8 @@ final class UpgradeChecks {
                 .filter(node -> !built.getOrDefault(node, new TreeSet<>()).contains(wanted.hex()))
                 .toList();
         if (!missing.isEmpty()) {
-            throw new Violation(
-                    Invariant.UPGRADED_WHEN_ALL_HAVE_BUILT_IT,
+            throw new InvariantViolation(
+                    Invariant.UPGRADE_NEEDS_ALL_NODES,
                     "%s brings %s of pool %d into use, which %s have not built"
                             .formatted(leader.id, wanted, command.poolId(), missing));
         }

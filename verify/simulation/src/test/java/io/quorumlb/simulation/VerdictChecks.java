@@ -17,9 +17,9 @@ final class VerdictChecks {
     private static final Duration FRESH_MIN = Duration.ofMillis(1500);
 
     private final World world;
-    private final ProbeBook book;
+    private final ProbeOracle book;
 
-    VerdictChecks(World world, ProbeBook book) {
+    VerdictChecks(World world, ProbeOracle book) {
         this.world = world;
         this.book = book;
     }
@@ -32,8 +32,8 @@ final class VerdictChecks {
             return;
         }
         for (Member member : state.model().membersOf(command.poolId())) {
-            boolean held = state.held(member.id()).isPresent();
-            if (held || !member.wanted() || member.ceiling() == 0) {
+            boolean held = state.heldHealth(member.id()).isPresent();
+            if (held || !member.acceptsTraffic() || member.ceiling() == 0) {
                 continue;
             }
             boolean before = state.generation(command.poolId())
@@ -50,10 +50,10 @@ final class VerdictChecks {
 
     /** Over the members as they were before, a guard may keep for a moment what an operator holds down. */
     private static void requireHeldDownOut(SimNode leader, ClusterState state, Command.CommitGeneration command) {
-        if (command.footing() == Command.CommitGeneration.Footing.CONFIGURED) {
+        if (command.basis() == Command.CommitGeneration.Basis.CONFIGURED) {
             command.effectiveWeights().forEach((member, weight) -> {
-                if (weight > 0 && state.held(member).equals(Optional.of(Health.DOWN))) {
-                    throw new Violation(
+                if (weight > 0 && state.heldHealth(member).equals(Optional.of(Health.DOWN))) {
+                    throw new InvariantViolation(
                             Invariant.ONLY_ELIGIBLE_MEMBERS,
                             "%s proposes weight %d for member %d, which is held down"
                                     .formatted(leader.id, weight, member));
@@ -73,7 +73,7 @@ final class VerdictChecks {
         Duration oldest = oldest();
         SortedSet<NodeId> voters = book.voters(member.id(), health, world.nodes(), oldest);
         if (voters.size() < world.majority()) {
-            throw new Violation(
+            throw new InvariantViolation(
                     voters.size() == 1 ? Invariant.BLIND_OBSERVER_CHANGES_NOTHING : Invariant.VERDICT_BY_MAJORITY,
                     "%s proposes %s %s, but of %d nodes only %s found that within %d ms"
                             .formatted(
@@ -94,7 +94,7 @@ final class VerdictChecks {
         HealthMonitor monitor = world.settings.monitor();
         Duration limit = monitor.interval().multipliedBy(3);
         limit = limit.compareTo(FRESH_MIN) < 0 ? FRESH_MIN : limit;
-        Duration perHop = Network.DELAY_MAX.plus(world.settings.tick().multipliedBy(2));
+        Duration perHop = SimNetwork.DELAY_MAX.plus(world.settings.tick().multipliedBy(2));
         return limit.plus(limit.dividedBy(50)).plus(perHop.multipliedBy(world.settings.nodes() - 1L));
     }
 }

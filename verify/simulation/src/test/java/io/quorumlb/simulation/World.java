@@ -20,36 +20,36 @@ final class World {
 
     private record Stall(long endedAt, long nanos) {}
 
-    final Settings settings;
+    final WorldSettings settings;
     final Scheduler scheduler = new Scheduler();
-    final Network gossip;
-    final Network logLinks;
-    final Hosts hosts;
-    final Mischief mischief;
+    final SimNetwork gossip;
+    final SimNetwork logLinks;
+    final MemberHosts hosts;
+    final BugInjector mischief;
     final SimLog log;
-    final Checks checks;
+    final InvariantChecker checks;
     private final Transcript transcript;
     private final Deque<Stall> stalls = new ArrayDeque<>();
     private final SortedMap<String, Integer> said = new TreeMap<>();
     private final SortedMap<NodeId, SimNode> nodes = new TreeMap<>();
 
-    World(Settings settings, Planted planted, Transcript transcript) {
-        var dice = new Dice(settings.seed());
+    World(WorldSettings settings, PlantedBug planted, Transcript transcript) {
+        var dice = new SeededRandom(settings.seed());
         this.settings = settings;
         this.transcript = transcript;
-        this.gossip = new Network(dice.fork("gossip"));
-        this.logLinks = new Network(dice.fork("log links"));
-        this.hosts = new Hosts(dice.fork("hosts"));
-        this.mischief = new Mischief(this, planted);
+        this.gossip = new SimNetwork(dice.fork("gossip"));
+        this.logLinks = new SimNetwork(dice.fork("log links"));
+        this.hosts = new MemberHosts(dice.fork("hosts"));
+        this.mischief = new BugInjector(this, planted);
         this.log = new SimLog(this, dice.fork("log"));
-        this.checks = new Checks(this);
-        for (NodeId id : SimSite.nodes(settings.nodes())) {
+        this.checks = new InvariantChecker(this);
+        for (NodeId id : SimTopology.nodes(settings.nodes())) {
             int level = nodes.size() < settings.old() ? settings.oldLevel() : FeatureLevel.known();
             nodes.put(id, new SimNode(this, id, level, dice.fork("node " + id)));
         }
         new StatusChecks(this).watch();
         // The other kinds of run rely on undisturbed nodes that can take over traffic.
-        if (settings.kind() == Settings.Kind.ANYTHING) {
+        if (settings.kind() == WorldSettings.Kind.ANYTHING) {
             SimBird.planSessionLosses(this, dice.fork("BGP sessions"));
         }
     }
@@ -129,7 +129,7 @@ final class World {
     }
 
     void noteEffect(SimNode node, NodeEffect effect) {
-        if (effect instanceof NodeEffect.Say say) {
+        if (effect instanceof NodeEffect.LogEvent say) {
             said.merge(say.code(), 1, Integer::sum);
         }
         transcript.effect(now(), node, effect);

@@ -55,10 +55,10 @@ final class WriteLoad {
 
     /** Runs the scenario, and checks that the member leaves and returns in time. */
     void run() {
-        Pool web = world.checks.canon.latest().model().pool(SimSite.POOL).orElseThrow();
+        Pool web = world.checks.canon.latest().model().pool(SimTopology.POOL).orElseThrow();
         operators.write(leader(), new Command.CreatePool(web.withId(0).withName(OTHER_POOL)), _ -> {});
         var slow = Collections.nCopies(
-                DELAY_PARTS, new Network.Trouble((_, _) -> true, 0, LOG_DELAY_MAX.dividedBy(DELAY_PARTS), 0));
+                DELAY_PARTS, new SimNetwork.Trouble((_, _) -> true, 0, LOG_DELAY_MAX.dividedBy(DELAY_PARTS), 0));
         slow.forEach(world.logLinks::add);
         write();
         world.run(Duration.ofMillis(500));
@@ -66,18 +66,20 @@ final class WriteLoad {
                 .canon
                 .latest()
                 .model()
-                .member(web.id(), SimSite.hostName(VICTIM))
+                .member(web.id(), SimTopology.hostName(VICTIM))
                 .orElseThrow()
                 .id();
-        Hosts.Trouble dead = (_, host, _) -> host == VICTIM ? Optional.of(Hosts.refused()) : Optional.empty();
+        MemberHosts.Trouble dead =
+                (_, host, _) -> host == VICTIM ? Optional.of(MemberHosts.refused()) : Optional.empty();
         world.hosts.add(dead);
         await(
-                Bound.underLoad(world.settings),
+                ConvergenceBound.underLoad(world.settings),
                 "died and still has slots",
                 node -> !node.ovs.owners().getOrDefault(web.id(), List.of()).contains(victim));
         world.hosts.remove(dead);
         await(
-                Bound.underLoad(world.settings).plus(Bound.flapping(web.guards().flapping())),
+                ConvergenceBound.underLoad(world.settings)
+                        .plus(ConvergenceBound.flapping(web.guards().flapping())),
                 "recovered and has no slots",
                 node -> node.ovs.owners().getOrDefault(web.id(), List.of()).contains(victim));
         running = false;
@@ -88,10 +90,10 @@ final class WriteLoad {
         long end = world.now() + bound.toNanos();
         while (!world.nodes().stream().allMatch(done)) {
             if (world.now() > end) {
-                throw new Violation(
+                throw new InvariantViolation(
                         Invariant.HEALTH_CHANGES_UNDER_WRITE_LOAD,
                         "%s %s after %d ms of writes to %s"
-                                .formatted(SimSite.hostName(VICTIM), otherwise, bound.toMillis(), target));
+                                .formatted(SimTopology.hostName(VICTIM), otherwise, bound.toMillis(), target));
             }
             world.run(POLL);
         }
@@ -115,16 +117,16 @@ final class WriteLoad {
 
     private Command next() {
         boolean even = writes % 2 == 0;
-        String neighbour = SimSite.hostName(VICTIM + 1);
+        String neighbour = SimTopology.hostName(VICTIM + 1);
         return switch (target) {
             case OTHER_POOL -> new Command.SetMinEligible(OTHER_POOL, 1 + (int) writes);
-            case WEIGHTS -> new Command.SetMemberWeight(SimSite.POOL, neighbour, 1 + (int) (writes % 3));
+            case WEIGHTS -> new Command.SetMemberWeight(SimTopology.POOL, neighbour, 1 + (int) (writes % 3));
             case DRAINS ->
-                new Command.SetMemberAdmin(SimSite.POOL, neighbour, even ? AdminState.ENABLED : AdminState.DRAINED);
+                new Command.SetMemberAdmin(SimTopology.POOL, neighbour, even ? AdminState.ENABLED : AdminState.DRAINED);
             case MEMBERS ->
                 even
-                        ? SimSite.createMember(Settings.HOSTS_MAX, 1)
-                        : new Command.DeleteMember(SimSite.POOL, SimSite.hostName(Settings.HOSTS_MAX));
+                        ? SimTopology.createMember(WorldSettings.HOSTS_MAX, 1)
+                        : new Command.DeleteMember(SimTopology.POOL, SimTopology.hostName(WorldSettings.HOSTS_MAX));
             case OVERRIDES -> {
                 ClusterState state = leader().state().cluster();
                 // A different set each time; none of these guards holds anything here.
@@ -132,7 +134,7 @@ final class WriteLoad {
                 var guards = new TreeSet<>(all);
                 guards.removeIf(guard -> ((1 + writes % 15) >> all.indexOf(guard) & 1) == 0);
                 yield new Command.OverrideGuards(
-                        SimSite.POOL,
+                        SimTopology.POOL,
                         new GuardOverride(
                                 guards, state.generationNumber(state.history().firstKey())));
             }

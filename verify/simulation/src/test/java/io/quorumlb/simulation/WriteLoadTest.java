@@ -18,15 +18,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class WriteLoadTest {
     private static Simulation.Result run(int featureLevel, WriteLoad.Target target) {
-        Settings settings = Settings.drawn(1, 3).underLoad(target, featureLevel);
-        return Simulation.run(settings, Planted.NOTHING, Transcript.none());
+        WorldSettings settings = WorldSettings.drawn(1, 3).underLoad(target, featureLevel);
+        return Simulation.run(settings, PlantedBug.NOTHING, Transcript.none());
     }
 
     @ParameterizedTest
     @EnumSource(WriteLoad.Target.class)
     void memberLeavesAndReturnsWithinTheBound(WriteLoad.Target target) {
         Simulation.Result result = run(FeatureLevel.known(), target);
-        assertTrue(result.violation().isEmpty(), () -> Failure.line(result));
+        assertTrue(result.violation().isEmpty(), () -> FailureReport.line(result));
     }
 
     @Test
@@ -34,7 +34,7 @@ class WriteLoadTest {
         Simulation.Result result = run(1, WriteLoad.Target.OTHER_POOL);
         assertEquals(
                 Optional.of(Invariant.HEALTH_CHANGES_UNDER_WRITE_LOAD),
-                result.violation().map(Violation::invariant),
-                () -> Failure.line(result));
+                result.violation().map(InvariantViolation::invariant),
+                () -> FailureReport.line(result));
     }
 }

@@ -75,12 +75,12 @@ final class WriteRequests {
             "Undo");
 
     private final World world;
-    private final Dice dice;
+    private final SeededRandom dice;
     private final RequestObjects objects;
     private final long setUpRevision;
     private final List<String> names = new ArrayList<>(FREQUENT);
 
-    WriteRequests(World world, Dice dice) {
+    WriteRequests(World world, SeededRandom dice) {
         this.world = world;
         this.dice = dice;
         this.objects = new RequestObjects(world, dice);
@@ -104,7 +104,7 @@ final class WriteRequests {
 
     private Message.Builder of(String rpc) {
         String pool = dice.percent(20)
-                ? SimSite.POOL
+                ? SimTopology.POOL
                 : existing(RequestObjects.POOLS, io.quorumlb.consensus.model.ObjectKind.POOL);
         String ownPool = existing(RequestObjects.POOLS, io.quorumlb.consensus.model.ObjectKind.POOL);
         String listener = existing(RequestObjects.LISTENERS, io.quorumlb.consensus.model.ObjectKind.LISTENER);
@@ -253,7 +253,7 @@ final class WriteRequests {
         if (dice.percent(60)) {
             site.addListeners(
                     objects
-                            .listener(dice.pick(RequestObjects.LISTENERS), dice.percent(70) ? pool : SimSite.POOL)
+                            .listener(dice.pick(RequestObjects.LISTENERS), dice.percent(70) ? pool : SimTopology.POOL)
                             .toBuilder()
                             .putAllLabels(RequestObjects.OWNED));
         }
@@ -281,7 +281,7 @@ final class WriteRequests {
                 .flatMap(found -> model().presentMembersOf(found.id()).stream())
                 .map(found -> found.name())
                 .toList();
-        return members.isEmpty() ? SimSite.hostName(1) : dice.pick(members);
+        return members.isEmpty() ? SimTopology.hostName(1) : dice.pick(members);
     }
 
     private String node() {

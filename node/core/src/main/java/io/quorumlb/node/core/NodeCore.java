@@ -4,21 +4,21 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.gossip.GossipExchange;
-import io.quorumlb.node.core.health.MemberProbing;
+import io.quorumlb.node.core.health.MaintenanceWithdrawal;
+import io.quorumlb.node.core.health.ProbeScheduler;
 import io.quorumlb.node.core.health.ServiceReadiness;
-import io.quorumlb.node.core.health.TrafficExit;
+import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.install.FlowRepair;
 import io.quorumlb.node.core.install.HashFingerprint;
-import io.quorumlb.node.core.install.SwitchConfiguration;
-import io.quorumlb.node.core.install.TableInstallation;
-import io.quorumlb.node.core.install.TrafficCounting;
-import io.quorumlb.node.core.leader.FeatureLevelRise;
-import io.quorumlb.node.core.leader.GenerationProposals;
+import io.quorumlb.node.core.install.SwitchConfigCheck;
+import io.quorumlb.node.core.install.TrafficCounters;
+import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
+import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.HandoverEnds;
 import io.quorumlb.node.core.leader.LeaderStepDown;
-import io.quorumlb.node.core.leader.LogTimekeeping;
 import io.quorumlb.node.core.leader.MembershipChanges;
 import io.quorumlb.node.core.leader.PoolUpgrades;
+import io.quorumlb.node.core.leader.ReplicatedClockDriver;
 import io.quorumlb.node.core.leader.ServiceGrants;
 import io.quorumlb.node.core.leader.SlotFunctionChoice;
 import io.quorumlb.node.core.network.AddressClaims;
@@ -61,115 +61,116 @@ public final class NodeCore {
     /**
      * Runs one step, given the measured process pause.
      *
-     * @param stoodStill the longest time since the previous step during which no thread of the process ran; a slow step
+     * @param paused the longest time since the previous step during which no thread of the process ran; a slow step
      *     does not count as a pause
      */
-    public static Step step(NodeState state, List<NodeEvent> events, MonotonicTime now, Duration stoodStill) {
+    public static Step step(NodeState state, List<NodeEvent> events, MonotonicTime now, Duration paused) {
         var step = new StepContext(state, now);
-        LogFollowing.noticePause(step, stoodStill);
-        GossipExchange.noticeStall(step);
+        RaftLogFollower.detectPause(step, paused);
+        GossipExchange.detectStall(step);
         events.forEach(event -> receiveContained(step, event));
-        Containment.task(step, "peer failure detection", GossipExchange::doubts);
-        Containment.task(step, "read barrier", LogFollowing::due);
-        Containment.task(step, "state digest check", CommittedStateCheck::due);
-        Containment.task(step, "network polling", NetworkPolling::due);
-        Containment.task(step, "neighbour resolution", NeighbourResolution::due);
-        Containment.task(step, "probe scheduling", MemberProbing::due);
-        Containment.task(step, "readiness check", ServiceReadiness::due);
-        Containment.task(step, "leader step-down", LeaderStepDown::due);
-        Containment.task(step, "member timers", LogTimekeeping::due);
-        Containment.task(step, "planning", GenerationProposals::due);
-        Containment.task(step, "pool upgrade", PoolUpgrades::due);
-        Containment.task(step, "handover", HandoverEnds::due);
-        Containment.task(step, "service grants", ServiceGrants::due);
-        Containment.task(step, "feature level", FeatureLevelRise::due);
-        Containment.task(step, "membership", MembershipChanges::due);
-        Containment.task(step, "slot function choice", SlotFunctionChoice::due);
-        Containment.task(step, "datapath probe", PeerPathProbe::due);
-        Containment.task(step, "gateway assignment", GatewayAssignment::due);
-        Containment.task(step, "hash fingerprint", HashFingerprint::due);
-        Containment.task(step, "flow installation", TableInstallation::due);
-        Containment.task(step, "gateway announcement", GatewayArp::due);
-        Containment.task(step, "maintenance", TrafficExit::due);
-        Containment.task(step, "route announcement", RouteAnnouncement::due);
-        Containment.task(step, "gossip", GossipExchange::due);
+        Containment.task(step, "peer failure detection", GossipExchange::processSuspicions);
+        Containment.task(step, "read barrier", RaftLogFollower::tick);
+        Containment.task(step, "state digest check", CommittedStateCheck::tick);
+        Containment.task(step, "network polling", NetworkPolling::tick);
+        Containment.task(step, "neighbour resolution", NeighbourResolution::tick);
+        Containment.task(step, "probe scheduling", ProbeScheduler::tick);
+        Containment.task(step, "readiness check", ServiceReadiness::tick);
+        Containment.task(step, "leader step-down", LeaderStepDown::tick);
+        Containment.task(step, "member timers", ReplicatedClockDriver::tick);
+        Containment.task(step, "planning", GenerationProposer::tick);
+        Containment.task(step, "pool upgrade", PoolUpgrades::tick);
+        Containment.task(step, "handover", HandoverEnds::tick);
+        Containment.task(step, "service grants", ServiceGrants::tick);
+        Containment.task(step, "feature level", FeatureLevelUpgrade::tick);
+        Containment.task(step, "membership", MembershipChanges::tick);
+        Containment.task(step, "slot function choice", SlotFunctionChoice::tick);
+        Containment.task(step, "datapath probe", PeerPathProbe::tick);
+        Containment.task(step, "gateway assignment", GatewayAssignment::tick);
+        Containment.task(step, "hash fingerprint", HashFingerprint::tick);
+        Containment.task(step, "flow installation", FlowReconciler::tick);
+        Containment.task(step, "gateway announcement", GatewayArp::tick);
+        Containment.task(step, "maintenance", MaintenanceWithdrawal::tick);
+        Containment.task(step, "route announcement", RouteAnnouncement::tick);
+        Containment.task(step, "gossip", GossipExchange::tick);
         return step.finish();
     }
 
     private static void receiveContained(StepContext step, NodeEvent event) {
         boolean handled = Containment.once(step, event.getClass().getSimpleName(), () -> receive(step, event));
         if (!handled && (event instanceof NodeEvent.SwitchRead || event instanceof NodeEvent.PoolsRead)) {
-            TableInstallation.discarded(step);
+            FlowReconciler.onDumpDiscarded(step);
         }
     }
 
     private static void receive(StepContext step, NodeEvent event) {
         // Probe results are frequent and trigger planning only if they change a member's health. Raft log changes set
         // the dirty flag.
-        step.heard |= event instanceof NodeEvent.GossipReceived || event instanceof NodeEvent.ProposalFinished;
+        step.inputReceived |= event instanceof NodeEvent.GossipReceived || event instanceof NodeEvent.ProposalFinished;
         switch (event) {
             case NodeEvent.Tick _ -> {
                 // Every step checks the timers.
             }
             case NodeEvent.ProbeFinished(int memberId, long number, ProbeResult result) ->
-                MemberProbing.probeFinished(step, memberId, number, result);
-            case NodeEvent.ProbeNotMade(int memberId, long number, String trouble) ->
-                MemberProbing.probeNotMade(step, memberId, number, trouble);
+                ProbeScheduler.onProbeFinished(step, memberId, number, result);
+            case NodeEvent.ProbeNotSent(int memberId, long number, String trouble) ->
+                ProbeScheduler.onProbeNotSent(step, memberId, number, trouble);
             case NodeEvent.EffectFailed(String effect, String error) -> Containment.effectFailed(step, effect, error);
-            case NodeEvent.PathNotLooked(String trouble) -> NetworkPolling.cannotAsk(step, trouble);
-            case NodeEvent.GossipReceived(var from, var message) -> GossipExchange.received(step, from, message);
-            case NodeEvent.LogAdvanced(long index, var cluster) -> LogFollowing.advanced(step, index, cluster);
-            case NodeEvent.LeadershipChanged(var leadership) -> LogFollowing.leadership(step, leadership);
-            case NodeEvent.DiskPaced(var pace) -> LogFollowing.diskPaced(step, pace);
-            case NodeEvent.LogFailed(String reason) -> LogFollowing.failed(step, reason);
-            case NodeEvent.BarrierFinished(boolean caughtUp) -> LogFollowing.barrierFinished(step, caughtUp);
+            case NodeEvent.PeerProbeNotSent(String trouble) -> NetworkPolling.onSendFailure(step, trouble);
+            case NodeEvent.GossipReceived(var from, var message) -> GossipExchange.onMessage(step, from, message);
+            case NodeEvent.LogAdvanced(long index, var cluster) -> RaftLogFollower.onLogAdvanced(step, index, cluster);
+            case NodeEvent.LeadershipChanged(var leadership) -> RaftLogFollower.onLeadershipChanged(step, leadership);
+            case NodeEvent.DiskSpeedChanged(var pace) -> RaftLogFollower.onDiskSpeedChanged(step, pace);
+            case NodeEvent.LogFailed(String reason) -> RaftLogFollower.onLogFailed(step, reason);
+            case NodeEvent.BarrierFinished(boolean caughtUp) -> RaftLogFollower.onBarrierFinished(step, caughtUp);
             case NodeEvent.ProposalFinished(Command command, var outcome) -> proposalFinished(step, command, outcome);
             case NodeEvent.SwitchRead(var snapshot, long flowMods) -> {
-                TrafficCounting.read(step, snapshot);
-                TableInstallation.read(step, snapshot, flowMods);
+                TrafficCounters.onSwitchRead(step, snapshot);
+                FlowReconciler.onSwitchRead(step, snapshot, flowMods);
             }
             case NodeEvent.PoolsRead(var pools, var part, long flowMods) ->
-                TableInstallation.readPools(step, pools, part, flowMods);
-            case NodeEvent.SwitchChanged _ -> TableInstallation.changed(step);
-            case NodeEvent.ChangeUnconfirmed(String reason) -> TableInstallation.unconfirmed(step, reason);
+                FlowReconciler.onPoolsRead(step, pools, part, flowMods);
+            case NodeEvent.SwitchChanged _ -> FlowReconciler.onChangeApplied(step);
+            case NodeEvent.ChangeUnconfirmed(String reason) -> FlowReconciler.onChangeUnconfirmed(step, reason);
             case NodeEvent.SwitchFailed(String reason) -> {
-                TableInstallation.failed(step, reason);
-                HashFingerprint.outdated(step);
+                FlowReconciler.onSwitchFailed(step, reason);
+                HashFingerprint.invalidate(step);
             }
-            case NodeEvent.SwitchTouched _ -> FlowRepair.touched(step);
+            case NodeEvent.FlowsModified _ -> FlowRepair.onFlowsModified(step);
             case NodeEvent.SwitchLost(String reason) -> {
-                TableInstallation.lost(step, reason);
-                HashFingerprint.outdated(step);
+                FlowReconciler.onConnectionLost(step, reason);
+                HashFingerprint.invalidate(step);
             }
-            case NodeEvent.DatabaseRead(var database) -> SwitchConfiguration.read(step, database);
-            case NodeEvent.DatabaseFailed(String reason) -> SwitchConfiguration.failed(step, reason);
+            case NodeEvent.DatabaseRead(var database) -> SwitchConfigCheck.onDatabaseRead(step, database);
+            case NodeEvent.DatabaseFailed(String reason) -> SwitchConfigCheck.onDatabaseFailed(step, reason);
             case NodeEvent.FingerprintTaken(long number, var fingerprint) ->
-                HashFingerprint.taken(step, number, fingerprint);
+                HashFingerprint.onTaken(step, number, fingerprint);
             case NodeEvent.FingerprintFailed(long number, String reason) ->
-                HashFingerprint.failed(step, number, reason);
-            case NodeEvent.CommittedDigested(var digest) -> CommittedStateCheck.digested(step, digest);
-            case NodeEvent.PathLooked(var node, boolean answers) -> PeerPathProbe.looked(step, node, answers);
-            case NodeEvent.Attached(var segments) -> step.settings = step.settings.withSegments(segments);
-            case NodeEvent.NetworkRead(NetworkView view) -> NetworkPolling.read(step, view);
-            case NodeEvent.NeighboursHeard(var sightings) -> AddressClaims.heard(step, sightings);
-            case NodeEvent.NeighboursNotAsked(var questions) -> AddressClaims.notAsked(step, questions);
-            case NodeEvent.CertificatesSeen(var seen, var wall) -> {
+                HashFingerprint.onFailed(step, number, reason);
+            case NodeEvent.StateDigestComputed(var digest) -> CommittedStateCheck.onDigestComputed(step, digest);
+            case NodeEvent.PeerPathProbed(var node, boolean answers) ->
+                PeerPathProbe.onProbeResult(step, node, answers);
+            case NodeEvent.AttachmentsChanged(var segments) -> step.settings = step.settings.withSegments(segments);
+            case NodeEvent.NetworkRead(NetworkView view) -> NetworkPolling.onNetworkRead(step, view);
+            case NodeEvent.NeighbourUpdates(var sightings) -> AddressClaims.onUpdates(step, sightings);
+            case NodeEvent.NeighbourRequestsNotSent(var questions) -> AddressClaims.onRequestsNotSent(step, questions);
+            case NodeEvent.CertificatesChecked(var seen, var wall) -> {
                 CertificateState certificates = CertificateState.of(seen, wall);
-                step.news |= !step.certificates.equals(certificates);
+                step.dirty |= !step.certificates.equals(certificates);
                 step.certificates = certificates;
             }
             case NodeEvent.AnnouncementRead(boolean announced, String problem) ->
-                RouteAnnouncement.answered(step, announced, problem);
+                RouteAnnouncement.onAnnouncerResult(step, announced, problem);
         }
     }
 
     private static void proposalFinished(StepContext step, Command command, ProposeOutcome outcome) {
         if (command instanceof Command.CommitGeneration commit) {
-            GenerationProposals.proposalFinished(step, commit, outcome);
+            GenerationProposer.onProposalFinished(step, commit, outcome);
         } else if (command instanceof Command.SetService set) {
-            ServiceGrants.proposalFinished(step, set, outcome);
+            ServiceGrants.onProposalFinished(step, set, outcome);
         } else if (command instanceof Command.AssignGateways assign) {
-            GatewayAssignment.proposalFinished(step, assign, outcome);
+            GatewayAssignment.onProposalFinished(step, assign, outcome);
         }
     }
 }

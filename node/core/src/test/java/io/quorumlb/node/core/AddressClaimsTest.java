@@ -14,8 +14,8 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.network.NeighbourView;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.packet.NeighbourEntry;
-import io.quorumlb.ovs.packet.NeighbourSighting;
-import io.quorumlb.ovs.packet.NeighbourSighting.Origin;
+import io.quorumlb.ovs.packet.NeighbourUpdate;
+import io.quorumlb.ovs.packet.NeighbourUpdate.Origin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +29,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class AddressClaimsTest {
-    private static final Ipv4Address BE1 = Site.key(Site.BE1).ipv4().orElseThrow();
-    private static final MacAddress OLD = Site.mac(Site.BE1);
+    private static final Ipv4Address BE1 =
+            ClusterFixture.key(ClusterFixture.BE1).ipv4().orElseThrow();
+    private static final MacAddress OLD = ClusterFixture.mac(ClusterFixture.BE1);
     private static final MacAddress NEW = MacAddress.parse("02:00:00:00:99:99");
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
     private final SimCluster cluster = SimCluster.converged();
-    private final NodeDriver n2 = cluster.node(Site.N2);
+    private final NodeDriver n2 = cluster.node(ClusterFixture.N2);
 
     @BeforeEach
     void theMemberAnswers() {
@@ -49,7 +50,7 @@ class AddressClaimsTest {
     }
 
     private void hears(MacAddress mac, Origin origin) {
-        n2.deliver(new NodeEvent.NeighboursHeard(List.of(new NeighbourSighting("p2", BE1, mac, origin))));
+        n2.deliver(new NodeEvent.NeighbourUpdates(List.of(new NeighbourUpdate("p2", BE1, mac, origin))));
     }
 
     private boolean sendsTo(MacAddress mac) {
@@ -64,7 +65,7 @@ class AddressClaimsTest {
     }
 
     private long told(String code) {
-        return n2.wanted(NodeEffect.Say.class).stream()
+        return n2.wanted(NodeEffect.LogEvent.class).stream()
                 .filter(said -> said.code().equals(code))
                 .count();
     }
@@ -84,7 +85,7 @@ class AddressClaimsTest {
         assertTrue(took.compareTo(Duration.ofMillis(1700)) < 0, took::toString);
         assertEquals(
                 List.of(new NodeEffect.CorrectNeighbour(
-                        new NeighbourEntry("p2", BE1, NEW, NeighbourEntry.Hold.UNTIL_LEARNED))),
+                        new NeighbourEntry("p2", BE1, NEW, NeighbourEntry.Lifetime.DYNAMIC))),
                 n2.wanted(NodeEffect.CorrectNeighbour.class));
         cluster.run(LIMIT);
         assertEquals(1, told("neighbour-changed"));
@@ -113,8 +114,8 @@ class AddressClaimsTest {
         }
         assertTrue(sendsTo(OLD));
         assertEquals(0, told("neighbour-changed"));
-        long questions = n2.wanted(NodeEffect.AskNeighbours.class).stream()
-                .flatMap(asked -> asked.questions().stream())
+        long questions = n2.wanted(NodeEffect.ResolveNeighbours.class).stream()
+                .flatMap(asked -> asked.requests().stream())
                 .filter(question -> question.target().equals(BE1))
                 .count();
         assertTrue(questions <= 7, "claims cannot make the node ask more than twice a second: " + questions);
@@ -176,8 +177,8 @@ class AddressClaimsTest {
     @Test
     void strangersAreNotRemembered() {
         NodeState before = n2.state();
-        n2.deliver(new NodeEvent.NeighboursHeard(LongStream.range(0, 5000)
-                .mapToObj(i -> new NeighbourSighting(
+        n2.deliver(new NodeEvent.NeighbourUpdates(LongStream.range(0, 5000)
+                .mapToObj(i -> new NeighbourUpdate(
                         "p2", new Ipv4Address(0x0a140100 + (int) i), new MacAddress(i + 1), Origin.NETWORK))
                 .toList()));
         cluster.run(Duration.ofMillis(100));
@@ -205,14 +206,14 @@ class AddressClaimsTest {
     @Test
     void aFailedProbeAsksAtOnce() {
         n2.forget();
-        n2.answering.remove(Site.BE1);
+        n2.answering.remove(ClusterFixture.BE1);
         MonotonicTime before = cluster.now();
         cluster.until(() -> told("member-suspect") == 1, LIMIT);
         Duration failed = cluster.now().since(before);
         cluster.run(Duration.ofMillis(540));
         assertTrue(
-                n2.wanted(NodeEffect.AskNeighbours.class).stream()
-                        .flatMap(asked -> asked.questions().stream())
+                n2.wanted(NodeEffect.ResolveNeighbours.class).stream()
+                        .flatMap(asked -> asked.requests().stream())
                         .anyMatch(question -> question.target().equals(BE1)),
                 () -> "failed after " + failed);
     }

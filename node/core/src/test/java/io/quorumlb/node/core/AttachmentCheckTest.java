@@ -41,7 +41,7 @@ class AttachmentCheckTest {
             new TreeMap<>());
 
     private static NodeSettings settings(SortedMap<IpFamily, IpAddress> nextHops) {
-        NodeSettings site = Site.settings(Site.N1, 1);
+        NodeSettings site = ClusterFixture.settings(ClusterFixture.N1, 1);
         return new NodeSettings(
                 site.clusterId(),
                 site.self(),
@@ -68,7 +68,7 @@ class AttachmentCheckTest {
     }
 
     private static String trouble(SortedMap<IpFamily, IpAddress> nextHops, IpFamily family, String uplink, String p2) {
-        return AttachmentCheck.trouble(settings(nextHops), MODEL, view(uplink, p2), family)
+        return AttachmentCheck.familyProblem(settings(nextHops), MODEL, view(uplink, p2), family)
                 .orElse("");
     }
 
@@ -102,6 +102,8 @@ class AttachmentCheckTest {
 
     @Test
     void whatWasNotReadIsNotJudged() {
-        assertEquals(Optional.empty(), AttachmentCheck.trouble(settings(BOTH), MODEL, Optional.empty(), IpFamily.IPV6));
+        assertEquals(
+                Optional.empty(),
+                AttachmentCheck.familyProblem(settings(BOTH), MODEL, Optional.empty(), IpFamily.IPV6));
     }
 }

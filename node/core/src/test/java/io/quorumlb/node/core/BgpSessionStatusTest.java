@@ -1,14 +1,14 @@
 package io.quorumlb.node.core;
 
-import static io.quorumlb.node.core.Site.N1;
-import static io.quorumlb.node.core.Site.N2;
-import static io.quorumlb.node.core.Site.N3;
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
@@ -16,11 +16,11 @@ import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.node.core.query.Remainder;
-import io.quorumlb.node.core.report.Carriers;
-import io.quorumlb.node.core.report.ServiceStanding;
-import io.quorumlb.node.core.report.ServiceStanding.State;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.query.RemainingNodes;
+import io.quorumlb.node.core.report.ForwardingNodes;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealth.State;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.network.RouteExports;
 import io.quorumlb.node.core.state.record.BgpSession;
@@ -46,7 +46,7 @@ class BgpSessionStatusTest {
 
     private final Map<NodeId, Predicate<IpAddress>> unexported = new TreeMap<>();
     private final Map<NodeId, List<BgpSession>> sessions = new TreeMap<>();
-    private final SortedSet<IpAddress> offered = new TreeSet<>(List.of(Site.VIP));
+    private final SortedSet<IpAddress> offered = new TreeSet<>(List.of(ClusterFixture.VIP));
 
     /** Lets the next network polls find the current state of each node's BIRD. */
     private void observe() {
@@ -67,17 +67,18 @@ class BgpSessionStatusTest {
         observe();
     }
 
-    private List<ServiceStanding> services() {
-        return ServiceStandings.of(cluster.node(N2).state(), cluster.now());
+    private List<ServiceHealth> services() {
+        return ServiceHealthEvaluator.of(cluster.node(N2).state(), cluster.now());
     }
 
     private Optional<String> objection(NodeId node) {
-        return Remainder.without(cluster.node(N2).state(), node, cluster.now()).objection(node);
+        return RemainingNodes.without(cluster.node(N2).state(), node, cluster.now())
+                .quorumProblem(node);
     }
 
     private void addOtherVip() {
         cluster.log.operator(
-                new Command.CreateListener("web", Plain.listener(0, "other", OTHER_VIP, Protocol.TCP, 80, 0)));
+                new Command.CreateListener("web", TestObjects.listener(0, "other", OTHER_VIP, Protocol.TCP, 80, 0)));
     }
 
     @Test
@@ -101,7 +102,7 @@ class BgpSessionStatusTest {
     @Test
     void oneLostSessionDegradesTheService() {
         setSessions(false, N3);
-        ServiceStanding web = services().getFirst();
+        ServiceHealth web = services().getFirst();
         assertEquals(List.of(State.DEGRADED, 2), List.of(web.state(), web.nodes()));
         assertEquals(List.of("not over node n3", "on n3 " + NO_SESSION), web.reasons());
         assertEquals(Optional.empty(), objection(N3));
@@ -122,11 +123,11 @@ class BgpSessionStatusTest {
         setSessions(false, N1);
         assertEquals(
                 Optional.empty(),
-                Carriers.of(cluster.node(N2).state(), cluster.now()).carriedOnlyBy(N3));
+                ForwardingNodes.of(cluster.node(N2).state(), cluster.now()).forwardedOnlyBy(N3));
         setSessions(false, N2);
-        Carriers carriers = Carriers.of(cluster.node(N2).state(), cluster.now());
-        assertEquals("web-http", carriers.carriedOnlyBy(N3).orElseThrow().name());
-        assertEquals(Optional.empty(), carriers.carriedOnlyBy(N1));
+        ForwardingNodes carriers = ForwardingNodes.of(cluster.node(N2).state(), cluster.now());
+        assertEquals("web-http", carriers.forwardedOnlyBy(N3).orElseThrow().name());
+        assertEquals(Optional.empty(), carriers.forwardedOnlyBy(N1));
     }
 
     @Test
@@ -137,7 +138,7 @@ class BgpSessionStatusTest {
         unexported.put(N2, OTHER_VIP::equals);
         observe();
         assertEquals(
-                List.of(3, 1), services().stream().map(ServiceStanding::nodes).toList());
+                List.of(3, 1), services().stream().map(ServiceHealth::nodes).toList());
         String objection = objection(N3).orElseThrow();
         assertTrue(
                 objection.contains(
@@ -148,7 +149,7 @@ class BgpSessionStatusTest {
         observe();
         assertEquals(
                 List.of(State.SERVING, State.DOWN),
-                services().stream().map(ServiceStanding::state).toList());
+                services().stream().map(ServiceHealth::state).toList());
         assertEquals(Optional.empty(), objection(N3), "n3 carries nothing that the others do not");
     }
 
@@ -158,18 +159,20 @@ class BgpSessionStatusTest {
         observe();
         assertEquals(
                 List.of(State.SERVING, State.DOWN),
-                services().stream().map(ServiceStanding::state).toList());
+                services().stream().map(ServiceHealth::state).toList());
     }
 
     @Test
     void fallbackPoolDoesNotServeAnUnannouncedVip() {
-        cluster.log.operator(new Command.CreatePool(Plain.pool(0, "spare", HashAlgoVersion.V2, 256, Site.MONITOR)));
-        var member = (Command.CreateMember) Site.createMember("spare1", "p2", MemberKey.parse("10.20.0.2:8081"));
+        cluster.log.operator(
+                new Command.CreatePool(TestObjects.pool(0, "spare", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)));
+        var member =
+                (Command.CreateMember) ClusterFixture.createMember("spare1", "p2", MemberKey.parse("10.20.0.2:8081"));
         cluster.log.operator(new Command.CreateMember("spare", "p2", member.member()));
         cluster.log.operator(new Command.SetWhenEmpty("web-http", new EmptyPolicy.FallbackPool("spare")));
         cluster.answers(5, true);
         List.of(1, 2, 3, 4).forEach(dead -> cluster.answers(dead, false));
-        cluster.until(() -> cluster.log.state().empty(Site.WEB), Duration.ofSeconds(30));
+        cluster.until(() -> cluster.log.state().empty(ClusterFixture.WEB), Duration.ofSeconds(30));
         observe();
         assertEquals(State.DEGRADED, services().getFirst().state(), services()::toString);
 

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.plan.Hold;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.node.core.report.ServiceStanding;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 
 /** A monitor change that fails every member is treated as a mistake and does not take the service down. */
 class ChangedMonitorTest {
-    private static final List<Integer> ALL = List.of(Site.BE1, 2, 3, 4);
+    private static final List<Integer> ALL = List.of(ClusterFixture.BE1, 2, 3, 4);
 
     private final SimCluster cluster = SimCluster.converged();
 
     private List<Integer> eligible() {
-        return cluster.log.state().generation(Site.WEB).orElseThrow().eligible().stream()
+        return cluster.log.state().generation(ClusterFixture.WEB).orElseThrow().eligible().stream()
                 .map(TableMember::id)
                 .toList();
     }
@@ -33,7 +33,7 @@ class ChangedMonitorTest {
 
     private void change(String path) {
         cluster.until(() -> cluster.log.state().featureLevel() > 0, Duration.ofMinutes(2));
-        var monitor = Plain.monitor(Plain.http(path), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+        var monitor = TestObjects.monitor(TestObjects.http(path), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
         cluster.log.operator(new Command.SetPoolMonitor("web", monitor));
     }
 
@@ -47,25 +47,26 @@ class ChangedMonitorTest {
         ALL.forEach(member -> cluster.answers(member, false));
         cluster.run(Duration.ofSeconds(20));
         assertEquals(ALL, eligible());
-        assertEquals(List.of("mass-failure-held"), holds(Site.N1));
+        assertEquals(List.of("mass-failure-held"), holds(ClusterFixture.N1));
         assertEquals(Map.of(), cluster.log.state().outOfService(), "all see the same: no node is to blame");
-        ServiceStanding told = ServiceStandings.of(cluster.node(Site.N2).state(), cluster.now())
+        ServiceHealth told = ServiceHealthEvaluator.of(
+                        cluster.node(ClusterFixture.N2).state(), cluster.now())
                 .getFirst();
-        assertEquals(ServiceStanding.State.DEGRADED, told.state());
+        assertEquals(ServiceHealth.State.DEGRADED, told.state());
         assertEquals(
                 List.of("be1, be2, be3, ... still serve: probe, seen by 3 of 3 nodes; 'lbctl pool plan web' says why"),
                 told.reasons());
-        cluster.restartControllers(Site.N1, Site.N2, Site.N3);
-        cluster.log.elect(Site.N2);
+        cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3);
+        cluster.log.elect(ClusterFixture.N2);
         ALL.forEach(member -> cluster.answers(member, false));
         cluster.run(Duration.ofSeconds(20));
         assertEquals(ALL, eligible());
-        assertEquals(List.of("mass-failure-held"), holds(Site.N2));
+        assertEquals(List.of("mass-failure-held"), holds(ClusterFixture.N2));
         assertEquals(Map.of(), cluster.log.state().outOfService());
         assertTrue(untried());
         ALL.forEach(member -> cluster.answers(member, true));
         cluster.until(() -> !untried(), Duration.ofSeconds(10));
-        assertEquals(List.of(), holds(Site.N2));
+        assertEquals(List.of(), holds(ClusterFixture.N2));
     }
 
     @Test
@@ -80,7 +81,7 @@ class ChangedMonitorTest {
     @Test
     void whomItFailsAloneLeaves() {
         change("/moved");
-        cluster.answers(Site.BE1, false);
+        cluster.answers(ClusterFixture.BE1, false);
         cluster.until(() -> eligible().equals(List.of(2, 3, 4)), Duration.ofSeconds(10));
     }
 }

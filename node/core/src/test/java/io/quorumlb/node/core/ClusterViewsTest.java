@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
@@ -23,18 +23,18 @@ import org.junit.jupiter.api.Test;
 
 class ClusterViewsTest {
     private final SimCluster cluster = SimCluster.converged();
-    private final NodeDriver n1 = cluster.node(Site.N1);
-    private final NodeDriver n3 = cluster.node(Site.N3);
+    private final NodeDriver n1 = cluster.node(ClusterFixture.N1);
+    private final NodeDriver n3 = cluster.node(ClusterFixture.N3);
 
     private String verdict() {
-        return ClusterViews.of(n1.state(), cluster.now()).verdict();
+        return ClusterViews.of(n1.state(), cluster.now()).summary();
     }
 
     @Test
     void everyNodeHasProvenEverything() {
         ClusterView view = ClusterViews.of(n1.state(), cluster.now());
         assertTrue(view.converged());
-        assertEquals("CONVERGED 3/3", view.verdict());
+        assertEquals("CONVERGED 3/3", view.summary());
         assertEquals(3, view.nodes().size());
     }
 
@@ -51,7 +51,7 @@ class ClusterViewsTest {
     void whenACertificateEndsIsHeardByAll() {
         assertEquals(Optional.empty(), heardEnd());
         for (String end : List.of("2030-01-02T03:04:05Z", "2031-01-02T03:04:05Z")) {
-            n3.deliver(new NodeEvent.CertificatesSeen(
+            n3.deliver(new NodeEvent.CertificatesChecked(
                     CertificateReport.NONE.withClients(Instant.parse(end)), Instant.EPOCH));
             cluster.run(Duration.ofSeconds(1));
             assertEquals(Optional.of(Instant.parse(end)), heardEnd());
@@ -76,7 +76,7 @@ class ClusterViewsTest {
         CertificateReport soon = CertificateReport.NONE
                 .withClients(now.minusSeconds(1))
                 .withPeers(now.plus(Duration.ofDays(13)), PeerTls.REQUIRE);
-        n3.deliver(new NodeEvent.CertificatesSeen(soon, now));
+        n3.deliver(new NodeEvent.CertificatesChecked(soon, now));
         cluster.run(Duration.ofSeconds(1));
         assertEquals(
                 List.of(
@@ -84,7 +84,7 @@ class ClusterViewsTest {
                         "the certificate that other nodes see ends at 2030-01-15T03:04:05Z: put another one and its key in the place of the old ones"),
                 certificateProblems());
         Instant later = now.plus(Duration.ofDays(15));
-        n3.deliver(new NodeEvent.CertificatesSeen(soon.withClients(later).withPeers(later, PeerTls.REQUIRE), now));
+        n3.deliver(new NodeEvent.CertificatesChecked(soon.withClients(later).withPeers(later, PeerTls.REQUIRE), now));
         cluster.run(Duration.ofSeconds(1));
         assertEquals(List.of(), certificateProblems());
     }
@@ -92,12 +92,12 @@ class ClusterViewsTest {
     @Test
     void aNodeThatWasNeverHeardOfIsNamed() {
         SimCluster fresh = SimCluster.started();
-        fresh.node(Site.N3).frozen = true;
-        Site.configure(fresh.log);
-        fresh.log.elect(Site.N1);
+        fresh.node(ClusterFixture.N3).frozen = true;
+        ClusterFixture.configure(fresh.log);
+        fresh.log.elect(ClusterFixture.N1);
         fresh.run(Duration.ofSeconds(4));
-        String verdict =
-                ClusterViews.of(fresh.node(Site.N1).state(), fresh.now()).verdict();
+        String verdict = ClusterViews.of(fresh.node(ClusterFixture.N1).state(), fresh.now())
+                .summary();
         assertEquals("NOT CONVERGED 2/3: n3 has not been heard of", verdict);
     }
 
@@ -142,10 +142,10 @@ class ClusterViewsTest {
         cluster.nodes().forEach(node -> {
             node.answering.add(5);
             if (node != n3) {
-                node.neighbours("p2", macs -> macs.put(Ipv4Address.parse("10.20.0.9"), Site.mac(5)));
+                node.neighbours("p2", macs -> macs.put(Ipv4Address.parse("10.20.0.9"), ClusterFixture.mac(5)));
             }
         });
-        cluster.log.operator(Site.createMember("be5", "p2", MemberKey.parse("10.20.0.9:8080")));
+        cluster.log.operator(ClusterFixture.createMember("be5", "p2", MemberKey.parse("10.20.0.9:8080")));
         cluster.run(Duration.ofSeconds(4));
         assertEquals(
                 "NOT CONVERGED 2/3: n3 WAITING_NEIGHBOUR pool web generation %d (no MAC address for [10.20.0.9])"
@@ -155,7 +155,7 @@ class ClusterViewsTest {
 
     @Test
     void aNodeBehindInTheLogHasAnotherGeneration() {
-        cluster.log.cutOff.add(Site.N3);
+        cluster.log.cutOff.add(ClusterFixture.N3);
         long before = cluster.generation();
         cluster.log.operator(new Command.SetMemberWeight("web", "be1", 3));
         cluster.run(Duration.ofSeconds(1));
@@ -166,16 +166,17 @@ class ClusterViewsTest {
 
     @Test
     void aNewPoolIsNotKnownToANodeBehind() {
-        cluster.log.cutOff.add(Site.N3);
-        cluster.log.operator(new Command.CreatePool(Plain.pool(0, "api", HashAlgoVersion.V1, 1024, Site.MONITOR)));
+        cluster.log.cutOff.add(ClusterFixture.N3);
+        cluster.log.operator(
+                new Command.CreatePool(TestObjects.pool(0, "api", HashAlgoVersion.V1, 1024, ClusterFixture.MONITOR)));
         cluster.run(Duration.ofSeconds(1));
         assertEquals("NOT CONVERGED 2/3: n3 does not know pool api yet", verdict());
     }
 
     @Test
     void aRestartedNodeIsNotConvergedBeforeItHasCaughtUp() {
-        cluster.restartControllers(Site.N3);
-        cluster.node(Site.N3).muted.add(NodeEffect.ReadBarrier.class);
+        cluster.restartControllers(ClusterFixture.N3);
+        cluster.node(ClusterFixture.N3).muted.add(NodeEffect.ReadBarrier.class);
         cluster.run(Duration.ofSeconds(1));
         assertFalse(ClusterViews.of(n1.state(), cluster.now()).converged());
         assertTrue(verdict().contains("n3 LAGGING pool web"), verdict());

@@ -18,7 +18,7 @@ class ColdStartTest {
     private final SimCluster cluster = SimCluster.started();
 
     private PoolGeneration current() {
-        return cluster.log.state().generation(Site.WEB).orElseThrow();
+        return cluster.log.state().generation(ClusterFixture.WEB).orElseThrow();
     }
 
     private void awaitServing(int members) {
@@ -34,8 +34,8 @@ class ColdStartTest {
     private void startWithOneMember() {
         stopAllMembers();
         cluster.answers(1, true);
-        Site.configure(cluster.log);
-        cluster.log.elect(Site.N1);
+        ClusterFixture.configure(cluster.log);
+        cluster.log.elect(ClusterFixture.N1);
         awaitServing(1);
     }
 
@@ -81,8 +81,8 @@ class ColdStartTest {
 
     @Test
     void afterAnOutageUdpSpreadsAndTcpIsHandedOver() {
-        Site.configure(cluster.log);
-        cluster.log.elect(Site.N1);
+        ClusterFixture.configure(cluster.log);
+        cluster.log.elect(ClusterFixture.N1);
         awaitServing(4);
         stopAllMembers();
         awaitServing(0);

@@ -36,12 +36,12 @@ class CommittedStateCheckTest {
     /** One bit of a member's id in a node's memory: no table shows it, as those are made of addresses. */
     private static ClusterState bitFlipped(ClusterState state) {
         Model model = state.model();
-        Member member = model.members().find(Site.BE1).orElseThrow();
-        Member other = member.placed(member.id() ^ 0x20, member.poolId(), member.segmentId());
+        Member member = model.members().find(ClusterFixture.BE1).orElseThrow();
+        Member other = member.withIds(member.id() ^ 0x20, member.poolId(), member.segmentId());
         return state.withModel(model.next(
                 model.segments(),
                 model.pools(),
-                model.members().with(Site.BE1, other),
+                model.members().with(ClusterFixture.BE1, other),
                 model.listeners(),
                 model.loadBalancers()));
     }
@@ -52,7 +52,7 @@ class CommittedStateCheckTest {
         for (NodeDriver node : cluster.nodes()) {
             assertEquals(List.of(), symptoms(node));
             assertTrue(node.state().committed().known().isPresent());
-            long digests = node.wanted(NodeEffect.DigestCommitted.class).size();
+            long digests = node.wanted(NodeEffect.ComputeStateDigest.class).size();
             assertTrue(digests <= 2, () -> "a cluster at rest looks seldom: " + digests);
         }
     }
@@ -64,18 +64,18 @@ class CommittedStateCheckTest {
                 .findFirst()
                 .orElseThrow();
         cluster.run(LOOKED);
-        assertEquals(List.of(), leader.wanted(NodeEffect.HandOver.class));
+        assertEquals(List.of(), leader.wanted(NodeEffect.TransferLeadership.class));
         long index = leader.state().committed().known().orElseThrow().index();
-        leader.deliver(new NodeEvent.CommittedDigested(new CommittedDigest(index, new Digest("0".repeat(64)))));
+        leader.deliver(new NodeEvent.StateDigestComputed(new CommittedDigest(index, new Digest("0".repeat(64)))));
         cluster.run(Duration.ofSeconds(1));
-        List<NodeEffect.HandOver> transfers = leader.wanted(NodeEffect.HandOver.class);
+        List<NodeEffect.TransferLeadership> transfers = leader.wanted(NodeEffect.TransferLeadership.class);
         assertEquals(1, transfers.size(), () -> leader.state().committed() + " " + leader.said(""));
         assertTrue(transfers.getFirst().reason().startsWith("what is committed differs"), transfers::toString);
     }
 
     @Test
     void aFlippedBitIsFoundOnTheNodeThatHasIt() {
-        NodeDriver n2 = cluster.node(Site.N2);
+        NodeDriver n2 = cluster.node(ClusterFixture.N2);
         long index = n2.state().appliedIndex();
         ClusterState right = n2.state().cluster();
         n2.deliver(new NodeEvent.LogAdvanced(index, bitFlipped(right)));
@@ -85,13 +85,13 @@ class CommittedStateCheckTest {
         assertTrue(sentence.startsWith("what is committed differs: after log entry " + index), sentence);
         assertTrue(n2.report().problems().contains(sentence), n2.report()::toString);
         assertEquals(1, n2.said("what is committed differs").size());
-        assertEquals(List.of(), symptoms(cluster.node(Site.N1)));
-        assertEquals(List.of(), symptoms(cluster.node(Site.N3)));
+        assertEquals(List.of(), symptoms(cluster.node(ClusterFixture.N1)));
+        assertEquals(List.of(), symptoms(cluster.node(ClusterFixture.N3)));
 
         // The others have looked after the next entry, this one has not yet.
         n2.deliver(new NodeEvent.LogAdvanced(index, right));
         cluster.admin("be2", AdminState.DRAINED);
-        cluster.restartControllers(Site.N1, Site.N3);
+        cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N3);
         cluster.run(LOOKED);
         assertEquals(List.of(sentence), symptoms(n2), "what cannot be compared says nothing");
         assertEquals(List.of(), n2.said("what is committed is the same"));

@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
-import io.quorumlb.node.core.report.ServiceStanding;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.RecentDefects;
@@ -38,7 +38,7 @@ class ContainmentTest {
     @BeforeEach
     void createSecondListener() {
         cluster.log.operator(
-                new Command.CreateListener("web", Plain.listener(0, "second", SECOND_VIP, Protocol.UDP, 81, 0)));
+                new Command.CreateListener("web", TestObjects.listener(0, "second", SECOND_VIP, Protocol.UDP, 81, 0)));
         cluster.run(Duration.ofSeconds(1));
     }
 
@@ -67,52 +67,57 @@ class ContainmentTest {
 
     /** Its replies would be those of the first listener, with another VIP. */
     private void injectConflict() {
-        inject(listener -> listener.withVip(Site.VIP).withTraffic(Traffic.port(Protocol.TCP, 80)));
+        inject(listener -> listener.withVip(ClusterFixture.VIP).withTraffic(Traffic.port(Protocol.TCP, 80)));
     }
 
-    private List<ServiceStanding.State> services() {
-        return ServiceStandings.of(cluster.node(Site.N1).state(), cluster.now()).stream()
-                .map(ServiceStanding::state)
+    private List<ServiceHealth.State> services() {
+        return ServiceHealthEvaluator.of(cluster.node(ClusterFixture.N1).state(), cluster.now()).stream()
+                .map(ServiceHealth::state)
                 .toList();
     }
 
     @Test
     void newerOfTwoConflictingListenersIsReportedWhileThePoolFollowsItsHealth() {
         injectConflict();
-        assertEquals(List.of(ServiceStanding.State.SERVING, ServiceStanding.State.DEGRADED), services());
-        assertTrue(cluster.node(Site.N2).report().problems().stream()
+        assertEquals(List.of(ServiceHealth.State.SERVING, ServiceHealth.State.DEGRADED), services());
+        assertTrue(cluster.node(ClusterFixture.N2).report().problems().stream()
                 .anyMatch(problem -> problem.startsWith("internal error in flow computation for listener second")));
 
-        cluster.answers(Site.BE1, false);
-        cluster.until(() -> cluster.proven(Site.WITHOUT_BE1, Site.N1, Site.N2, Site.N3), Duration.ofSeconds(5));
-        assertEquals(1, cluster.node(Site.N2).said("internal error contained").size());
+        cluster.answers(ClusterFixture.BE1, false);
+        cluster.until(
+                () -> cluster.proven(
+                        ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
+                Duration.ofSeconds(5));
+        assertEquals(
+                1,
+                cluster.node(ClusterFixture.N2).said("internal error contained").size());
     }
 
     @Test
     void deletingTheListenerRemovesItsRetainedFlows() {
-        var without = new TreeMap<>(SimCluster.converged().node(Site.N2).ovs.flows);
+        var without = new TreeMap<>(SimCluster.converged().node(ClusterFixture.N2).ovs.flows);
         inject(listener -> listener.withVip(IpAddress.parse("fd00:99::1")));
-        assertFalse(cluster.node(Site.N2).report().defects().isEmpty());
+        assertFalse(cluster.node(ClusterFixture.N2).report().defects().isEmpty());
 
         cluster.log.operator(new Command.DeleteListener("second"));
         cluster.run(Duration.ofSeconds(1));
 
-        assertEquals(List.of(), cluster.node(Site.N2).report().defects());
-        assertEquals(without, cluster.node(Site.N2).ovs.flows);
+        assertEquals(List.of(), cluster.node(ClusterFixture.N2).report().defects());
+        assertEquals(without, cluster.node(ClusterFixture.N2).ovs.flows);
     }
 
     @Test
     void failedTaskIsRolledBackReportedAndForgottenLater() {
-        var step = new StepContext(cluster.node(Site.N1).state(), cluster.now());
+        var step = new StepContext(cluster.node(ClusterFixture.N1).state(), cluster.now());
         Containment.task(step, "example", failing -> {
-            failing.datapath = failing.datapath.forgotten();
-            failing.want(new NodeEffect.ReadSwitch());
+            failing.datapath = failing.datapath.invalidated();
+            failing.emit(new NodeEffect.ReadSwitch());
             throw new IllegalStateException("injected");
         });
         var result = step.finish();
 
-        assertTrue(result.state().datapath().proven().isPresent());
-        assertTrue(result.effects().stream().allMatch(NodeEffect.Say.class::isInstance));
+        assertTrue(result.state().datapath().verified().isPresent());
+        assertTrue(result.effects().stream().allMatch(NodeEffect.LogEvent.class::isInstance));
         assertEquals(1, result.state().defectsInEffect().size());
         var later = new StepContext(result.state(), cluster.now().plus(RecentDefects.REPORTED_FOR));
         assertEquals(List.of(), later.state().defectsInEffect());

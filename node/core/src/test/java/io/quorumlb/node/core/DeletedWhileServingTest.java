@@ -29,7 +29,7 @@ class DeletedWhileServingTest {
     /** Returns the members that the switch sends packets to. */
     private SortedSet<Integer> reached() {
         SortedSet<Integer> members = new TreeSet<>();
-        for (FlowKey key : cluster.node(Site.N2).ovs.flows.keySet()) {
+        for (FlowKey key : cluster.node(ClusterFixture.N2).ovs.flows.keySet()) {
             if (key.table() == PipelineTable.MEMBER.id()) {
                 key.match().term(Field.REG2).map(Match.Term::value).ifPresent(member -> members.add(member.intValue()));
             }
@@ -40,7 +40,7 @@ class DeletedWhileServingTest {
     /** Returns the members that keep connections of a slot from before. */
     private SortedSet<Long> elders() {
         SortedSet<Long> elders = new TreeSet<>();
-        for (Flow flow : cluster.node(Site.N2).ovs.flows.values()) {
+        for (Flow flow : cluster.node(ClusterFixture.N2).ovs.flows.values()) {
             for (Instruction instruction : flow.instructions()) {
                 if (flow.key().table() == PipelineTable.SLOTS.id()
                         && instruction instanceof Instruction.ApplyActions(List<Action> actions)) {
@@ -60,7 +60,7 @@ class DeletedWhileServingTest {
     }
 
     private boolean inHandover() {
-        return cluster.log.state().generation(Site.WEB).orElseThrow().handoverFrom() > 0;
+        return cluster.log.state().generation(ClusterFixture.WEB).orElseThrow().handoverFrom() > 0;
     }
 
     private void delete(String member) {
@@ -72,7 +72,12 @@ class DeletedWhileServingTest {
         cluster.log.operator(new Command.CreateMember(
                 "web", "p2", new Member(0, 0, 0, name, MemberKey.parse(address), 1, AdminState.ENABLED)));
         cluster.run(SETTLED);
-        return cluster.log.state().model().member(Site.WEB, name).orElseThrow().id();
+        return cluster.log
+                .state()
+                .model()
+                .member(ClusterFixture.WEB, name)
+                .orElseThrow()
+                .id();
     }
 
     @Test
@@ -80,7 +85,7 @@ class DeletedWhileServingTest {
         delete("be1");
         assertTrue(inHandover());
         assertEquals(set(1, 2, 3, 4), reached());
-        cluster.restartControllers(Site.N2);
+        cluster.restartControllers(ClusterFixture.N2);
         cluster.run(SETTLED);
         assertEquals(set(1, 2, 3, 4), reached(), "also by a controller that has never seen it");
     }
@@ -88,10 +93,10 @@ class DeletedWhileServingTest {
     @Test
     void aMachineThatStartsMeanwhileFindsOutWhereItIs() {
         delete("be1");
-        var ovs = cluster.node(Site.N2).ovs;
+        var ovs = cluster.node(ClusterFixture.N2).ovs;
         ovs.flows.clear();
         ovs.groups.clear();
-        cluster.restartControllers(Site.N2);
+        cluster.restartControllers(ClusterFixture.N2);
         cluster.run(SETTLED);
         Flow egress = ovs.flows.values().stream()
                 .filter(flow -> flow.key().table() == PipelineTable.EGRESS.id()

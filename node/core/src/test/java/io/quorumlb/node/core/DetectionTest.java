@@ -32,14 +32,14 @@ class DetectionTest {
 
     @Test
     void aKilledMemberIsGoneWithinSevenTenthsOfASecond() {
-        List<Duration> times = times((cluster, failed) -> cluster.answers(Site.BE1, !failed));
+        List<Duration> times = times((cluster, failed) -> cluster.answers(ClusterFixture.BE1, !failed));
         assertTrue(median(times).compareTo(Duration.ofMillis(700)) <= 0, () -> "killed: " + shown(times));
         assertTrue(times.getLast().compareTo(Duration.ofMillis(1200)) <= 0, () -> "killed: " + shown(times));
     }
 
     @Test
     void aFrozenMemberIsGoneWithinTwoSecondsAndAFifth() {
-        List<Duration> times = times((cluster, failed) -> cluster.silent(Site.BE1, failed));
+        List<Duration> times = times((cluster, failed) -> cluster.silent(ClusterFixture.BE1, failed));
         assertTrue(median(times).compareTo(Duration.ofMillis(2200)) <= 0, () -> "frozen: " + shown(times));
         assertTrue(times.getLast().compareTo(Duration.ofMillis(2600)) <= 0, () -> "frozen: " + shown(times));
     }
@@ -48,10 +48,10 @@ class DetectionTest {
     void aMemberThatOneObserverLosesIsLookedAtByAllAndStays() {
         SimCluster cluster = SimCluster.converged();
         long before = cluster.generation();
-        cluster.node(Site.N2).answering.remove(Site.BE1);
+        cluster.node(ClusterFixture.N2).answering.remove(ClusterFixture.BE1);
         cluster.run(Duration.ofMillis(2500));
         for (NodeDriver node : cluster.nodes()) {
-            int probes = node.probesOf(Site.BE1).size();
+            int probes = node.probesOf(ClusterFixture.BE1).size();
             assertTrue(probes >= 3 && probes <= 7, node.self + " looked again, and not for long: " + probes);
         }
         assertEquals(before, cluster.generation());
@@ -63,9 +63,9 @@ class DetectionTest {
         long before = cluster.generation();
         for (int i = 0; i < TRIALS; i++) {
             cluster.run(Duration.ofSeconds(3).plus(Duration.ofMillis(20L * 37 * i % 1000)));
-            cluster.answers(Site.BE1, false);
+            cluster.answers(ClusterFixture.BE1, false);
             cluster.run(Duration.ofMillis(160));
-            cluster.answers(Site.BE1, true);
+            cluster.answers(ClusterFixture.BE1, true);
         }
         cluster.run(Duration.ofSeconds(2));
         assertEquals(before, cluster.generation());
@@ -80,9 +80,14 @@ class DetectionTest {
             cluster.run(Duration.ofSeconds(5).plus(Duration.ofMillis(20L * 37 * i % 1000)));
             failure.set(cluster, true);
             times.add(cluster.until(
-                    () -> cluster.proven(Site.WITHOUT_BE1, Site.N1, Site.N2, Site.N3), Duration.ofSeconds(5)));
+                    () -> cluster.proven(
+                            ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
+                    Duration.ofSeconds(5)));
             failure.set(cluster, false);
-            cluster.until(() -> cluster.proven(Site.FOUR_UP, Site.N1, Site.N2, Site.N3), Duration.ofSeconds(5));
+            cluster.until(
+                    () -> cluster.proven(
+                            ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
+                    Duration.ofSeconds(5));
         }
         Collections.sort(times);
         return times;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.PoolGeneration;
@@ -52,12 +52,19 @@ class DigestAgreementTest {
         for (int i = 1; i <= voters; i++) {
             all.add(new NodeId("n" + i));
         }
-        NodeSettings site = Site.settings(Site.N1, 1);
+        NodeSettings site = ClusterFixture.settings(ClusterFixture.N1, 1);
         return new NodeDriver(
-                new NodeSettings(site.clusterId(), Site.N1, all, 1, site.uplink(), site.nextHops(), site.segments())
+                new NodeSettings(
+                                site.clusterId(),
+                                ClusterFixture.N1,
+                                all,
+                                1,
+                                site.uplink(),
+                                site.nextHops(),
+                                site.segments())
                         // Nothing to propose but generations.
                         .withFeatureLevel(0),
-                new FakeSwitch(Site.PORTS),
+                new FakeSwitch(ClusterFixture.PORTS),
                 log,
                 new MonotonicTime(5_000_000_000L));
     }
@@ -70,8 +77,8 @@ class DigestAgreementTest {
 
     private void start(int voters, Duration until) {
         node = node(voters);
-        Site.configure(log);
-        log.elect(Site.N1);
+        ClusterFixture.configure(log);
+        log.elect(ClusterFixture.N1);
         commit(Optional.empty());
         run(until);
         assertEquals(InstallState.CONVERGED, node.web().state());
@@ -82,9 +89,9 @@ class DigestAgreementTest {
     private void commit(Optional<Digest> expected) {
         SortedMap<Integer, Integer> weights = new TreeMap<>();
         List.of(1, 2, 3, 4).forEach(member -> weights.put(member, 1));
-        log.operator(Plain.generation(
-                Site.WEB,
-                log.state().generationNumber(Site.WEB) + 1,
+        log.operator(TestObjects.generation(
+                ClusterFixture.WEB,
+                log.state().generationNumber(ClusterFixture.WEB) + 1,
                 log.state().revision(),
                 weights,
                 expected.orElse(TABLE),
@@ -95,7 +102,7 @@ class DigestAgreementTest {
 
     private static Digest fourUp() {
         SimCluster cluster = SimCluster.converged();
-        return cluster.log.state().generation(Site.WEB).orElseThrow().expected();
+        return cluster.log.state().generation(ClusterFixture.WEB).orElseThrow().expected();
     }
 
     private void run(Duration time) {
@@ -109,10 +116,10 @@ class DigestAgreementTest {
 
     private void publish(NodeId owner, Digest digest) {
         sequence++;
-        PoolGeneration generation = log.state().generation(Site.WEB).orElseThrow();
+        PoolGeneration generation = log.state().generation(ClusterFixture.WEB).orElseThrow();
         NodeReport own = node.report();
         var pool = new PoolReport(
-                Site.WEB,
+                ClusterFixture.WEB,
                 generation.number(),
                 Optional.of(generation.expected()),
                 Optional.of(digest),
@@ -159,8 +166,9 @@ class DigestAgreementTest {
                 version,
                 version,
                 List.of(
-                        RecordEntry.own(EntryKey.node(), version - 1, new EntryContent.OfNode(report.lasting())),
-                        RecordEntry.own(EntryKey.pool(Site.WEB), version, new EntryContent.OfPool(pool))));
+                        RecordEntry.own(
+                                EntryKey.node(), version - 1, new EntryContent.OfNode(report.withoutPoolsAndAges())),
+                        RecordEntry.own(EntryKey.pool(ClusterFixture.WEB), version, new EntryContent.OfPool(pool))));
         node.deliver(new NodeEvent.GossipReceived(
                 owner, new GossipMessage(List.of(beat), List.of(whole), List.of(), List.of())));
     }
@@ -181,7 +189,7 @@ class DigestAgreementTest {
         start(3);
         commit(Optional.of(OTHER));
         others(OTHER, OTHER);
-        log.elect(Site.N2);
+        log.elect(ClusterFixture.N2);
         run(Duration.ofSeconds(2));
         assertEquals(InstallState.DIVERGED, node.web().state());
         assertEquals("", node.report().wantsOut(), "not before 3 s");
@@ -189,7 +197,10 @@ class DigestAgreementTest {
         assertTrue(node.report().wantsOut().startsWith("diverged: built 0a16713c5a9eb94d"), node.report()::wantsOut);
         assertTrue(node.report().announced(), "until it is granted");
         log.operator(new Command.SetService(
-                Site.N1, Command.Service.OUT, node.report().wantsOut(), new TreeSet<>(List.of(Site.N2))));
+                ClusterFixture.N1,
+                Command.Service.OUT,
+                node.report().wantsOut(),
+                new TreeSet<>(List.of(ClusterFixture.N2))));
         run(Duration.ofSeconds(1));
         assertFalse(node.report().announced());
         assertEquals(InstallState.DIVERGED, node.web().state());
@@ -200,7 +211,7 @@ class DigestAgreementTest {
         start(5);
         commit(Optional.of(OTHER));
         others(OTHER, OTHER, THIRD);
-        log.elect(Site.N2);
+        log.elect(ClusterFixture.N2);
         run(Duration.ofSeconds(5));
         assertEquals(InstallState.MISMATCH, node.web().state(), "two of five are no majority");
         assertEquals("", node.report().wantsOut());
@@ -217,22 +228,23 @@ class DigestAgreementTest {
         others(OTHER, OTHER);
         run(Duration.ofSeconds(1));
         assertEquals(
-                Optional.of(Site.N2),
-                node.wanted(NodeEffect.HandOver.class).getFirst().to());
+                Optional.of(ClusterFixture.N2),
+                node.wanted(NodeEffect.TransferLeadership.class).getFirst().to());
         assertEquals(0, proposals());
     }
 
     @Test
     void aLeaderThatAMajorityRefutesResignsPlansNothingAndNobodyLeaves() {
         start(3);
-        node.muted.add(NodeEffect.HandOver.class);
+        node.muted.add(NodeEffect.TransferLeadership.class);
         others(OTHER, OTHER);
         log.operator(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
         run(Duration.ofSeconds(9));
-        NodeEffect.HandOver effect = node.wanted(NodeEffect.HandOver.class).getFirst();
-        assertEquals(Optional.of(Site.N2), effect.to());
+        NodeEffect.TransferLeadership effect =
+                node.wanted(NodeEffect.TransferLeadership.class).getFirst();
+        assertEquals(Optional.of(ClusterFixture.N2), effect.to());
         assertTrue(effect.reason().contains("a majority built abababab"), effect::reason);
-        assertEquals(1, node.wanted(NodeEffect.HandOver.class).size(), "not twice within 10 s");
+        assertEquals(1, node.wanted(NodeEffect.TransferLeadership.class).size(), "not twice within 10 s");
         assertEquals(0, proposals(), "it plans nothing, whatever is due");
         assertEquals("", node.report().wantsOut(), "nobody leaves");
         others(TABLE, OTHER);
@@ -247,10 +259,10 @@ class DigestAgreementTest {
         start(5, Duration.ofSeconds(2));
         others(OTHER, OTHER, TABLE, TABLE);
         run(Duration.ofSeconds(5));
-        assertEquals(List.of(), node.wanted(NodeEffect.HandOver.class));
+        assertEquals(List.of(), node.wanted(NodeEffect.TransferLeadership.class));
         others(OTHER, OTHER, OTHER, TABLE);
         run(Duration.ofSeconds(1));
-        assertEquals(1, node.wanted(NodeEffect.HandOver.class).size());
+        assertEquals(1, node.wanted(NodeEffect.TransferLeadership.class).size());
     }
 
     @Test
@@ -258,9 +270,9 @@ class DigestAgreementTest {
         start(3);
         commit(Optional.of(OTHER));
         others(TABLE, OTHER);
-        long wrong = log.state().generationNumber(Site.WEB);
+        long wrong = log.state().generationNumber(ClusterFixture.WEB);
         run(Duration.ofSeconds(1));
-        PoolGeneration corrected = log.state().generation(Site.WEB).orElseThrow();
+        PoolGeneration corrected = log.state().generation(ClusterFixture.WEB).orElseThrow();
         assertEquals(wrong + 1, corrected.number());
         assertEquals(TABLE, corrected.expected());
         assertEquals(
@@ -285,12 +297,12 @@ class DigestAgreementTest {
     @Test
     void whatWasBuiltFromAnEarlierGenerationDoesNotCount() {
         SimCluster cluster = SimCluster.converged();
-        NodeDriver n1 = cluster.node(Site.N1);
+        NodeDriver n1 = cluster.node(ClusterFixture.N1);
         for (int i = 0; i < 5; i++) {
             cluster.admin("be1", i % 2 == 0 ? AdminState.DRAINED : AdminState.ENABLED);
             cluster.run(Duration.ofSeconds(1));
         }
-        assertEquals(List.of(), n1.wanted(NodeEffect.HandOver.class));
+        assertEquals(List.of(), n1.wanted(NodeEffect.TransferLeadership.class));
         cluster.nodes().forEach(each -> assertEquals(List.of(), each.said("diverged")));
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
-import io.quorumlb.consensus.model.LoadBalancer.Service;
+import io.quorumlb.consensus.model.LoadBalancer.State;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -31,13 +31,13 @@ class DisabledLoadBalancerTest {
             vips.add(listener.vip());
             edits.add(new Command.SetListener("web", listener.withLoadBalancer(Optional.of("shop"))));
         }
-        edits.add(new Command.CreateLoadBalancer(
-                new LoadBalancer(0, "shop", vips, Service.ENABLED, "", ObjectMeta.NONE)));
+        edits.add(
+                new Command.CreateLoadBalancer(new LoadBalancer(0, "shop", vips, State.ENABLED, "", ObjectMeta.NONE)));
         cluster.log.operator(new Command.Batch(edits));
         cluster.run(Duration.ofSeconds(3));
     }
 
-    private void service(Service service) {
+    private void service(State service) {
         cluster.log.operator(new Command.SetLoadBalancer("shop", Optional.of(service), Optional.empty()));
     }
 
@@ -48,7 +48,7 @@ class DisabledLoadBalancerTest {
     }
 
     private SortedSet<FlowKey> flows() {
-        return new TreeSet<>(cluster.node(Site.N2).ovs.flows.keySet());
+        return new TreeSet<>(cluster.node(ClusterFixture.N2).ovs.flows.keySet());
     }
 
     @Test
@@ -56,17 +56,17 @@ class DisabledLoadBalancerTest {
         takeOver();
         assertEquals(3, announcing(), "who owns a VIP changes nothing");
         SortedSet<FlowKey> before = flows();
-        service(Service.DISABLED);
+        service(State.DISABLED);
         cluster.until(() -> announcing() == 0, LIMIT);
         assertEquals(before, flows());
         assertEquals(
                 "no VIP is left that is not of a disabled load balancer",
-                cluster.node(Site.N1).report().notAnnouncedReason());
-        assertTrue(cluster.node(Site.N1).state().ready(), "it has nothing to announce, and is well");
+                cluster.node(ClusterFixture.N1).report().notAnnouncedReason());
+        assertTrue(cluster.node(ClusterFixture.N1).state().ready(), "it has nothing to announce, and is well");
         cluster.run(Duration.ofSeconds(30));
         assertEquals(0, announcing());
         assertEquals(0, cluster.log.state().outOfService().size(), "a node that announces nothing is well");
-        service(Service.ENABLED);
+        service(State.ENABLED);
         cluster.until(() -> announcing() == 3, LIMIT);
     }
 }

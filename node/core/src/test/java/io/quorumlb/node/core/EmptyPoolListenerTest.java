@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
@@ -27,7 +27,7 @@ class EmptyPoolListenerTest {
 
     @BeforeEach
     void createEmptyPool() {
-        write(new Command.CreatePool(Plain.pool(0, "empty", HashAlgoVersion.V2, 256, Site.MONITOR)));
+        write(new Command.CreatePool(TestObjects.pool(0, "empty", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)));
     }
 
     private void write(Command command) {
@@ -36,17 +36,17 @@ class EmptyPoolListenerTest {
     }
 
     private void createListener(String pool) {
-        write(new Command.CreateListener(pool, Plain.listener(0, "later", VIP, Protocol.TCP, 81, 0)));
+        write(new Command.CreateListener(pool, TestObjects.listener(0, "later", VIP, Protocol.TCP, 81, 0)));
     }
 
     private SortedMap<FlowKey, Flow> flows() {
-        return new TreeMap<>(cluster.node(Site.N2).ovs.flows);
+        return new TreeMap<>(cluster.node(ClusterFixture.N2).ovs.flows);
     }
 
     private void assertSwitchesHoldOnlyTheDesiredFlows() {
         for (NodeDriver node : cluster.nodes()) {
             SortedMap<FlowKey, Flow> desired = new TreeMap<>();
-            Pipeline.flows(node.state().datapath().proven().orElseThrow())
+            Pipeline.flows(node.state().datapath().verified().orElseThrow())
                     .forEach(flow -> desired.put(flow.key(), flow));
             assertEquals(desired, node.ovs.flows);
         }
@@ -72,7 +72,7 @@ class EmptyPoolListenerTest {
     @Test
     void listenerCanMoveToAServingPoolWhileAControllerRestarts() {
         createListener("empty");
-        cluster.restartControllers(Site.N2);
+        cluster.restartControllers(ClusterFixture.N2);
         cluster.log.operator(new Command.DeleteListener("later"));
         createListener("web");
         cluster.run(Duration.ofSeconds(3));

@@ -12,7 +12,7 @@ class FailedEffectTest {
     @Test
     void failedEffectIsReportedAsADefectForAMinute() {
         SimCluster cluster = SimCluster.converged();
-        NodeDriver n1 = cluster.node(Site.N1);
+        NodeDriver n1 = cluster.node(ClusterFixture.N1);
         n1.expectsDefects = true;
         n1.deliver(new NodeEvent.EffectFailed("JoinGroups", "broken"));
         n1.deliver(new NodeEvent.EffectFailed("JoinGroups", "broken"));

@@ -2,7 +2,7 @@ package io.quorumlb.node.core;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
-import io.quorumlb.consensus.machine.Applied;
+import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
@@ -102,7 +102,7 @@ public final class FakeLog {
 
     /** Does what an operator wants; it must not be refused. */
     public void operator(Command command) {
-        if (apply(command) instanceof Outcome.Refused(var cause, var field, var message)) {
+        if (apply(command) instanceof Outcome.Rejected(var cause, var field, var message)) {
             throw new AssertionError(cause + " " + field + ": " + message);
         }
     }
@@ -112,7 +112,7 @@ public final class FakeLog {
     }
 
     private Outcome apply(Command command) {
-        Applied applied = StateMachine.apply(state, command);
+        ApplyResult applied = StateMachine.apply(state, command);
         state = applied.state();
         index++;
         nodes.keySet().forEach(id -> deliver(id, new NodeEvent.LogAdvanced(index, state)));

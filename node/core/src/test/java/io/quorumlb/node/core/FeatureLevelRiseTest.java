@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.FeatureLevel;
-import io.quorumlb.node.core.leader.FeatureLevelRise;
+import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
 import io.quorumlb.node.core.state.NodeEffect;
 import java.time.Duration;
 import java.util.List;
@@ -30,17 +30,17 @@ class FeatureLevelRiseTest {
     }
 
     private String heldBy(int level) {
-        return FeatureLevelRise.heldBy(cluster.node(Site.N1).state(), level, cluster.now());
+        return FeatureLevelUpgrade.blockers(cluster.node(ClusterFixture.N1).state(), level, cluster.now());
     }
 
     private void restart(int level) {
-        cluster.featureLevels.put(Site.N3, level);
-        cluster.restartControllers(Site.N3);
+        cluster.featureLevels.put(ClusterFixture.N3, level);
+        cluster.restartControllers(ClusterFixture.N3);
     }
 
     @Test
     void whatEveryNodeKnowsIsCommittedOnce() {
-        cluster.log.elect(Site.N1);
+        cluster.log.elect(ClusterFixture.N1);
         int known = FeatureLevel.known();
         cluster.until(() -> committed() == known, SOON);
         cluster.run(MINUTE);
@@ -55,10 +55,10 @@ class FeatureLevelRiseTest {
     @Test
     void anOldNodeHoldsTheLevelAlsoWhenItIsSilent() {
         restart(0);
-        cluster.log.elect(Site.N1);
+        cluster.log.elect(ClusterFixture.N1);
         cluster.run(MINUTE);
         assertEquals("node n3 runs a version that has 0", heldBy(1));
-        cluster.node(Site.N3).frozen = true;
+        cluster.node(ClusterFixture.N3).frozen = true;
         cluster.run(MINUTE);
         assertTrue(heldBy(1).startsWith("node n3 unreachable for "), () -> heldBy(1));
         assertEquals(List.of(), raises());
@@ -69,15 +69,15 @@ class FeatureLevelRiseTest {
 
     @Test
     void aSilentNodeHoldsTheLevelAndDoesNotLowerIt() {
-        cluster.featureLevels.put(Site.N1, 3);
-        cluster.featureLevels.put(Site.N2, 2);
-        cluster.featureLevels.put(Site.N3, 2);
-        cluster.restartControllers(Site.N1, Site.N2, Site.N3);
-        cluster.log.elect(Site.N1);
+        cluster.featureLevels.put(ClusterFixture.N1, 3);
+        cluster.featureLevels.put(ClusterFixture.N2, 2);
+        cluster.featureLevels.put(ClusterFixture.N3, 2);
+        cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3);
+        cluster.log.elect(ClusterFixture.N1);
         cluster.until(() -> committed() == 2, SOON);
-        cluster.node(Site.N2).frozen = true;
-        cluster.featureLevels.put(Site.N3, 3);
-        cluster.restartControllers(Site.N3);
+        cluster.node(ClusterFixture.N2).frozen = true;
+        cluster.featureLevels.put(ClusterFixture.N3, 3);
+        cluster.restartControllers(ClusterFixture.N3);
         cluster.run(MINUTE);
         assertEquals(2, committed());
         assertEquals("", heldBy(2));

@@ -33,19 +33,19 @@ class FlowRepairTest {
     private static final FlowKey SLOT_17 = slotKey(17);
 
     private final SimCluster cluster = SimCluster.converged();
-    private final NodeDriver n2 = cluster.node(Site.N2);
+    private final NodeDriver n2 = cluster.node(ClusterFixture.N2);
 
     private static FlowKey slotKey(int slot) {
         return new FlowKey(
                 PipelineTable.SLOTS.id(),
                 100,
-                Match.of().with(Field.REG0, Site.WEB).with(Field.REG1, slot));
+                Match.of().with(Field.REG0, ClusterFixture.WEB).with(Field.REG1, slot));
     }
 
     private void alter(FlowKey key) {
         Flow good = Optional.ofNullable(n2.ovs.flows.get(key)).orElseThrow();
         n2.ovs.flows.put(key, new Flow(key, good.cookie(), List.of()));
-        n2.deliver(new NodeEvent.SwitchTouched());
+        n2.deliver(new NodeEvent.FlowsModified());
     }
 
     private SwitchReport datapath() {
@@ -56,18 +56,18 @@ class FlowRepairTest {
     void whatIsToldIsPutRightAtOnceAndCountedByKind() {
         cluster.run(Duration.ofMillis(500));
         n2.ovs.flows.remove(SLOT_17);
-        n2.deliver(new NodeEvent.SwitchTouched());
+        n2.deliver(new NodeEvent.FlowsModified());
         Duration took = cluster.until(() -> n2.ovs.flows.containsKey(SLOT_17), Duration.ofSeconds(5));
         assertTrue(took.compareTo(Duration.ofMillis(300)) < 0, took::toString);
         cluster.run(Duration.ofSeconds(3));
         alter(slotKey(18));
         cluster.run(Duration.ofSeconds(3));
         var stray = new Flow(
-                new FlowKey(PipelineTable.SLOTS.id(), 200, Match.of().with(Field.REG0, Site.WEB)),
+                new FlowKey(PipelineTable.SLOTS.id(), 200, Match.of().with(Field.REG0, ClusterFixture.WEB)),
                 Cookie.OWNER | 0xfff,
                 List.of());
         n2.ovs.flows.put(stray.key(), stray);
-        n2.deliver(new NodeEvent.SwitchTouched());
+        n2.deliver(new NodeEvent.FlowsModified());
         cluster.run(Duration.ofSeconds(1));
         assertEquals(new RepairCounts(1, 1, 1), datapath().repaired());
         assertEquals(1, n2.said("repairs 1: deleted cookie=").size());
@@ -81,7 +81,7 @@ class FlowRepairTest {
     void aNoticeWithoutADifferenceCostsAReadingAndNothingElse() {
         n2.forget();
         for (int i = 0; i < 1000; i++) {
-            n2.deliver(new NodeEvent.SwitchTouched());
+            n2.deliver(new NodeEvent.FlowsModified());
         }
         cluster.run(Duration.ofSeconds(1));
         int readings = n2.wanted(NodeEffect.ReadSwitch.class).size();
@@ -97,7 +97,7 @@ class FlowRepairTest {
             cluster.run(Duration.ofMillis(200));
         }
         int changes = n2.wanted(NodeEffect.ChangeSwitch.class).size();
-        assertTrue(changes <= RepairState.AT_ONCE_MAX + 30 / 2 + 1, "changes in 30 s: " + changes);
+        assertTrue(changes <= RepairState.BURST + 30 / 2 + 1, "changes in 30 s: " + changes);
         assertTrue(changes >= 10, "changes in 30 s: " + changes);
         assertEquals(1, n2.said("somebody keeps changing our flows").size());
         assertEquals(
@@ -122,8 +122,8 @@ class FlowRepairTest {
             cluster.run(Duration.ofMillis(400));
         }
         int changes = n2.wanted(NodeEffect.ChangeSwitch.class).size();
-        assertTrue(changes <= RepairState.AT_ONCE_MAX + 40 / 2 + 1, "changes in 40 s: " + changes);
-        cluster.until(() -> cluster.proven(Site.FOUR_UP, Site.N2), Duration.ofSeconds(5));
+        assertTrue(changes <= RepairState.BURST + 40 / 2 + 1, "changes in 40 s: " + changes);
+        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N2), Duration.ofSeconds(5));
         assertEquals(100, datapath().repaired().altered());
     }
 
@@ -186,7 +186,7 @@ class FlowRepairTest {
         n2.deliver(new NodeEvent.SwitchLost("silence"));
         cluster.run(Duration.ofSeconds(1));
         n2.ovs.reachable = true;
-        cluster.until(() -> cluster.proven(Site.FOUR_UP, Site.N2), Duration.ofSeconds(1));
+        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N2), Duration.ofSeconds(1));
         cluster.run(TICK);
         assertEquals(0, datapath().restarts());
         assertEquals(Duration.ZERO, datapath().lastOutage());

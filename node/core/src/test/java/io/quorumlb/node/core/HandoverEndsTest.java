@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.pool.GenerationCause;
@@ -21,13 +21,13 @@ class HandoverEndsTest {
     private final SimCluster cluster = SimCluster.converged();
 
     private PoolGeneration current() {
-        return cluster.log.state().generation(Site.WEB).orElseThrow();
+        return cluster.log.state().generation(ClusterFixture.WEB).orElseThrow();
     }
 
     @Test
     void afterFiveMinutesConnectionsAreRemembered() {
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(Site.WITHOUT_BE1, Site.N2), Duration.ofSeconds(2));
+        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
         PoolGeneration drained = current();
         assertTrue(drained.handoverFrom() > 0);
         cluster.run(Duration.ofSeconds(290));
@@ -35,15 +35,15 @@ class HandoverEndsTest {
         cluster.until(() -> current().remembered() == Remembered.EVERYTHING, Duration.ofSeconds(30));
         assertEquals(drained.handoverFrom(), current().handoverFrom());
         assertEquals(drained.expected(), current().expected());
-        assertTrue(cluster.node(Site.N1).web().older());
+        assertTrue(cluster.node(ClusterFixture.N1).web().hasOlderConnections());
     }
 
     @Test
     void flowsOfUdpAreRememberedSoonerAndAloneEverythingIs() {
-        cluster.log.operator(
-                new Command.CreateListener("web", Plain.listener(0, "dns", Site.VIP, Protocol.UDP, 53, Site.WEB)));
+        cluster.log.operator(new Command.CreateListener(
+                "web", TestObjects.listener(0, "dns", ClusterFixture.VIP, Protocol.UDP, 53, ClusterFixture.WEB)));
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(Site.WITHOUT_BE1, Site.N2), Duration.ofSeconds(2));
+        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
         PoolGeneration drained = current();
         cluster.run(Duration.ofSeconds(7));
         assertEquals(drained, current());
@@ -63,18 +63,18 @@ class HandoverEndsTest {
     @Test
     void whenANodeIsGoneThatIsSoAtOnce() {
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(Site.WITHOUT_BE1, Site.N2), Duration.ofSeconds(2));
+        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
         assertEquals(Remembered.NOTHING, current().remembered());
-        cluster.node(Site.N3).frozen = true;
+        cluster.node(ClusterFixture.N3).frozen = true;
         cluster.until(() -> current().remembered() == Remembered.EVERYTHING, Duration.ofSeconds(5));
     }
 
     @Test
     void aNodeThatWasGoneBeforeTheChangeCutsNothingShort() {
-        cluster.node(Site.N3).frozen = true;
+        cluster.node(ClusterFixture.N3).frozen = true;
         cluster.run(Duration.ofSeconds(10));
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(Site.WITHOUT_BE1, Site.N2), Duration.ofSeconds(2));
+        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
         cluster.run(Duration.ofSeconds(30));
         assertEquals(
                 Remembered.NOTHING,
@@ -93,7 +93,7 @@ class HandoverEndsTest {
         cluster.answers(1, false);
         cluster.answers(2, false);
         cluster.until(() -> current().cause() == GenerationCause.PANIC, Duration.ofSeconds(10));
-        cluster.node(Site.N3).frozen = true;
+        cluster.node(ClusterFixture.N3).frozen = true;
         long before = cluster.generation();
         cluster.run(Duration.ofSeconds(20));
         assertEquals(GenerationCause.PANIC, current().cause());
@@ -107,7 +107,7 @@ class HandoverEndsTest {
         cluster.until(() -> current().remembered() == Remembered.EVERYTHING, Duration.ofMinutes(6));
         cluster.until(() -> current().handoverFrom() == 0, Duration.ofMinutes(62));
         cluster.run(Duration.ofSeconds(2));
-        assertFalse(cluster.node(Site.N1).web().older());
-        assertTrue(cluster.proven(Site.WITHOUT_BE1, Site.N2));
+        assertFalse(cluster.node(ClusterFixture.N1).web().hasOlderConnections());
+        assertTrue(cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2));
     }
 }

@@ -30,18 +30,20 @@ class HashFingerprintTest {
     }
 
     private static boolean outOfService(SimCluster cluster) {
-        return !cluster.node(Site.N1).state().cluster().inService(Site.N3);
+        return !cluster.node(ClusterFixture.N1).state().cluster().inService(ClusterFixture.N3);
     }
 
     @Test
     void aNodeWhoseSwitchHashesOtherwiseInstallsNothingAndLeaves() {
         var cluster = SimCluster.started();
-        cluster.node(Site.N3).ovs.fingerprint = OTHER;
-        Site.configure(cluster.log);
-        cluster.log.elect(Site.N1);
-        cluster.until(() -> cluster.proven(Site.FOUR_UP, Site.N1, Site.N2), Duration.ofSeconds(8));
+        cluster.node(ClusterFixture.N3).ovs.fingerprint = OTHER;
+        ClusterFixture.configure(cluster.log);
+        cluster.log.elect(ClusterFixture.N1);
+        cluster.until(
+                () -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2),
+                Duration.ofSeconds(8));
         cluster.until(() -> outOfService(cluster), Duration.ofSeconds(8));
-        NodeDriver differs = cluster.node(Site.N3);
+        NodeDriver differs = cluster.node(ClusterFixture.N3);
         assertEquals(0, slotFlows(differs), "only what the fingerprint needs is there");
         assertTrue(differs.ovs.groups.containsKey(SlotFunctions.FINGERPRINT_GROUP));
         assertFalse(differs.report().announced());
@@ -50,7 +52,7 @@ class HashFingerprintTest {
                 differs.report().problems()::toString);
         assertEquals(
                 1,
-                differs.wanted(NodeEffect.Say.class).stream()
+                differs.wanted(NodeEffect.LogEvent.class).stream()
                         .filter(say -> say.code().equals("fingerprint-differs"))
                         .count(),
                 "said once");
@@ -59,7 +61,7 @@ class HashFingerprintTest {
     @Test
     void afterARestartOfTheSwitchItIsTakenAgainAndCounts() {
         var cluster = SimCluster.converged();
-        NodeDriver node = cluster.node(Site.N3);
+        NodeDriver node = cluster.node(ClusterFixture.N3);
         node.ovs.fingerprint = OTHER;
         node.ovs.reachable = false;
         cluster.run(Duration.ofSeconds(3));
@@ -77,7 +79,7 @@ class HashFingerprintTest {
     @Test
     void aClusterThatHasNeverForwardedTakesTheBetterFunctionByItself() {
         var cluster = SimCluster.started();
-        cluster.log.elect(Site.N1);
+        cluster.log.elect(ClusterFixture.N1);
         cluster.until(() -> cluster.log.state().slotFunction() == SlotFunction.DP_HASH, Duration.ofSeconds(10));
         cluster.log.operator(new Command.SetSlotFunction(SlotFunction.MULTIPATH));
         cluster.run(Duration.ofSeconds(10));
@@ -87,8 +89,8 @@ class HashFingerprintTest {
     @Test
     void oneNodeThatHasNotProvenItKeepsWhatWorksEverywhere() {
         var cluster = SimCluster.started();
-        cluster.node(Site.N3).ovs.fingerprint = TABLE_ONLY;
-        cluster.log.elect(Site.N1);
+        cluster.node(ClusterFixture.N3).ovs.fingerprint = TABLE_ONLY;
+        cluster.log.elect(ClusterFixture.N1);
         cluster.run(Duration.ofSeconds(10));
         assertEquals(SlotFunction.MULTIPATH, cluster.log.state().slotFunction());
     }
@@ -96,10 +98,11 @@ class HashFingerprintTest {
     @Test
     void theFormIsCommittedAndANodeThatCannotDoItDoesNotServe() {
         var cluster = SimCluster.converged();
-        NodeDriver node = cluster.node(Site.N3);
+        NodeDriver node = cluster.node(ClusterFixture.N3);
         assertEquals(
                 Optional.empty(),
-                HashFingerprint.obstacle(cluster.node(Site.N1).state(), SlotFunction.DP_HASH, cluster.now()));
+                HashFingerprint.changeBlocker(
+                        cluster.node(ClusterFixture.N1).state(), SlotFunction.DP_HASH, cluster.now()));
         cluster.log.operator(new Command.SetSlotFunction(SlotFunction.DP_HASH));
         cluster.run(Duration.ofSeconds(2));
         for (NodeDriver one : cluster.nodes()) {
@@ -111,7 +114,8 @@ class HashFingerprintTest {
         cluster.run(Duration.ofSeconds(3));
         node.ovs.reachable = true;
         cluster.until(() -> outOfService(cluster), Duration.ofSeconds(20));
-        assertTrue(HashFingerprint.obstacle(cluster.node(Site.N1).state(), SlotFunction.DP_HASH, cluster.now())
+        assertTrue(HashFingerprint.changeBlocker(
+                        cluster.node(ClusterFixture.N1).state(), SlotFunction.DP_HASH, cluster.now())
                 .orElseThrow()
                 .contains("n3 has not proven slot function DP_HASH: no such hash"));
     }

@@ -3,7 +3,7 @@ package io.quorumlb.node.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.log.DiskPace;
+import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LeaderStepDownTest {
     private final SimCluster cluster = SimCluster.converged();
-    private final NodeDriver n1 = cluster.node(Site.N1);
+    private final NodeDriver n1 = cluster.node(ClusterFixture.N1);
 
     private int given() {
-        return n1.wanted(NodeEffect.HandOver.class).size();
+        return n1.wanted(NodeEffect.TransferLeadership.class).size();
     }
 
     @Test
@@ -29,12 +29,16 @@ class LeaderStepDownTest {
         cluster.run(Duration.ofSeconds(10));
         assertEquals(0, given(), "three times the freshness limit of 3 s, after the records have become old");
         cluster.until(() -> given() == 1, Duration.ofSeconds(4));
-        NodeEffect.HandOver effect = n1.wanted(NodeEffect.HandOver.class).getFirst();
-        assertEquals(Optional.of(Site.N2), effect.to());
+        NodeEffect.TransferLeadership effect =
+                n1.wanted(NodeEffect.TransferLeadership.class).getFirst();
+        assertEquals(Optional.of(ClusterFixture.N2), effect.to());
         assertEquals("hears 1 of 3 voters, a majority is 2", effect.reason());
-        cluster.answers(Site.BE1, false);
-        cluster.until(() -> cluster.proven(Site.WITHOUT_BE1, Site.N1, Site.N2, Site.N3), Duration.ofSeconds(4));
-        assertTrue(cluster.node(Site.N2).state().leadership() instanceof Leadership.Leading);
+        cluster.answers(ClusterFixture.BE1, false);
+        cluster.until(
+                () -> cluster.proven(
+                        ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
+                Duration.ofSeconds(4));
+        assertTrue(cluster.node(ClusterFixture.N2).state().leadership() instanceof Leadership.Leading);
         cluster.run(Duration.ofSeconds(30));
         assertEquals(1, given());
     }
@@ -46,8 +50,8 @@ class LeaderStepDownTest {
         cluster.cut.add("n1-n3");
         cluster.until(() -> given() == 1, Duration.ofSeconds(16));
         assertEquals(
-                Optional.of(Site.N3),
-                n1.wanted(NodeEffect.HandOver.class).getFirst().to());
+                Optional.of(ClusterFixture.N3),
+                n1.wanted(NodeEffect.TransferLeadership.class).getFirst().to());
     }
 
     @Test
@@ -59,43 +63,43 @@ class LeaderStepDownTest {
 
     @Test
     void recordsWithoutFreshObservationsAreNotHeard() {
-        cluster.node(Site.N2).muted.add(NodeEffect.Probe.class);
-        cluster.node(Site.N3).muted.add(NodeEffect.Probe.class);
+        cluster.node(ClusterFixture.N2).muted.add(NodeEffect.Probe.class);
+        cluster.node(ClusterFixture.N3).muted.add(NodeEffect.Probe.class);
         cluster.until(() -> given() == 1, Duration.ofSeconds(16));
     }
 
     @Test
     void whatFailsIsNotTriedAgainBeforeTenSeconds() {
-        n1.muted.add(NodeEffect.HandOver.class);
+        n1.muted.add(NodeEffect.TransferLeadership.class);
         cluster.cut.addAll(List.of("n1-n2", "n1-n3"));
         cluster.run(Duration.ofSeconds(60));
         assertTrue(given() >= 3 && given() <= 5, "in one minute: " + given());
     }
 
-    private void pace(DiskPace pace, NodeId... nodes) {
+    private void pace(DiskLatency pace, NodeId... nodes) {
         for (NodeId node : nodes) {
-            cluster.node(node).deliver(new NodeEvent.DiskPaced(pace));
+            cluster.node(node).deliver(new NodeEvent.DiskSpeedChanged(pace));
         }
         cluster.run(Duration.ofSeconds(2));
     }
 
     @Test
     void aLeaderWhoseDiskIsStuckGivesItsOfficeToOneWhoseDiskIsWell() {
-        pace(DiskPace.SLOW, Site.N1, Site.N2);
+        pace(DiskLatency.SLOW, ClusterFixture.N1, ClusterFixture.N2);
         assertEquals(0, given(), "a slow disk is no reason");
-        pace(DiskPace.STUCK, Site.N1);
+        pace(DiskLatency.STUCK, ClusterFixture.N1);
         assertEquals(
-                List.of(Optional.of(Site.N3)),
-                n1.wanted(NodeEffect.HandOver.class).stream()
-                        .map(NodeEffect.HandOver::to)
+                List.of(Optional.of(ClusterFixture.N3)),
+                n1.wanted(NodeEffect.TransferLeadership.class).stream()
+                        .map(NodeEffect.TransferLeadership::to)
                         .toList());
-        assertTrue(cluster.node(Site.N3).state().leadership() instanceof Leadership.Leading);
+        assertTrue(cluster.node(ClusterFixture.N3).state().leadership() instanceof Leadership.Leading);
     }
 
     @Test
     void whereAllDisksAreStuckTheLeaderStays() {
-        pace(DiskPace.STUCK, Site.N2, Site.N3);
-        pace(DiskPace.STUCK, Site.N1);
+        pace(DiskLatency.STUCK, ClusterFixture.N2, ClusterFixture.N3);
+        pace(DiskLatency.STUCK, ClusterFixture.N1);
         assertEquals(0, given());
     }
 
@@ -106,28 +110,29 @@ class LeaderStepDownTest {
 
     @Test
     void aLeaderWhoseLogDoesNotReachANodeGivesWayOnce() {
-        NodeDriver n3 = cluster.node(Site.N3);
-        unserved(Site.N2);
+        NodeDriver n3 = cluster.node(ClusterFixture.N3);
+        unserved(ClusterFixture.N2);
         cluster.run(Duration.ofSeconds(19));
         assertEquals(0, given());
         cluster.until(() -> given() == 1, Duration.ofSeconds(3));
-        NodeEffect.HandOver effect = n1.wanted(NodeEffect.HandOver.class).getFirst();
-        assertEquals(Optional.of(Site.N3), effect.to());
+        NodeEffect.TransferLeadership effect =
+                n1.wanted(NodeEffect.TransferLeadership.class).getFirst();
+        assertEquals(Optional.of(ClusterFixture.N3), effect.to());
         assertEquals("node n2 hears nothing of the log from this leader", effect.reason());
         cluster.until(() -> n1.state().leadership() instanceof Leadership.Leading, Duration.ofSeconds(25));
         cluster.run(Duration.ofSeconds(60));
         assertEquals(1, given(), "who leads next has tried it too, and it does not help");
-        assertEquals(1, n3.wanted(NodeEffect.HandOver.class).size());
-        cluster.log.reconnect(Site.N2);
+        assertEquals(1, n3.wanted(NodeEffect.TransferLeadership.class).size());
+        cluster.log.reconnect(ClusterFixture.N2);
         cluster.run(Duration.ofSeconds(2));
-        unserved(Site.N2);
+        unserved(ClusterFixture.N2);
         cluster.until(() -> given() == 2, Duration.ofSeconds(22));
     }
 
     @Test
     void whoCouldNotGiveWayTriesAgain() {
-        n1.muted.add(NodeEffect.HandOver.class);
-        unserved(Site.N2);
+        n1.muted.add(NodeEffect.TransferLeadership.class);
+        unserved(ClusterFixture.N2);
         cluster.run(Duration.ofSeconds(45));
         assertEquals(3, given(), "after 20 s, and every ten from then on");
     }
@@ -135,8 +140,8 @@ class LeaderStepDownTest {
     @Test
     void aClusterThatHasNothingToObserveIsNotDeaf() {
         SimCluster empty = SimCluster.started();
-        empty.log.elect(Site.N1);
+        empty.log.elect(ClusterFixture.N1);
         empty.run(Duration.ofSeconds(30));
-        assertEquals(List.of(), empty.node(Site.N1).wanted(NodeEffect.HandOver.class));
+        assertEquals(List.of(), empty.node(ClusterFixture.N1).wanted(NodeEffect.TransferLeadership.class));
     }
 }

@@ -1,8 +1,8 @@
 package io.quorumlb.node.core;
 
-import static io.quorumlb.node.core.Site.N1;
-import static io.quorumlb.node.core.Site.N2;
-import static io.quorumlb.node.core.Site.N3;
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,12 +13,12 @@ import io.quorumlb.consensus.machine.Command.Service;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.Remembered;
-import io.quorumlb.node.core.query.Remainder;
+import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.report.NodeStanding;
-import io.quorumlb.node.core.report.NodeStandings;
-import io.quorumlb.node.core.report.ServiceStanding;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.NodeHealth;
+import io.quorumlb.node.core.report.NodeHealthEvaluator;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -58,8 +58,8 @@ class MaintenanceTest {
     }
 
     private Optional<String> objection(NodeId asked, NodeId node) {
-        return Remainder.without(cluster.node(asked).state(), node, cluster.now())
-                .objection(node);
+        return RemainingNodes.without(cluster.node(asked).state(), node, cluster.now())
+                .quorumProblem(node);
     }
 
     @Test
@@ -68,7 +68,7 @@ class MaintenanceTest {
         cluster.until(() -> !announced(N1) && !ownsGateways(N1) && !leads(N1), SOON);
         assertEquals(
                 "maintenance (new disk, by admin)", cluster.node(N1).report().notAnnouncedReason());
-        assertTrue(cluster.proven(Site.FOUR_UP, N1), "packets that still come are forwarded");
+        assertTrue(cluster.proven(ClusterFixture.FOUR_UP, N1), "packets that still come are forwarded");
         cluster.run(Duration.ofSeconds(30));
         assertFalse(announced(N1) || ownsGateways(N1) || leads(N1));
         assertTrue(announced(N2) && announced(N3));
@@ -89,7 +89,7 @@ class MaintenanceTest {
         cluster.restartControllers(N3);
         cluster.run(Duration.ofSeconds(20));
         assertFalse(announced(N3) || ownsGateways(N3));
-        assertTrue(cluster.proven(Site.FOUR_UP, N3));
+        assertTrue(cluster.proven(ClusterFixture.FOUR_UP, N3));
         set(N3, Service.IN);
         cluster.until(() -> announced(N3), SOON);
         cluster.until(() -> ownsGateways(N3), Duration.ofSeconds(15));
@@ -107,20 +107,20 @@ class MaintenanceTest {
         assertFalse(announced(N3));
         cluster.node(N3).ovs.reachable = true;
         cluster.until(() -> announced(N3), Duration.ofSeconds(5));
-        assertTrue(cluster.proven(Site.FOUR_UP, N3));
+        assertTrue(cluster.proven(ClusterFixture.FOUR_UP, N3));
     }
 
     /** Where slots have just moved, connections that come from elsewhere must find their members. */
     @Test
     void theOthersAreReadyForItsConnectionsBeforeItsRoutesGo() {
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(Site.WITHOUT_BE1, N1, N2, N3), SOON);
+        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, N1, N2, N3), SOON);
         set(N2, Service.OUT);
         cluster.until(
                 () -> {
                     boolean ready = cluster.log
                                     .state()
-                                    .generation(Site.WEB)
+                                    .generation(ClusterFixture.WEB)
                                     .orElseThrow()
                                     .remembered()
                             == Remembered.EVERYTHING;
@@ -138,16 +138,16 @@ class MaintenanceTest {
         cluster.run(Duration.ofSeconds(10));
         var state = cluster.node(N1).state();
         assertEquals(
-                List.of(ServiceStanding.State.SERVING),
-                ServiceStandings.of(state, cluster.now()).stream()
-                        .map(ServiceStanding::state)
+                List.of(ServiceHealth.State.SERVING),
+                ServiceHealthEvaluator.of(state, cluster.now()).stream()
+                        .map(ServiceHealth::state)
                         .toList());
         assertEquals(
                 "CONVERGED 2/2, in maintenance: n3",
-                ClusterViews.of(state, cluster.now()).verdict());
+                ClusterViews.of(state, cluster.now()).summary());
         assertEquals(
-                new NodeStanding(N3, false, true, 0, "maintenance (new disk, by admin)"),
-                NodeStandings.of(state, cluster.now()).getLast());
+                new NodeHealth(N3, false, true, 0, "maintenance (new disk, by admin)"),
+                NodeHealthEvaluator.of(state, cluster.now()).getLast());
     }
 
     @Test

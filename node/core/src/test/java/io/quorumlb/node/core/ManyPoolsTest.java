@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -36,14 +36,14 @@ class ManyPoolsTest {
     private static final SimCluster WITH_POOLS = withPools();
 
     private final SimCluster cluster = WITH_POOLS.copy();
-    private final NodeDriver n2 = cluster.node(Site.N2);
+    private final NodeDriver n2 = cluster.node(ClusterFixture.N2);
 
     private static SimCluster withPools() {
         SimCluster cluster = SimCluster.converged();
-        NodeDriver n2 = cluster.node(Site.N2);
+        NodeDriver n2 = cluster.node(ClusterFixture.N2);
         for (int i = 0; i < POOLS; i++) {
-            cluster.log.operator(
-                    new Command.CreatePool(Plain.pool(0, "p" + i, HashAlgoVersion.V2, SLOTS, Site.MONITOR)));
+            cluster.log.operator(new Command.CreatePool(
+                    TestObjects.pool(0, "p" + i, HashAlgoVersion.V2, SLOTS, ClusterFixture.MONITOR)));
             MemberKey key = MemberKey.parse("10.20.0.2:" + (9000 + i));
             cluster.log.operator(
                     new Command.CreateMember("p" + i, "p2", new Member(0, 0, 0, "m", key, 1, AdminState.ENABLED)));
@@ -68,7 +68,7 @@ class ManyPoolsTest {
     }
 
     private void moveTheMember() {
-        n2.neighbours("p2", macs -> macs.put(Site.key(1).ipv4().orElseThrow(), MOVED));
+        n2.neighbours("p2", macs -> macs.put(ClusterFixture.key(1).ipv4().orElseThrow(), MOVED));
     }
 
     private List<SortedSet<Integer>> changes() {
@@ -115,8 +115,8 @@ class ManyPoolsTest {
     @Test
     void aPoolWhoseFlowsDoNotHoldIsNotProvenByTheOthers() {
         n2.ovs.flows.values().stream()
-                .filter(flow ->
-                        Cookie.pool(flow.cookie()) == Site.WEB && Cookie.isKind(flow.cookie(), Cookie.Kind.EGRESS))
+                .filter(flow -> Cookie.pool(flow.cookie()) == ClusterFixture.WEB
+                        && Cookie.isKind(flow.cookie(), Cookie.Kind.EGRESS))
                 .forEach(flow -> n2.ovs.refusesSilently.add(flow.key()));
         moveTheMember();
         cluster.run(Duration.ofSeconds(2));
@@ -142,7 +142,7 @@ class ManyPoolsTest {
     @Test
     void whatAPartFindsWrongIsPutRightAndSaid() {
         Flow lost = n2.ovs.flows.values().stream()
-                .filter(flow -> Cookie.pool(flow.cookie()) == Site.WEB + 70)
+                .filter(flow -> Cookie.pool(flow.cookie()) == ClusterFixture.WEB + 70)
                 .findFirst()
                 .orElseThrow();
         n2.ovs.flows.remove(lost.key());

@@ -1,8 +1,8 @@
 package io.quorumlb.node.core;
 
-import static io.quorumlb.node.core.Site.N1;
-import static io.quorumlb.node.core.Site.N2;
-import static io.quorumlb.node.core.Site.N3;
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,11 +13,11 @@ import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.core.query.Remainder;
+import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.JoinProgress;
-import io.quorumlb.node.core.report.ServiceStanding;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -52,7 +52,7 @@ class MembershipChangesTest {
     private SortedSet<String> answersFor(NodeId... nodes) {
         SortedSet<String> addresses = new TreeSet<>();
         for (NodeId node : nodes) {
-            cluster.node(node).report().gateways().answersFor().stream()
+            cluster.node(node).report().gateways().servedGateways().stream()
                     .map(IpAddress::toString)
                     .forEach(addresses::add);
         }
@@ -75,9 +75,9 @@ class MembershipChangesTest {
                 new TreeSet<>(List.of(N1, N2)),
                 cluster.node(N1).state().settings().nodes());
         assertEquals(2, cluster.node(N1).state().settings().majority());
-        assertFalse(cluster.node(N1).state().gossip().held().containsKey(N3));
+        assertFalse(cluster.node(N1).state().gossip().peers().containsKey(N3));
         assertTrue(cluster.node(N1).report().announced());
-        assertTrue(cluster.proven(Site.FOUR_UP, N1, N2));
+        assertTrue(cluster.proven(ClusterFixture.FOUR_UP, N1, N2));
     }
 
     @Test
@@ -96,7 +96,7 @@ class MembershipChangesTest {
         cluster.restartControllers(N3);
         cluster.until(() -> member(N3).role() == VotingRole.VOTER, SECOND.multipliedBy(10));
         assertEquals("second folder", member(N3).disk());
-        assertTrue(cluster.proven(Site.FOUR_UP, N3));
+        assertTrue(cluster.proven(ClusterFixture.FOUR_UP, N3));
     }
 
     @Test
@@ -126,9 +126,9 @@ class MembershipChangesTest {
         String view = ClusterViews.of(state, cluster.now()).toString();
         assertTrue(view.contains("n4 is joining: its controller at 10.40.0.14 has not contacted the cluster"), view);
         assertEquals(
-                List.of(ServiceStanding.State.SERVING),
-                ServiceStandings.of(state, cluster.now()).stream()
-                        .map(ServiceStanding::state)
+                List.of(ServiceHealth.State.SERVING),
+                ServiceHealthEvaluator.of(state, cluster.now()).stream()
+                        .map(ServiceHealth::state)
                         .distinct()
                         .toList());
     }
@@ -159,8 +159,8 @@ class MembershipChangesTest {
     }
 
     private Optional<String> objection(NodeId node) {
-        return Remainder.withoutVoteOf(cluster.node(N1).state(), node, cluster.now())
-                .objection(node);
+        return RemainingNodes.withoutVoteOf(cluster.node(N1).state(), node, cluster.now())
+                .quorumProblem(node);
     }
 
     @Test
@@ -175,7 +175,7 @@ class MembershipChangesTest {
                 .model()
                 .segments()
                 .values()
-                .forEach(segment -> assertEquals(new TreeSet<>(List.of(N1, N2, n4)), segment.homes()));
+                .forEach(segment -> assertEquals(new TreeSet<>(List.of(N1, N2, n4)), segment.preferredOwners()));
         cluster.run(SECOND);
         // It has not come yet: who has them keeps them.
         assertTrue(answersFor(N1, N2).containsAll(List.of("10.20.0.253", "10.30.0.253")));

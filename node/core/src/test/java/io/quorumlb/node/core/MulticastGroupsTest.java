@@ -1,12 +1,12 @@
 package io.quorumlb.node.core;
 
-import static io.quorumlb.node.core.Site.N1;
-import static io.quorumlb.node.core.Site.N2;
-import static io.quorumlb.node.core.Site.N3;
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
@@ -70,7 +70,7 @@ class MulticastGroupsTest {
         cluster.node(N3).frozen = true;
         cluster.nodes().forEach(other -> other.pathAnswers = asked -> !asked.equals(N3));
         cluster.until(() -> groups(N1).equals("[ff02::1:ff00:251, ff02::1:ff00:253]"), Duration.ofSeconds(4));
-        assertEquals(4, cluster.node(N1).report().gateways().answersFor().size(), "two of each version of IP");
+        assertEquals(4, cluster.node(N1).report().gateways().servedGateways().size(), "two of each version of IP");
         cluster.node(N3).frozen = false;
         cluster.nodes().forEach(other -> other.pathAnswers = _ -> true);
         cluster.until(() -> groups(N1).equals("[ff02::1:ff00:251]"), Duration.ofSeconds(20));
@@ -78,11 +78,12 @@ class MulticastGroupsTest {
 
     @Test
     void everyNodeIsInTheGroupsOfTheVipsOnItsUplink() {
-        cluster.log.operator(new Command.CreatePool(Plain.pool(0, "six", HashAlgoVersion.V2, 1024, Site.MONITOR)));
+        cluster.log.operator(
+                new Command.CreatePool(TestObjects.pool(0, "six", HashAlgoVersion.V2, 1024, ClusterFixture.MONITOR)));
         for (String vip : List.of("fd00:99::1:10", "fd00:99::2:10", "fd00:99::20")) {
             IpAddress address = IpAddress.parse(vip);
             cluster.log.operator(new Command.CreateListener(
-                    "six", Plain.listener(0, "web-" + vip.replace(':', '-'), address, Protocol.TCP, 80, 0)));
+                    "six", TestObjects.listener(0, "web-" + vip.replace(':', '-'), address, Protocol.TCP, 80, 0)));
         }
         for (NodeId node : List.of(N1, N2, N3)) {
             cluster.until(

@@ -20,8 +20,8 @@ import io.quorumlb.node.core.state.record.GossipMessage;
 import io.quorumlb.node.core.state.record.NodeReport;
 import io.quorumlb.node.core.state.record.PoolReport;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.ovs.packet.NeighbourQuestion;
-import io.quorumlb.ovs.packet.NeighbourSighting;
+import io.quorumlb.ovs.packet.NeighbourRequest;
+import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -96,8 +96,8 @@ public final class NodeDriver {
         this.self = self;
         this.ovs = ovs;
         this.log = log;
-        this.network = Site.network(self);
-        this.state = NodeState.initial(Site.settings(self, incarnation), now);
+        this.network = ClusterFixture.network(self);
+        this.state = NodeState.initial(ClusterFixture.settings(self, incarnation), now);
         log.join(self, inbox::add);
     }
 
@@ -106,7 +106,7 @@ public final class NodeDriver {
         this.self = settings.self();
         this.ovs = ovs;
         this.log = log;
-        this.network = Site.network(self);
+        this.network = ClusterFixture.network(self);
         this.state = NodeState.initial(settings, now);
         log.join(self, inbox::add);
     }
@@ -177,30 +177,30 @@ public final class NodeDriver {
                 deliver(new NodeEvent.ProposalFinished(command, outcome));
             }
             case NodeEffect.ReadBarrier _ -> deliver(new NodeEvent.BarrierFinished(log.barrier(self)));
-            case NodeEffect.HandOver(var to, String _) -> log.handOver(self, to);
+            case NodeEffect.TransferLeadership(var to, String _) -> log.handOver(self, to);
             case NodeEffect.ReadSwitch _ -> deliver(ovs.readBack(flowModsSent));
             case NodeEffect.ReadPools(var pools) -> deliver(ovs.readBack(pools, flowModsSent));
             case NodeEffect.ChangeSwitch(var delta) -> {
                 flowModsSent += delta.size();
                 deliver(ovs.change(delta));
             }
-            case NodeEffect.DigestCommitted(long index, var committed) ->
-                deliver(new NodeEvent.CommittedDigested(new CommittedDigest(index, StateDigest.of(committed))));
+            case NodeEffect.ComputeStateDigest(long index, var committed) ->
+                deliver(new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(committed))));
             case NodeEffect.TakeFingerprint(long number, var _, var _) ->
                 deliver(new NodeEvent.FingerprintTaken(number, ovs.fingerprint));
-            case NodeEffect.SendFrames _, NodeEffect.TellAgain _, NodeEffect.ConnectNodes _ -> {
+            case NodeEffect.SendFrames _, NodeEffect.ResendVipMarks _, NodeEffect.ConnectNodes _ -> {
                 // Kept with the others.
             }
-            case NodeEffect.LookAtPath _
-            when trouble.isPresent() -> deliver(new NodeEvent.PathNotLooked(trouble.get()));
-            case NodeEffect.LookAtPath(var node, var _, var _) ->
+            case NodeEffect.ProbePeerPath _
+            when trouble.isPresent() -> deliver(new NodeEvent.PeerProbeNotSent(trouble.get()));
+            case NodeEffect.ProbePeerPath(var node, var _, var _) ->
                 later.add(new Later(
                         now.plus(pathAnswers.test(node) ? Duration.ofMillis(2) : LOOK_TIMEOUT),
-                        new NodeEvent.PathLooked(node, pathAnswers.test(node))));
+                        new NodeEvent.PeerPathProbed(node, pathAnswers.test(node))));
             case NodeEffect.ReadNetwork _ -> deliver(new NodeEvent.NetworkRead(network));
-            case NodeEffect.AskNeighbours(var questions)
-            when trouble.isPresent() -> deliver(new NodeEvent.NeighboursNotAsked(questions));
-            case NodeEffect.AskNeighbours(var questions) -> ask(questions);
+            case NodeEffect.ResolveNeighbours(var questions)
+            when trouble.isPresent() -> deliver(new NodeEvent.NeighbourRequestsNotSent(questions));
+            case NodeEffect.ResolveNeighbours(var questions) -> ask(questions);
             case NodeEffect.CorrectNeighbour(var entry) ->
                 neighbours(entry.interfaceName(), macs -> macs.put(entry.address(), entry.mac()));
             case NodeEffect.JoinGroups(String name, var groups) -> join(name, groups);
@@ -208,29 +208,29 @@ public final class NodeDriver {
             case NodeEffect.KeepAnnounced _, NodeEffect.RestoreAnnounced _ ->
                 deliver(new NodeEvent.AnnouncementRead(true, ""));
             case NodeEffect.Withdraw _ -> deliver(new NodeEvent.AnnouncementRead(false, ""));
-            case NodeEffect.Say _ -> {
+            case NodeEffect.LogEvent _ -> {
                 // Kept with the others.
             }
         }
     }
 
-    private void ask(List<NeighbourQuestion> questions) {
-        List<NeighbourSighting> answers = new ArrayList<>();
-        for (NeighbourQuestion question : questions) {
+    private void ask(List<NeighbourRequest> questions) {
+        List<NeighbourUpdate> answers = new ArrayList<>();
+        for (NeighbourRequest question : questions) {
             for (MacAddress mac : stations.getOrDefault(question.target(), List.of())) {
-                answers.add(new NeighbourSighting(
-                        question.interfaceName(), question.target(), mac, NeighbourSighting.Origin.NETWORK));
+                answers.add(new NeighbourUpdate(
+                        question.interfaceName(), question.target(), mac, NeighbourUpdate.Origin.NETWORK));
             }
         }
         if (!answers.isEmpty()) {
-            deliver(new NodeEvent.NeighboursHeard(answers));
+            deliver(new NodeEvent.NeighbourUpdates(answers));
         }
     }
 
     private void probe(ProbeTarget target, MonotonicTime now) {
         int member = target.memberId();
         if (trouble.isPresent()) {
-            deliver(new NodeEvent.ProbeNotMade(member, target.number(), trouble.get()));
+            deliver(new NodeEvent.ProbeNotSent(member, target.number(), trouble.get()));
             return;
         }
         boolean answers = answering.contains(member) && !silent.contains(member);
@@ -275,8 +275,8 @@ public final class NodeDriver {
 
     /** Returns everything said since the last {@link #forget()} that contains the text. */
     public List<String> said(String text) {
-        return wanted(NodeEffect.Say.class).stream()
-                .map(NodeEffect.Say::message)
+        return wanted(NodeEffect.LogEvent.class).stream()
+                .map(NodeEffect.LogEvent::message)
                 .filter(message -> message.contains(text))
                 .toList();
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -30,14 +30,15 @@ class PlanningScopeTest {
     private static final SimCluster WITH_MEMBERS = withMembers();
 
     private final SimCluster cluster = WITH_MEMBERS.copy();
-    private final NodeDriver leader = cluster.node(Site.N1);
+    private final NodeDriver leader = cluster.node(ClusterFixture.N1);
 
     private static SimCluster withMembers() {
         SimCluster cluster = SimCluster.converged();
-        NodeDriver leader = cluster.node(Site.N1);
+        NodeDriver leader = cluster.node(ClusterFixture.N1);
         for (int pool = 0; pool < POOLS; pool++) {
             String name = "p" + pool;
-            cluster.log.operator(new Command.CreatePool(Plain.pool(0, name, HashAlgoVersion.V2, SLOTS, Site.MONITOR)));
+            cluster.log.operator(new Command.CreatePool(
+                    TestObjects.pool(0, name, HashAlgoVersion.V2, SLOTS, ClusterFixture.MONITOR)));
             for (int i = 0; i < MEMBERS; i++) {
                 MemberKey key = MemberKey.parse("10.20.0.2:" + (10_000 + pool * MEMBERS + i));
                 cluster.log.operator(
@@ -55,7 +56,7 @@ class PlanningScopeTest {
     }
 
     private PlanningBasis lastLook() {
-        return leader.state().lead().basis().orElseThrow();
+        return leader.state().planning().basis().orElseThrow();
     }
 
     @Test
@@ -64,7 +65,7 @@ class PlanningScopeTest {
         for (int ticks = 0; ticks < 200; ticks++) {
             cluster.run(TICK);
             assertTrue(lastLook().members() <= 3 * MEMBERS, () -> lastLook().members() + " members looked at");
-            turns.add(lastLook().turnOf());
+            turns.add(lastLook().cursor());
         }
         assertTrue(turns.size() >= POOLS / 2, () -> "all pools have their turn within 4 s: " + turns);
     }

@@ -11,7 +11,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.node.core.leader.PoolUpgrades;
-import io.quorumlb.node.core.query.Proofs;
+import io.quorumlb.node.core.query.GenerationVerifications;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ class PoolUpgradesTest {
     }
 
     private PoolGeneration current() {
-        return cluster.log.state().generation(Site.WEB).orElseThrow();
+        return cluster.log.state().generation(ClusterFixture.WEB).orElseThrow();
     }
 
     private void ask() {
@@ -42,7 +42,7 @@ class PoolUpgradesTest {
         assertEquals(HashAlgoVersion.V2, current().algorithm());
         assertTrue(current().handoverFrom() > 0, "connections stay");
         String digest = current().expected().toString();
-        cluster.until(() -> cluster.proven(digest, Site.N1, Site.N2, Site.N3), SOON);
+        cluster.until(() -> cluster.proven(digest, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3), SOON);
         assertEquals(Optional.empty(), pool().upgrade());
     }
 
@@ -71,24 +71,26 @@ class PoolUpgradesTest {
         ask();
         long revision = cluster.log.state().revision();
         cluster.run(Duration.ofMillis(20));
-        assertFalse(Proofs.upgrading(cluster.node(Site.N2).state(), Site.WEB, revision, cluster.now())
+        assertFalse(GenerationVerifications.upgradeProgress(
+                        cluster.node(ClusterFixture.N2).state(), ClusterFixture.WEB, revision, cluster.now())
                 .isEmpty());
         untilUpgraded();
-        assertTrue(Proofs.upgrading(cluster.node(Site.N2).state(), Site.WEB, revision, cluster.now())
+        assertTrue(GenerationVerifications.upgradeProgress(
+                        cluster.node(ClusterFixture.N2).state(), ClusterFixture.WEB, revision, cluster.now())
                 .isEmpty());
     }
 
     @Test
     void aNodeThatBuildsAnotherTableKeepsItFromComingAndIsNamed() {
-        bend(Site.N3);
+        bend(ClusterFixture.N3);
         PoolGeneration before = current();
         ask();
         cluster.run(Duration.ofSeconds(20));
-        for (NodeId node : List.of(Site.N1, Site.N2)) {
+        for (NodeId node : List.of(ClusterFixture.N1, ClusterFixture.N2)) {
             assertEquals(1, blockers(node).size(), blockers(node)::toString);
             assertTrue(blockers(node).getFirst().startsWith("n3 has built another table: "), blockers(node)::toString);
         }
-        for (NodeId leader : List.of(Site.N2, Site.N3, Site.N1)) {
+        for (NodeId leader : List.of(ClusterFixture.N2, ClusterFixture.N3, ClusterFixture.N1)) {
             cluster.log.elect(leader);
             cluster.run(Duration.ofSeconds(10));
             assertEquals(before, current());
@@ -101,28 +103,33 @@ class PoolUpgradesTest {
 
     @Test
     void aSilentNodeIsWaitedForAndTheNextLeaderGoesOn() {
-        cluster.log.cutOff.add(Site.N3);
+        cluster.log.cutOff.add(ClusterFixture.N3);
         cluster.cut.addAll(List.of("n1-n3", "n2-n3"));
         cluster.run(Duration.ofSeconds(1));
         ask();
         cluster.run(Duration.ofSeconds(5));
         assertEquals(1024, current().slots());
-        assertEquals(1, blockers(Site.N2).size(), blockers(Site.N2)::toString);
-        assertTrue(blockers(Site.N2).getFirst().startsWith("n3 unreachable for "), blockers(Site.N2)::toString);
-        cluster.log.elect(Site.N2);
-        cluster.restartControllers(Site.N1);
+        assertEquals(1, blockers(ClusterFixture.N2).size(), blockers(ClusterFixture.N2)::toString);
+        assertTrue(
+                blockers(ClusterFixture.N2).getFirst().startsWith("n3 unreachable for "),
+                blockers(ClusterFixture.N2)::toString);
+        cluster.log.elect(ClusterFixture.N2);
+        cluster.restartControllers(ClusterFixture.N1);
         cluster.cut.clear();
-        cluster.log.reconnect(Site.N3);
+        cluster.log.reconnect(ClusterFixture.N3);
         cluster.until(() -> current().slots() == 4096, Duration.ofSeconds(15));
     }
 
     @Test
     void aMemberThatDiesMeanwhileIsOutAtOnceAndTheNodesBuildAnew() {
-        bend(Site.N3);
+        bend(ClusterFixture.N3);
         ask();
         cluster.run(Duration.ofSeconds(2));
-        cluster.answers(Site.BE1, false);
-        cluster.until(() -> cluster.proven(Site.WITHOUT_BE1, Site.N1, Site.N2, Site.N3), Duration.ofSeconds(5));
+        cluster.answers(ClusterFixture.BE1, false);
+        cluster.until(
+                () -> cluster.proven(
+                        ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
+                Duration.ofSeconds(5));
         assertEquals(1024, current().slots());
         cluster.log.bent.clear();
         // The next entry brings the node what is committed.

@@ -25,33 +25,33 @@ class RouteAnnouncementTest {
     @Test
     void nothingIsSaidToTheAnnouncerBeforeTheFirstProof() {
         SimCluster cluster = SimCluster.started();
-        NodeDriver n1 = cluster.node(Site.N1);
+        NodeDriver n1 = cluster.node(ClusterFixture.N1);
         n1.muted.add(NodeEffect.ChangeSwitch.class);
-        Site.configure(cluster.log);
-        cluster.log.elect(Site.N2);
+        ClusterFixture.configure(cluster.log);
+        cluster.log.elect(ClusterFixture.N2);
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of(), n1.wanted(NodeEffect.Announce.class));
         assertEquals(List.of(), n1.wanted(NodeEffect.Withdraw.class), "an earlier life's routes stay");
         assertFalse(n1.state().ready());
-        assertTrue(cluster.node(Site.N2).report().announced());
+        assertTrue(cluster.node(ClusterFixture.N2).report().announced());
     }
 
     @Test
     void theRoutesAreConfirmedEverySecond() {
         SimCluster cluster = SimCluster.converged();
         cluster.run(Duration.ofSeconds(10));
-        List<NodeEffect.Announce> confirmed = cluster.node(Site.N1).wanted(NodeEffect.Announce.class);
+        List<NodeEffect.Announce> confirmed = cluster.node(ClusterFixture.N1).wanted(NodeEffect.Announce.class);
         assertEquals(10, confirmed.size(), 1);
         assertEquals("[10.99.0.10]", confirmed.getFirst().vips().toString());
-        assertTrue(cluster.node(Site.N1).state().ready());
+        assertTrue(cluster.node(ClusterFixture.N1).state().ready());
     }
 
     @Test
     void aClusterWithoutListenersIsReadyAndAnnouncesNothing() {
         SimCluster cluster = SimCluster.started();
-        cluster.log.elect(Site.N1);
+        cluster.log.elect(ClusterFixture.N1);
         cluster.run(Duration.ofSeconds(2));
-        NodeDriver n1 = cluster.node(Site.N1);
+        NodeDriver n1 = cluster.node(ClusterFixture.N1);
         assertTrue(n1.state().ready());
         assertEquals("no listener is configured", n1.report().notAnnouncedReason());
         assertEquals(List.of(), n1.wanted(NodeEffect.Announce.class));
@@ -62,32 +62,32 @@ class RouteAnnouncementTest {
         SimCluster cluster = SimCluster.converged();
         cluster.log.operator(new Command.DeleteListener("web-http"));
         cluster.run(TICK.multipliedBy(10));
-        assertFalse(cluster.node(Site.N1).report().announced());
+        assertFalse(cluster.node(ClusterFixture.N1).report().announced());
     }
 
     @Test
     void withoutANextHopRepliesCannotLeaveAndTheNodeIsNotAnnounced() {
         SimCluster cluster = SimCluster.started();
-        NodeDriver n1 = cluster.node(Site.N1);
+        NodeDriver n1 = cluster.node(ClusterFixture.N1);
         n1.neighbours("uplink", SortedMap::clear);
-        Site.configure(cluster.log);
-        cluster.log.elect(Site.N2);
-        cluster.until(() -> cluster.proven(Site.FOUR_UP, Site.N1), Duration.ofSeconds(5));
+        ClusterFixture.configure(cluster.log);
+        cluster.log.elect(ClusterFixture.N2);
+        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(5));
         cluster.run(Duration.ofSeconds(2));
         assertFalse(n1.report().announced());
         assertEquals("next hop 10.10.0.1 has no MAC address", n1.report().notAnnouncedReason());
-        n1.network = Site.network(Site.N1);
+        n1.network = ClusterFixture.network(ClusterFixture.N1);
         cluster.until(() -> n1.report().announced(), Duration.ofSeconds(2));
     }
 
     @Test
     void aLostPortOrInterfaceIsNamedAndTheNodeLeaves() {
         SimCluster cluster = SimCluster.converged();
-        NodeDriver n1 = cluster.node(Site.N1);
+        NodeDriver n1 = cluster.node(ClusterFixture.N1);
         n1.ovs.ports.remove("x-p3");
         cluster.until(() -> !n1.report().announced(), Duration.ofSeconds(3));
         assertEquals("port x-p3 of segment p3 is not in the switch", n1.report().notAnnouncedReason());
-        NodeDriver n2 = cluster.node(Site.N2);
+        NodeDriver n2 = cluster.node(ClusterFixture.N2);
         var interfaces = new TreeMap<>(n2.network.interfaces());
         interfaces.remove("p2");
         n2.network = new NetworkView(interfaces, n2.network.neighbours());
@@ -95,7 +95,7 @@ class RouteAnnouncementTest {
         assertEquals(
                 List.of("interface p2 of segment p2 is missing or has no address"),
                 n2.report().problems());
-        n2.network = Site.network(Site.N2);
+        n2.network = ClusterFixture.network(ClusterFixture.N2);
         cluster.until(() -> n2.report().announced(), Duration.ofSeconds(2));
     }
 
@@ -103,8 +103,8 @@ class RouteAnnouncementTest {
     void withoutALeaderARestartedControllerKeepsWhatItFindsAndChangesNothing() {
         SimCluster cluster = SimCluster.converged();
         cluster.log.loseLeader();
-        cluster.restartControllers(Site.N1);
-        NodeDriver n1 = cluster.node(Site.N1);
+        cluster.restartControllers(ClusterFixture.N1);
+        NodeDriver n1 = cluster.node(ClusterFixture.N1);
         var flows = new TreeMap<>(n1.ovs.flows);
         cluster.run(Duration.ofSeconds(60));
         assertEquals(57, n1.wanted(NodeEffect.RestoreAnnounced.class).size(), 1, "confirmed every second");
@@ -112,8 +112,8 @@ class RouteAnnouncementTest {
         assertEquals(List.of(), n1.wanted(NodeEffect.ChangeSwitch.class));
         assertEquals(flows, n1.ovs.flows);
         assertEquals(InstallState.LAGGING, n1.web().state(), "it proves nothing");
-        cluster.log.elect(Site.N2);
-        cluster.until(() -> cluster.proven(Site.FOUR_UP, Site.N1), Duration.ofSeconds(5));
+        cluster.log.elect(ClusterFixture.N2);
+        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(5));
         assertEquals(0, n1.report().datapath().flowModsSent());
         n1.forget();
         cluster.run(Duration.ofSeconds(5));
@@ -125,8 +125,8 @@ class RouteAnnouncementTest {
     void electionsWithoutAWinnerDoNotPutOffThatItIsKept() {
         SimCluster cluster = SimCluster.converged();
         cluster.log.loseLeader();
-        cluster.restartControllers(Site.N1);
-        NodeDriver n1 = cluster.node(Site.N1);
+        cluster.restartControllers(ClusterFixture.N1);
+        NodeDriver n1 = cluster.node(ClusterFixture.N1);
         for (long term = 100; term < 110; term++) {
             n1.deliver(new NodeEvent.LeadershipChanged(new Leadership.Searching(term)));
             cluster.run(Duration.ofSeconds(1));
@@ -138,10 +138,10 @@ class RouteAnnouncementTest {
     void anEmptySwitchIsNotKeptAnnounced() {
         SimCluster cluster = SimCluster.converged();
         cluster.log.loseLeader();
-        cluster.node(Site.N1).ovs.flows.clear();
-        cluster.restartControllers(Site.N1);
+        cluster.node(ClusterFixture.N1).ovs.flows.clear();
+        cluster.restartControllers(ClusterFixture.N1);
         cluster.run(Duration.ofSeconds(20));
-        assertEquals(List.of(), cluster.node(Site.N1).wanted(NodeEffect.RestoreAnnounced.class));
+        assertEquals(List.of(), cluster.node(ClusterFixture.N1).wanted(NodeEffect.RestoreAnnounced.class));
     }
 
     @Test
@@ -149,8 +149,8 @@ class RouteAnnouncementTest {
         SimCluster cluster = SimCluster.converged();
         List.of(1, 2, 3, 4).forEach(member -> cluster.answers(member, false));
         cluster.run(Duration.ofSeconds(5));
-        PoolReport web = cluster.node(Site.N1).web();
+        PoolReport web = cluster.node(ClusterFixture.N1).web();
         assertEquals(InstallState.CONVERGED, web.state(), "the empty table is proven");
-        assertTrue(cluster.node(Site.N1).report().announced(), "fail-close drops and counts");
+        assertTrue(cluster.node(ClusterFixture.N1).report().announced(), "fail-close drops and counts");
     }
 }

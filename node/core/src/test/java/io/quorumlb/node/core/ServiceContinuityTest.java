@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.HashAlgoVersion;
-import io.quorumlb.node.core.report.ServiceStanding;
-import io.quorumlb.node.core.report.ServiceStanding.State;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealth.State;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeEffect;
 import java.time.Duration;
 import java.util.List;
@@ -22,8 +22,9 @@ class ServiceContinuityTest {
 
     private final SimCluster cluster = SimCluster.converged();
 
-    private ServiceStanding web(NodeId asked) {
-        return ServiceStandings.of(cluster.node(asked).state(), cluster.now()).getFirst();
+    private ServiceHealth web(NodeId asked) {
+        return ServiceHealthEvaluator.of(cluster.node(asked).state(), cluster.now())
+                .getFirst();
     }
 
     /** Checks the status on every node after every step until a new generation has been committed and installed. */
@@ -31,8 +32,8 @@ class ServiceContinuityTest {
         long before = cluster.generation();
         for (int tick = 0; tick < 100; tick++) {
             cluster.tick(TICK);
-            for (NodeId node : Site.NODES) {
-                ServiceStanding web = web(node);
+            for (NodeId node : ClusterFixture.NODES) {
+                ServiceHealth web = web(node);
                 assertEquals(List.of(State.SERVING, 3), List.of(web.state(), web.nodes()), web::toString);
             }
         }
@@ -61,19 +62,19 @@ class ServiceContinuityTest {
     @Test
     void controllersRestartedWithoutQuorumReportTheirSwitchesAsServing() {
         cluster.log.loseLeader();
-        cluster.restartControllers(Site.N1, Site.N2, Site.N3);
+        cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3);
         cluster.run(Duration.ofSeconds(6));
-        ServiceStanding web = web(Site.N1);
+        ServiceHealth web = web(ClusterFixture.N1);
         assertEquals(List.of(State.DEGRADED, 3), List.of(web.state(), web.nodes()), web::toString);
         assertEquals(List.of("node n1, n2, n3 may forward by an outdated table"), web.reasons());
     }
 
     @Test
     void emptiedSwitchDoesNotCount() {
-        NodeDriver n3 = cluster.node(Site.N3);
+        NodeDriver n3 = cluster.node(ClusterFixture.N3);
         n3.muted.add(NodeEffect.ChangeSwitch.class);
         n3.ovs.flows.clear();
         cluster.run(Duration.ofSeconds(4));
-        assertEquals(List.of("not over node n3"), web(Site.N1).reasons());
+        assertEquals(List.of("not over node n3"), web(ClusterFixture.N1).reasons());
     }
 }

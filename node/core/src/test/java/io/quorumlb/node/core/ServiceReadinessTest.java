@@ -8,8 +8,8 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.node.core.query.Proof;
-import io.quorumlb.node.core.query.Proofs;
+import io.quorumlb.node.core.query.GenerationVerification;
+import io.quorumlb.node.core.query.GenerationVerifications;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.LastCommit;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -26,9 +26,9 @@ class ServiceReadinessTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final SimCluster cluster = SimCluster.converged();
-    private final NodeDriver n1 = cluster.node(Site.N1);
-    private final NodeDriver n2 = cluster.node(Site.N2);
-    private final NodeDriver n3 = cluster.node(Site.N3);
+    private final NodeDriver n1 = cluster.node(ClusterFixture.N1);
+    private final NodeDriver n2 = cluster.node(ClusterFixture.N2);
+    private final NodeDriver n3 = cluster.node(ClusterFixture.N3);
 
     private static void blind(NodeDriver node, boolean yes) {
         if (yes) {
@@ -50,7 +50,7 @@ class ServiceReadinessTest {
         assertTrue(
                 took.compareTo(Duration.ofSeconds(3)) > 0 && took.compareTo(Duration.ofSeconds(6)) < 0, took::toString);
         assertEquals(before, cluster.generation());
-        assertFalse(in(Site.N3));
+        assertFalse(in(ClusterFixture.N3));
         assertEquals(InstallState.NOT_SERVING, n3.web().state());
         assertTrue(n3.web().detail().startsWith("sees 4 of 4 members of pool web down"), n3.web()::detail);
         assertEquals("out of service: " + n3.web().detail(), n3.report().notAnnouncedReason());
@@ -63,19 +63,25 @@ class ServiceReadinessTest {
         assertTrue(n1.report().announced() && n2.report().announced());
 
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(Site.WITHOUT_BE1, Site.N1, Site.N2), SECOND);
-        Proof proof = Proofs.of(n1.state(), Site.WEB, cluster.generation(), cluster.now());
-        assertEquals(List.of(Site.N1, Site.N2), proof.provenBy(), "only nodes in service are waited for");
+        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2), SECOND);
+        GenerationVerification proof =
+                GenerationVerifications.of(n1.state(), ClusterFixture.WEB, cluster.generation(), cluster.now());
+        assertEquals(
+                List.of(ClusterFixture.N1, ClusterFixture.N2),
+                proof.verifiedBy(),
+                "only nodes in service are waited for");
         assertTrue(proof.complete());
         cluster.run(SECOND);
         assertEquals(
-                Site.WITHOUT_BE1, n3.web().installed().map(Object::toString).orElse(""), "kept up to date");
+                ClusterFixture.WITHOUT_BE1,
+                n3.web().installed().map(Object::toString).orElse(""),
+                "kept up to date");
         cluster.admin("be1", AdminState.ENABLED);
 
         blind(n3, false);
         Duration back = cluster.until(() -> n3.report().announced(), Duration.ofSeconds(10));
         assertTrue(back.compareTo(Duration.ofSeconds(2)) > 0, "rise rounds: " + back);
-        assertTrue(in(Site.N3));
+        assertTrue(in(ClusterFixture.N3));
         assertEquals(1, n3.said("node left service node=n3").size());
         assertEquals(1, n3.said("node is back in service node=n3").size());
     }
@@ -83,7 +89,7 @@ class ServiceReadinessTest {
     @Test
     void aBlindObserverStaysNamedWhenASecondOneGoesBlind() {
         blind(n3, true);
-        cluster.until(() -> !in(Site.N3), Duration.ofSeconds(10));
+        cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         String named = "n3 sees all 4 members of pool web down that a majority sees up";
         blind(n2, true);
         cluster.run(Duration.ofSeconds(10));
@@ -100,7 +106,7 @@ class ServiceReadinessTest {
     @Test
     void aBlindObserverIsNoLongerNamedWhenNobodySeesAMember() {
         blind(n3, true);
-        cluster.until(() -> !in(Site.N3), Duration.ofSeconds(10));
+        cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         blind(n1, true);
         blind(n2, true);
         cluster.run(Duration.ofSeconds(10));
@@ -111,8 +117,8 @@ class ServiceReadinessTest {
 
     @Test
     void oneDownMemberIsEnoughToLeaveAndIsNotBlindness() {
-        n3.answering.remove(Site.BE1);
-        cluster.until(() -> !in(Site.N3), Duration.ofSeconds(10));
+        n3.answering.remove(ClusterFixture.BE1);
+        cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         assertEquals(List.of(), n3.report().problems());
         assertEquals(
                 "sees 1 of 4 members of pool web down that are committed as eligible: be1",
@@ -127,20 +133,20 @@ class ServiceReadinessTest {
             blind(n3, false);
             cluster.run(Duration.ofSeconds(4));
         }
-        assertTrue(in(Site.N3));
+        assertTrue(in(ClusterFixture.N3));
         assertEquals(List.of(), n3.said("wants to leave service"));
     }
 
     @Test
     void theLastOneNeverLeavesAndSaysThatItWanted() {
         n2.frozen = true;
-        cluster.log.cutOff.add(Site.N2);
+        cluster.log.cutOff.add(ClusterFixture.N2);
         cluster.run(Duration.ofSeconds(3));
         n3.answering.remove(2);
-        cluster.until(() -> !in(Site.N3), Duration.ofSeconds(10));
+        cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         n1.answering.remove(1);
         cluster.run(Duration.ofSeconds(20));
-        assertTrue(in(Site.N1), "n2 is dead and n3 has left: n1 is the last");
+        assertTrue(in(ClusterFixture.N1), "n2 is dead and n3 has left: n1 is the last");
         assertTrue(n1.report().announced());
         assertTrue(
                 n1.report().problems().stream().anyMatch(problem -> problem.startsWith("wants to leave service, not")),
@@ -161,37 +167,37 @@ class ServiceReadinessTest {
     @Test
     void whenNobodyElseServesTheOneThatLeftComesBack() {
         blind(n3, true);
-        cluster.until(() -> !in(Site.N3), Duration.ofSeconds(10));
+        cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         n2.frozen = true;
-        cluster.log.cutOff.add(Site.N2);
+        cluster.log.cutOff.add(ClusterFixture.N2);
         n1.ovs.ports.remove("x-uplink");
         cluster.until(() -> !n1.report().announced(), Duration.ofSeconds(5));
         cluster.until(() -> n3.report().announced(), Duration.ofSeconds(6));
-        assertTrue(in(Site.N3), "better than nothing");
+        assertTrue(in(ClusterFixture.N3), "better than nothing");
     }
 
     @Test
     void aNodeThatRestartsOutOfServiceStaysOutUntilItHasSeenEnough() {
         blind(n3, true);
-        cluster.until(() -> !in(Site.N3), Duration.ofSeconds(10));
-        cluster.restartControllers(Site.N3);
-        NodeDriver fresh = cluster.node(Site.N3);
+        cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
+        cluster.restartControllers(ClusterFixture.N3);
+        NodeDriver fresh = cluster.node(ClusterFixture.N3);
         fresh.muted.add(NodeEffect.Probe.class);
         cluster.run(Duration.ofSeconds(10));
-        assertFalse(in(Site.N3), "it has seen nothing yet");
+        assertFalse(in(ClusterFixture.N3), "it has seen nothing yet");
         assertFalse(fresh.report().announced());
         fresh.muted.clear();
-        cluster.until(() -> in(Site.N3) && fresh.report().announced(), Duration.ofSeconds(12));
+        cluster.until(() -> in(ClusterFixture.N3) && fresh.report().announced(), Duration.ofSeconds(12));
     }
 
     @Test
     void aMissingNeighbourOfAnEligibleMemberIsAContradiction() {
         n3.neighbours("p2", SortedMap::clear);
-        cluster.log.operator(Site.createMember("be5", "p2", MemberKey.parse("10.20.0.9:8080")));
+        cluster.log.operator(ClusterFixture.createMember("be5", "p2", MemberKey.parse("10.20.0.9:8080")));
         cluster.nodes().forEach(node -> node.answering.add(5));
-        n1.neighbours("p2", macs -> macs.put(Ipv4Address.parse("10.20.0.9"), Site.mac(5)));
-        n2.neighbours("p2", macs -> macs.put(Ipv4Address.parse("10.20.0.9"), Site.mac(5)));
-        cluster.until(() -> !in(Site.N3), Duration.ofSeconds(10));
+        n1.neighbours("p2", macs -> macs.put(Ipv4Address.parse("10.20.0.9"), ClusterFixture.mac(5)));
+        n2.neighbours("p2", macs -> macs.put(Ipv4Address.parse("10.20.0.9"), ClusterFixture.mac(5)));
+        cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         assertEquals(InstallState.WAITING_NEIGHBOUR, n3.web().state());
         cluster.run(SECOND);
         assertEquals(
@@ -208,7 +214,7 @@ class ServiceReadinessTest {
         assertEquals(InstallState.FROZEN, n2.web().state());
         assertTrue(n2.report().announced());
         NodeState frozen = n2.state();
-        String verdict = LastCommit.verdict(
+        String verdict = LastCommit.summary(
                 frozen,
                 ClusterViews.of(frozen, cluster.now()),
                 cluster.now(),
@@ -218,7 +224,7 @@ class ServiceReadinessTest {
                         "FROZEN for \\d s, last commit (2 h 5 min ago|at an unknown time): no leader, so nothing can be"
                                 + " changed; forwarding goes on"),
                 verdict);
-        cluster.log.elect(Site.N2);
+        cluster.log.elect(ClusterFixture.N2);
         cluster.run(SECOND);
         assertEquals(InstallState.CONVERGED, n2.web().state());
     }
@@ -226,17 +232,17 @@ class ServiceReadinessTest {
     @Test
     void aNodeWhoseRouterFallsSilentLeavesSoThatMembersReplyByOthers() {
         List<NodeDriver> all = List.of(n1, n2, n3);
-        all.forEach(node -> node.stations.put(Site.ROUTER, List.of(Site.ROUTER_MAC)));
+        all.forEach(node -> node.stations.put(ClusterFixture.ROUTER, List.of(ClusterFixture.ROUTER_MAC)));
         cluster.run(Duration.ofSeconds(5));
-        n3.stations.remove(Site.ROUTER);
-        cluster.until(() -> !in(Site.N3), Duration.ofSeconds(10));
+        n3.stations.remove(ClusterFixture.ROUTER);
+        cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         assertEquals(
                 "no router answers on uplink",
-                cluster.log.state().outOfService().get(Site.N3));
-        n3.stations.put(Site.ROUTER, List.of(Site.ROUTER_MAC));
+                cluster.log.state().outOfService().get(ClusterFixture.N3));
+        n3.stations.put(ClusterFixture.ROUTER, List.of(ClusterFixture.ROUTER_MAC));
         cluster.until(() -> n3.report().announced(), Duration.ofSeconds(10));
 
-        all.forEach(node -> node.stations.remove(Site.ROUTER));
+        all.forEach(node -> node.stations.remove(ClusterFixture.ROUTER));
         cluster.run(Duration.ofSeconds(20));
         assertTrue(all.stream().anyMatch(node -> node.report().announced()), "somebody stays");
     }

@@ -3,9 +3,9 @@ package io.quorumlb.node.core;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
-import io.quorumlb.node.core.state.Roster;
 import io.quorumlb.node.core.state.record.InstallState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class SimCluster {
     /** Starts the nodes of the site; nothing is configured and nobody leads. */
     static SimCluster started() {
         var cluster = new SimCluster(new FakeLog());
-        Site.NODES.forEach(id -> cluster.start(id, new FakeSwitch(Site.PORTS)));
+        ClusterFixture.NODES.forEach(id -> cluster.start(id, new FakeSwitch(ClusterFixture.PORTS)));
         return cluster;
     }
 
@@ -67,10 +67,10 @@ final class SimCluster {
 
     private static SimCluster converge() {
         var cluster = started();
-        Site.configure(cluster.log);
-        cluster.log.elect(Site.N1);
+        ClusterFixture.configure(cluster.log);
+        cluster.log.elect(ClusterFixture.N1);
         cluster.until(
-                () -> cluster.proven(Site.FOUR_UP, Site.N1, Site.N2, Site.N3)
+                () -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3)
                         && cluster.nodes().stream()
                                 .allMatch(node -> node.report().announced()),
                 Duration.ofSeconds(5));
@@ -81,8 +81,8 @@ final class SimCluster {
 
     private void start(NodeId id, FakeSwitch ovs) {
         incarnation++;
-        NodeSettings settings = Site.settings(id, incarnation)
-                .withRoster(Roster.configured(Site.controlAddresses()))
+        NodeSettings settings = ClusterFixture.settings(id, incarnation)
+                .withMembership(ClusterMembership.configured(ClusterFixture.controlAddresses()))
                 .withDisk(disks.getOrDefault(id, ""));
         int level = featureLevels.getOrDefault(id, settings.featureLevel());
         connect(new NodeDriver(settings.withFeatureLevel(level), ovs, log, now));
@@ -195,6 +195,6 @@ final class SimCluster {
     }
 
     long generation() {
-        return log.state().generationNumber(Site.WEB);
+        return log.state().generationNumber(ClusterFixture.WEB);
     }
 }

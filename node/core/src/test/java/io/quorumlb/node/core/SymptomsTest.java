@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** A fault injected into a running cluster is reported by the affected node. */
 class SymptomsTest {
     private final SimCluster cluster = SimCluster.converged();
-    private final NodeDriver n2 = cluster.node(Site.N2);
+    private final NodeDriver n2 = cluster.node(ClusterFixture.N2);
 
     private List<Symptom> symptoms(NodeId node) {
         return Symptoms.of(cluster.node(node).state(), cluster.now());
@@ -64,23 +64,24 @@ class SymptomsTest {
                 List.of(
                         new Symptom(
                                 Kind.OPENFLOW_VERSION,
-                                Site.N2,
+                                ClusterFixture.N2,
                                 "bridge br-lb: protocols is OpenFlow13,OpenFlow14, must have OpenFlow15: this node speaks no other version")),
-                symptoms(Site.N2));
+                symptoms(ClusterFixture.N2));
         for (String value : List.of("", "false")) {
             read(database(
                     Optional.of(bridge("secure", List.of(), List.of("OpenFlow15"), value)), new TreeMap<>(), both));
             assertEquals(
                     List.of(new Symptom(
                             Kind.IN_BAND,
-                            Site.N2,
+                            ClusterFixture.N2,
                             "bridge br-lb: other_config:disable-in-band is %s, must be true: the switch may add hidden flows of its own"
                                     .formatted(value.isEmpty() ? "not set" : value))),
-                    symptoms(Site.N2));
+                    symptoms(ClusterFixture.N2));
         }
         read(database(Optional.of(bridge("secure", List.of(), List.of(), "true")), new TreeMap<>(), both));
         assertTrue(
-                symptoms(Site.N2).getFirst().sentence().contains("protocols is not set"), symptoms(Site.N2)::toString);
+                symptoms(ClusterFixture.N2).getFirst().sentence().contains("protocols is not set"),
+                symptoms(ClusterFixture.N2)::toString);
     }
 
     private void read(SwitchDatabase database) {
@@ -90,7 +91,7 @@ class SymptomsTest {
 
     @Test
     void aHealthyClusterHasNone() {
-        Site.NODES.forEach(node -> assertEquals(List.of(), symptoms(node)));
+        ClusterFixture.NODES.forEach(node -> assertEquals(List.of(), symptoms(node)));
     }
 
     @Test
@@ -98,19 +99,19 @@ class SymptomsTest {
         var key = new FlowKey(
                 PipelineTable.SLOTS.id(),
                 100,
-                Match.of().with(Field.REG0, Site.WEB).with(Field.REG1, 17));
+                Match.of().with(Field.REG0, ClusterFixture.WEB).with(Field.REG1, 17));
         Flow good = Optional.ofNullable(n2.ovs.flows.get(key)).orElseThrow();
         n2.ovs.flows.put(key, new Flow(key, good.cookie(), List.of()));
-        n2.deliver(new NodeEvent.SwitchTouched());
+        n2.deliver(new NodeEvent.FlowsModified());
         cluster.run(Duration.ofSeconds(10));
-        List<Symptom> found = symptoms(Site.N2);
-        assertEquals(List.of(Kind.FLOWS_ALTERED), kinds(Site.N2));
+        List<Symptom> found = symptoms(ClusterFixture.N2);
+        assertEquals(List.of(Kind.FLOWS_ALTERED), kinds(ClusterFixture.N2));
         String sentence = found.getFirst().sentence();
         assertTrue(
                 sentence.matches("somebody changed our flows, the last time \\d s ago: altered .* was .*;"
                         + " put right since the controller's start: 0 deleted, 0 added, 1 altered"),
                 sentence);
-        assertEquals(List.of(), kinds(Site.N1));
+        assertEquals(List.of(), kinds(ClusterFixture.N1));
         MonotonicTime later = cluster.now().plus(Duration.ofHours(1));
         assertEquals(List.of(), Symptoms.of(n2.state(), later));
     }
@@ -120,13 +121,13 @@ class SymptomsTest {
         var key = new FlowKey(
                 PipelineTable.SLOTS.id(),
                 100,
-                Match.of().with(Field.REG0, Site.WEB).with(Field.REG1, 17));
+                Match.of().with(Field.REG0, ClusterFixture.WEB).with(Field.REG1, 17));
         for (int round = 0; round < 4; round++) {
             n2.ovs.flows.remove(key);
-            n2.deliver(new NodeEvent.SwitchTouched());
+            n2.deliver(new NodeEvent.FlowsModified());
             cluster.run(Duration.ofSeconds(3));
         }
-        assertEquals(List.of(Kind.FLOWS_ALTERED, Kind.FLOWS_CONTESTED), kinds(Site.N2));
+        assertEquals(List.of(Kind.FLOWS_ALTERED, Kind.FLOWS_CONTESTED), kinds(ClusterFixture.N2));
     }
 
     @Test
@@ -134,12 +135,12 @@ class SymptomsTest {
         var key = new FlowKey(PipelineTable.SLOTS.id(), 7, Match.of().with(Field.REG0, 9));
         n2.ovs.flows.put(key, new Flow(key, 0xdeadbeefL, List.of()));
         cluster.run(Duration.ofSeconds(5));
-        assertEquals(List.of(Kind.FOREIGN_FLOWS), kinds(Site.N2));
-        String sentence = symptoms(Site.N2).getFirst().sentence();
+        assertEquals(List.of(Kind.FOREIGN_FLOWS), kinds(ClusterFixture.N2));
+        String sentence = symptoms(ClusterFixture.N2).getFirst().sentence();
         assertTrue(sentence.startsWith("1 flows of others in the switch, first: "), sentence);
         n2.ovs.flows.remove(key);
         cluster.run(Duration.ofSeconds(5));
-        assertEquals(List.of(), kinds(Site.N2));
+        assertEquals(List.of(), kinds(ClusterFixture.N2));
     }
 
     @Test
@@ -147,7 +148,7 @@ class SymptomsTest {
         n2.ovs.reachable = false;
         n2.deliver(new NodeEvent.SwitchLost("connection closed"));
         cluster.run(Duration.ofSeconds(2));
-        assertTrue(kinds(Site.N2).contains(Kind.SWITCH_UNREACHABLE), kinds(Site.N2)::toString);
+        assertTrue(kinds(ClusterFixture.N2).contains(Kind.SWITCH_UNREACHABLE), kinds(ClusterFixture.N2)::toString);
     }
 
     @Test
@@ -156,7 +157,7 @@ class SymptomsTest {
         cluster.run(Duration.ofSeconds(5));
         assertEquals(
                 List.of("port x-p2 of segment p2 is not in the switch"),
-                symptoms(Site.N2).stream()
+                symptoms(ClusterFixture.N2).stream()
                         .filter(symptom -> symptom.kind() == Kind.PORT_MISSING)
                         .map(Symptom::sentence)
                         .toList());
@@ -167,25 +168,25 @@ class SymptomsTest {
         String[] both = {"n-handler-threads", "n-revalidator-threads"};
         var good = bridge("secure", List.of(), List.of("OpenFlow15"), "true");
         read(database(Optional.of(good), new TreeMap<>(), both));
-        assertEquals(List.of(), kinds(Site.N2));
+        assertEquals(List.of(), kinds(ClusterFixture.N2));
         read(database(Optional.of(good), new TreeMap<>(), "n-handler-threads"));
-        assertEquals(List.of(Kind.SWITCH_SETTING), kinds(Site.N2));
+        assertEquals(List.of(Kind.SWITCH_SETTING), kinds(ClusterFixture.N2));
         assertEquals(
                 "other_config:n-revalidator-threads is not set in Open vSwitch's database",
-                symptoms(Site.N2).getFirst().sentence());
+                symptoms(ClusterFixture.N2).getFirst().sentence());
         read(database(Optional.empty(), new TreeMap<>(), both));
-        assertEquals(List.of(Kind.BRIDGE_MISSING), kinds(Site.N2));
+        assertEquals(List.of(Kind.BRIDGE_MISSING), kinds(ClusterFixture.N2));
         var open = bridge("standalone", List.of("tcp:10.0.0.9:6653"), List.of("OpenFlow14", "OpenFlow15"), "true");
         read(database(Optional.of(open), new TreeMap<>(), both));
-        assertEquals(List.of(Kind.FAIL_MODE, Kind.SECOND_CONTROLLER), kinds(Site.N2));
+        assertEquals(List.of(Kind.FAIL_MODE, Kind.SECOND_CONTROLLER), kinds(ClusterFixture.N2));
         SortedMap<String, SwitchDatabase.Port> ports = new TreeMap<>();
         ports.put("x-p2", new SwitchDatabase.Port("", Optional.empty(), "no such device", "", ""));
         ports.put("x-p3", new SwitchDatabase.Port("", Optional.of(3), "", "down", ""));
         read(database(Optional.of(good), ports, both));
-        assertEquals(List.of(Kind.PORT_FAILED, Kind.PORT_FAILED), kinds(Site.N2));
+        assertEquals(List.of(Kind.PORT_FAILED, Kind.PORT_FAILED), kinds(ClusterFixture.N2));
         n2.deliver(new NodeEvent.DatabaseFailed("db.sock: no such file"));
         cluster.run(Duration.ofMillis(100));
-        assertEquals(Kind.DATABASE_UNREACHABLE, kinds(Site.N2).getFirst());
+        assertEquals(Kind.DATABASE_UNREACHABLE, kinds(ClusterFixture.N2).getFirst());
     }
 
     @Test
@@ -194,31 +195,32 @@ class SymptomsTest {
         n2.deliver(new NodeEvent.AnnouncementRead(false, "BIRD cannot be reached at bird.ctl"));
         cluster.run(Duration.ofMillis(100));
         assertEquals(
-                List.of(new Symptom(Kind.ANNOUNCER, Site.N2, "BIRD cannot be reached at bird.ctl")), symptoms(Site.N2));
+                List.of(new Symptom(Kind.ANNOUNCER, ClusterFixture.N2, "BIRD cannot be reached at bird.ctl")),
+                symptoms(ClusterFixture.N2));
     }
 
     @Test
     void aBlindNodeIsToldByItselfAndByTheLeader() {
-        NodeDriver n3 = cluster.node(Site.N3);
+        NodeDriver n3 = cluster.node(ClusterFixture.N3);
         n3.answering.clear();
-        cluster.until(() -> kinds(Site.N3).contains(Kind.BLIND), Duration.ofSeconds(10));
-        cluster.until(() -> kinds(Site.N1).contains(Kind.BLIND), Duration.ofSeconds(10));
-        assertEquals(Site.N3, symptoms(Site.N1).getFirst().node());
-        assertEquals(List.of(), kinds(Site.N2));
+        cluster.until(() -> kinds(ClusterFixture.N3).contains(Kind.BLIND), Duration.ofSeconds(10));
+        cluster.until(() -> kinds(ClusterFixture.N1).contains(Kind.BLIND), Duration.ofSeconds(10));
+        assertEquals(ClusterFixture.N3, symptoms(ClusterFixture.N1).getFirst().node());
+        assertEquals(List.of(), kinds(ClusterFixture.N2));
     }
 
     @Test
     void aLeaderThatHearsNobodyIsTold() {
-        cluster.node(Site.N1).muted.add(NodeEffect.HandOver.class);
+        cluster.node(ClusterFixture.N1).muted.add(NodeEffect.TransferLeadership.class);
         cluster.cut.addAll(List.of("n1-n2", "n1-n3"));
-        cluster.until(() -> kinds(Site.N1).contains(Kind.DEAF_LEADER), Duration.ofSeconds(10));
+        cluster.until(() -> kinds(ClusterFixture.N1).contains(Kind.DEAF_LEADER), Duration.ofSeconds(10));
         assertEquals(
                 List.of("the leader hears 1 of 3 voters, a majority is 2"),
-                symptoms(Site.N1).stream()
+                symptoms(ClusterFixture.N1).stream()
                         .filter(symptom -> symptom.kind() == Kind.DEAF_LEADER)
                         .map(Symptom::sentence)
                         .toList());
         cluster.cut.clear();
-        cluster.until(() -> !kinds(Site.N1).contains(Kind.DEAF_LEADER), Duration.ofSeconds(10));
+        cluster.until(() -> !kinds(ClusterFixture.N1).contains(Kind.DEAF_LEADER), Duration.ofSeconds(10));
     }
 }

@@ -3,9 +3,9 @@ package io.quorumlb.node.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.model.AdminState;
-import io.quorumlb.node.core.report.PoolStandings;
-import io.quorumlb.node.core.report.ServiceStanding;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.PoolHealthEvaluator;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.report.UnobservedMembers;
 import java.time.Duration;
 import java.util.List;
@@ -19,42 +19,43 @@ class UnobservedMembersTest {
 
     private final SimCluster cluster = SimCluster.converged();
 
-    private ServiceStanding service() {
-        return ServiceStandings.of(cluster.node(Site.N3).state(), cluster.now()).getFirst();
+    private ServiceHealth service() {
+        return ServiceHealthEvaluator.of(cluster.node(ClusterFixture.N3).state(), cluster.now())
+                .getFirst();
     }
 
     private List<String> findings() {
-        return new UnobservedMembers(cluster.node(Site.N3).state(), cluster.now()).describeAll();
+        return new UnobservedMembers(cluster.node(ClusterFixture.N3).state(), cluster.now()).describeAll();
     }
 
     @Test
     void serviceIsDegradedWhileAMajorityCannotProbe() {
         cluster.admin("be4", AdminState.DRAINED);
-        cluster.node(Site.N1).trouble = Optional.of("internal error");
+        cluster.node(ClusterFixture.N1).trouble = Optional.of("internal error");
         cluster.run(LONG_ENOUGH);
         assertEquals(List.of(), findings(), "two nodes still decide");
 
-        cluster.node(Site.N2).trouble = Optional.of("internal error");
+        cluster.node(ClusterFixture.N2).trouble = Optional.of("internal error");
         cluster.run(LONG_ENOUGH);
         String reason = "be1, be2, be3: health unknown, no fresh check results from a majority of the nodes";
-        assertEquals(ServiceStanding.State.DEGRADED, service().state());
+        assertEquals(ServiceHealth.State.DEGRADED, service().state());
         assertEquals(List.of(reason), service().reasons());
         assertEquals(List.of("pool web: " + reason), findings());
         assertEquals(
                 3,
-                PoolStandings.of(cluster.node(Site.N3).state(), cluster.now())
+                PoolHealthEvaluator.of(cluster.node(ClusterFixture.N3).state(), cluster.now())
                         .getFirst()
                         .unobserved());
 
-        cluster.node(Site.N2).trouble = Optional.empty();
+        cluster.node(ClusterFixture.N2).trouble = Optional.empty();
         cluster.run(Duration.ofSeconds(3));
-        assertEquals(ServiceStanding.State.SERVING, service().state());
+        assertEquals(ServiceHealth.State.SERVING, service().state());
     }
 
     @Test
     void restartOfAllControllersIsNotReported() {
-        cluster.restartControllers(Site.N1, Site.N2, Site.N3);
-        cluster.log.elect(Site.N1);
+        cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3);
+        cluster.log.elect(ClusterFixture.N1);
         for (int i = 0; i < 100; i++) {
             cluster.run(Duration.ofMillis(100));
             assertEquals(List.of(), findings());
@@ -63,8 +64,8 @@ class UnobservedMembersTest {
 
     @Test
     void lostQuorumIsNotReportedAsUnobservedMembers() {
-        cluster.node(Site.N1).frozen = true;
-        cluster.node(Site.N2).frozen = true;
+        cluster.node(ClusterFixture.N1).frozen = true;
+        cluster.node(ClusterFixture.N2).frozen = true;
         cluster.run(LONG_ENOUGH);
         assertEquals(List.of(), findings());
     }

@@ -7,8 +7,8 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.query.VipCheck;
+import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.Roster;
 import io.quorumlb.node.core.state.VipRules;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -27,7 +27,7 @@ class VipCheckTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private static Optional<String> objection(NodeState state, String vip) {
-        return VipCheck.objection(state, IpAddress.parse(vip));
+        return VipCheck.conflict(state, IpAddress.parse(vip));
     }
 
     @ParameterizedTest
@@ -40,7 +40,7 @@ class VipCheckTest {
     })
     void whatAMachineHasIsNoVip(String address, String holder) {
         var cluster = SimCluster.converged();
-        cluster.node(Site.N1)
+        cluster.node(ClusterFixture.N1)
                 .neighbours(
                         "uplink",
                         known -> known.put(IpAddress.parse("10.10.0.77"), MacAddress.parse("02:00:00:00:00:77")));
@@ -48,23 +48,25 @@ class VipCheckTest {
         assertEquals(
                 Optional.of("VIP %s is the address of %s, which would be cut off: take an address that no machine has"
                         .formatted(address, holder)),
-                objection(cluster.node(Site.N1).state(), address));
+                objection(cluster.node(ClusterFixture.N1).state(), address));
     }
 
     @Test
     void whatNobodyHasMayBecomeOne() {
         var cluster = SimCluster.converged();
         cluster.run(SECOND);
-        assertEquals(Optional.empty(), objection(cluster.node(Site.N1).state(), "10.10.0.99"));
+        assertEquals(Optional.empty(), objection(cluster.node(ClusterFixture.N1).state(), "10.10.0.99"));
     }
 
     @Test
     void vipsComeFromTheConfiguredNetworks() {
         SortedMap<NodeId, IpAddress> nodes = new TreeMap<>();
-        nodes.put(Site.N2, IpAddress.parse("172.30.0.12"));
+        nodes.put(ClusterFixture.N2, IpAddress.parse("172.30.0.12"));
         var prefixes = List.of(IpPrefix.parse("172.30.0.0/24"), IpPrefix.parse("fd00:99::/64"));
         NodeState state = NodeState.initial(
-                Site.settings(Site.N1, 1).withVipRules(new VipRules(prefixes)).withRoster(Roster.configured(nodes)),
+                ClusterFixture.settings(ClusterFixture.N1, 1)
+                        .withVipRules(new VipRules(prefixes))
+                        .withMembership(ClusterMembership.configured(nodes)),
                 new MonotonicTime(0));
         assertEquals(Optional.empty(), objection(state, "172.30.0.99"));
         assertEquals(Optional.empty(), objection(state, "fd00:99::10"));
@@ -82,8 +84,10 @@ class VipCheckTest {
     @Test
     void whatIsOneStaysOne() {
         var cluster = SimCluster.converged();
-        cluster.node(Site.N1).neighbours("uplink", known -> known.put(Site.VIP, MacAddress.parse("02:00:00:00:00:77")));
+        cluster.node(ClusterFixture.N1)
+                .neighbours("uplink", known -> known.put(ClusterFixture.VIP, MacAddress.parse("02:00:00:00:00:77")));
         cluster.run(SECOND);
-        assertEquals(Optional.empty(), objection(cluster.node(Site.N1).state(), Site.VIP.toString()));
+        assertEquals(
+                Optional.empty(), objection(cluster.node(ClusterFixture.N1).state(), ClusterFixture.VIP.toString()));
     }
 }

@@ -12,22 +12,22 @@ final class DevAnnouncer implements Announcer {
     @Override
     public AnnounceResult announce(SortedSet<IpAddress> vips) {
         announced = !vips.isEmpty();
-        return keep();
+        return renew();
     }
 
     @Override
-    public AnnounceResult keep() {
+    public AnnounceResult renew() {
         return new AnnounceResult(announced, "");
     }
 
     @Override
     public AnnounceResult restore() {
-        return keep();
+        return renew();
     }
 
     @Override
     public AnnounceResult withdraw() {
         announced = false;
-        return keep();
+        return renew();
     }
 }

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 /** Three nodes in one process, with fault injection. Thread-safe. */
 final class DevCluster implements AutoCloseable {
     /** The time that a node keeps running to respond to the request that kills it. */
-    private static final Duration FAREWELL = Duration.ofMillis(200);
+    private static final Duration SHUTDOWN_DELAY = Duration.ofMillis(200);
 
     private static final Duration CATCH_UP_MAX = Duration.ofSeconds(3);
 
@@ -34,7 +34,7 @@ final class DevCluster implements AutoCloseable {
     private final LogThread logs;
 
     /** Completes when the last delayed kill has finished. */
-    private CompletableFuture<Void> leaving = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> pendingStop = CompletableFuture.completedFuture(null);
 
     private DevCluster(DevPorts ports) {
         var ids = new TreeSet<NodeId>();
@@ -44,8 +44,8 @@ final class DevCluster implements AutoCloseable {
         logs = new LogThread(
                 ids,
                 // In-process messages have a negligible but non-zero delay.
-                (from, to) -> faults.apart(from, to) ? Optional.empty() : Optional.of(Duration.ofNanos(50_000)));
-        var site = new DevNode.Site(ids, ports, logs, faults);
+                (from, to) -> faults.partitioned(from, to) ? Optional.empty() : Optional.of(Duration.ofNanos(50_000)));
+        var site = new DevNode.Shared(ids, ports, logs, faults);
         for (NodeId id : ids) {
             nodes.put(id, new DevNode(id, nodes.size() + 1, site, self -> new DevEndpoint(self, this)));
         }
@@ -77,11 +77,11 @@ final class DevCluster implements AutoCloseable {
     }
 
     /** Waits until every node meets the condition. Returns false on timeout. */
-    boolean await(Predicate<NodeState> wanted, Duration limit) throws InterruptedException {
+    boolean await(Predicate<NodeState> condition, Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         for (DevNode node : nodes.values()) {
             Optional<StateWatch> watch = node.watch();
-            if (watch.isEmpty() || !watch.get().await(wanted, Duration.ofNanos(end - System.nanoTime()))) {
+            if (watch.isEmpty() || !watch.get().await(condition, Duration.ofNanos(end - System.nanoTime()))) {
                 return false;
             }
         }
@@ -123,7 +123,7 @@ final class DevCluster implements AutoCloseable {
     }
 
     /** Returns the nodes that respond to clients. */
-    List<DevNode> answering() {
+    List<DevNode> responsive() {
         return nodes.values().stream()
                 .filter(node -> !faults.has(Fault.Kind.NODE, node.id()) && !faults.has(Fault.Kind.FROZEN, node.id()))
                 .toList();
@@ -140,9 +140,9 @@ final class DevCluster implements AutoCloseable {
      * Injects a fault.
      *
      * @param fault a fault that names an existing object
-     * @param asked the node that is serving the request
+     * @param servingNode the node that is serving the request
      */
-    synchronized void fail(Fault fault, NodeId asked) {
+    synchronized void fail(Fault fault, NodeId servingNode) {
         if (faults.all().contains(fault)) {
             return;
         }
@@ -151,20 +151,20 @@ final class DevCluster implements AutoCloseable {
             heal(new Fault(Fault.Kind.FROZEN, fault.name()));
         }
         faults.add(fault);
-        if (fault.kind().ofNode()) {
+        if (fault.kind().affectsNode()) {
             DevNode node = node(fault);
             switch (fault.kind()) {
                 case NODE -> {
-                    if (node.id().equals(asked)) {
-                        leaving = CompletableFuture.runAsync(
-                                node::die,
-                                CompletableFuture.delayedExecutor(FAREWELL.toMillis(), TimeUnit.MILLISECONDS));
+                    if (node.id().equals(servingNode)) {
+                        pendingStop = CompletableFuture.runAsync(
+                                node::kill,
+                                CompletableFuture.delayedExecutor(SHUTDOWN_DELAY.toMillis(), TimeUnit.MILLISECONDS));
                     } else {
-                        node.die();
+                        node.kill();
                     }
                 }
                 case FROZEN -> node.freeze();
-                case SWITCH -> node.cutSwitch();
+                case SWITCH -> node.disconnectSwitch();
                 case LINK, MEMBER, POOL -> {
                     // Senders and probers consult the faults themselves.
                 }
@@ -182,12 +182,12 @@ final class DevCluster implements AutoCloseable {
             return;
         }
         faults.remove(fault);
-        if (fault.kind().ofNode()) {
+        if (fault.kind().affectsNode()) {
             DevNode node = node(fault);
             switch (fault.kind()) {
                 case NODE -> restart(node, fault);
                 case FROZEN -> node.thaw();
-                case SWITCH -> node.mendSwitch();
+                case SWITCH -> node.reconnectSwitch();
                 case LINK, MEMBER, POOL -> {
                     // As above.
                 }
@@ -202,7 +202,7 @@ final class DevCluster implements AutoCloseable {
                 .mapToLong(watch -> watch.current().appliedIndex())
                 .max()
                 .orElse(0);
-        leaving.join();
+        pendingStop.join();
         try {
             node.start();
             boolean _ = node.watch().orElseThrow().await(state -> state.appliedIndex() >= known, CATCH_UP_MAX);

@@ -37,12 +37,12 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
 
     @Override
     public void fail(FailRequest request, StreamObserver<FailResponse> response) {
-        answer(response, () -> {
-            Fault fault = wanted(request.getFault());
-            requireOneLeft(fault);
+        respond(response, () -> {
+            Fault fault = resolve(request.getFault());
+            requireSurvivor(fault);
             cluster.fail(fault, self);
             var done = FailResponse.newBuilder().setFault(toWire(fault));
-            cluster.answering()
+            cluster.responsive()
                     .forEach(node ->
                             done.addEndpoints("127.0.0.1:" + node.ports().json(node.number())));
             return done.build();
@@ -51,7 +51,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
 
     @Override
     public void heal(HealRequest request, StreamObserver<HealResponse> response) {
-        answer(response, () -> {
+        respond(response, () -> {
             String name = request.getName().equals(LEADER) ? leader() : request.getName();
             Optional<Fault.Kind> kind = kind(request.getKind());
             List<Fault> all = cluster.faults();
@@ -60,7 +60,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
                     .filter(fault -> name.isEmpty() || fault.name().equals(name))
                     .toList();
             if (healed.isEmpty() && !name.isEmpty()) {
-                throw refused(Status.Code.NOT_FOUND, "'%s' has no active fault; %s".formatted(name, present(all)));
+                throw error(Status.Code.NOT_FOUND, "'%s' has no active fault; %s".formatted(name, describeActive(all)));
             }
             healed.forEach(cluster::heal);
             return HealResponse.newBuilder()
@@ -69,20 +69,20 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
         });
     }
 
-    private static String present(List<Fault> faults) {
+    private static String describeActive(List<Fault> faults) {
         return faults.isEmpty()
                 ? "there are no active faults"
                 : "active faults: "
                         + String.join(
                                 ", ",
                                 faults.stream()
-                                        .map(fault -> word(fault.kind()) + " " + fault.name())
+                                        .map(fault -> kindName(fault.kind()) + " " + fault.name())
                                         .toList());
     }
 
     @Override
     public void listFaults(ListFaultsRequest request, StreamObserver<ListFaultsResponse> response) {
-        answer(
+        respond(
                 response,
                 () -> ListFaultsResponse.newBuilder()
                         .addAllFaults(cluster.faults().stream()
@@ -91,39 +91,39 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
                         .build());
     }
 
-    private <A> void answer(StreamObserver<A> response, Supplier<A> work) {
+    private <A> void respond(StreamObserver<A> response, Supplier<A> work) {
         try {
             if (cluster.faults().contains(new Fault(Fault.Kind.NODE, self.value()))) {
-                throw refused(Status.Code.UNAVAILABLE, self + " is shutting down: use another node");
+                throw error(Status.Code.UNAVAILABLE, self + " is shutting down: use another node");
             }
             response.onNext(work.get());
             response.onCompleted();
-        } catch (StatusRuntimeException refusal) {
-            response.onError(refusal);
-        } catch (IllegalStateException trouble) {
-            response.onError(refused(Status.Code.FAILED_PRECONDITION, String.valueOf(trouble.getMessage())));
+        } catch (StatusRuntimeException rejection) {
+            response.onError(rejection);
+        } catch (IllegalStateException failure) {
+            response.onError(error(Status.Code.FAILED_PRECONDITION, String.valueOf(failure.getMessage())));
         }
     }
 
-    private static StatusRuntimeException refused(Status.Code code, String message) {
+    private static StatusRuntimeException error(Status.Code code, String message) {
         return Status.fromCode(code).withDescription(message).asRuntimeException();
     }
 
     /** Resolves the requested fault against the existing nodes, pools and members. */
-    private Fault wanted(io.quorumlb.proto.v1.Fault wire) {
+    private Fault resolve(io.quorumlb.proto.v1.Fault wire) {
         Fault.Kind kind = kind(wire.getKind()).orElseGet(() -> kindOf(wire.getName()));
         SortedSet<NodeId> seenBy = new TreeSet<>();
-        if (!kind.ofNode()) {
-            wire.getSeenByList().forEach(node -> seenBy.add(new NodeId(known(node))));
+        if (!kind.affectsNode()) {
+            wire.getSeenByList().forEach(node -> seenBy.add(new NodeId(requireNode(node))));
             requireMember(kind, wire.getName());
             return new Fault(kind, wire.getName(), seenBy);
         }
         if (wire.getSeenByCount() > 0) {
-            throw refused(
+            throw error(
                     Status.Code.INVALID_ARGUMENT,
                     "fault.seen_by applies to members and pools only: every node sees a node fault");
         }
-        return new Fault(kind, wire.getName().equals(LEADER) ? leader() : known(wire.getName()), seenBy);
+        return new Fault(kind, wire.getName().equals(LEADER) ? leader() : requireNode(wire.getName()), seenBy);
     }
 
     private Fault.Kind kindOf(String name) {
@@ -136,14 +136,14 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
     private String leader() {
         return cluster.leader()
                 .map(NodeId::value)
-                .orElseThrow(() ->
-                        refused(Status.Code.FAILED_PRECONDITION, "there is no leader at the moment: name a node"));
+                .orElseThrow(
+                        () -> error(Status.Code.FAILED_PRECONDITION, "there is no leader at the moment: name a node"));
     }
 
-    private String known(String node) {
+    private String requireNode(String node) {
         List<String> names = cluster.names().stream().map(NodeId::value).toList();
         if (!names.contains(node)) {
-            throw refused(
+            throw error(
                     Status.Code.NOT_FOUND,
                     "node '%s' not found; the nodes are %s".formatted(node, String.join(", ", names)));
         }
@@ -154,11 +154,11 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
         Model model = cluster.model();
         int slash = name.indexOf('/');
         if (kind == Fault.Kind.MEMBER && slash < 0) {
-            throw refused(Status.Code.INVALID_ARGUMENT, "'%s' is not POOL/MEMBER, for example web/be1".formatted(name));
+            throw error(Status.Code.INVALID_ARGUMENT, "'%s' is not POOL/MEMBER, for example web/be1".formatted(name));
         }
         String poolName = kind == Fault.Kind.MEMBER ? name.substring(0, slash) : name;
         Pool pool = model.pool(poolName)
-                .orElseThrow(() -> refused(
+                .orElseThrow(() -> error(
                         Status.Code.NOT_FOUND,
                         "pool '%s' not found; pools: %s"
                                 .formatted(
@@ -166,7 +166,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
                                         names(model.pools().values().stream().map(Pool::name)))));
         if (kind == Fault.Kind.MEMBER
                 && model.member(pool.id(), name.substring(slash + 1)).isEmpty()) {
-            throw refused(
+            throw error(
                     Status.Code.NOT_FOUND,
                     "member '%s' not found; members: %s"
                             .formatted(
@@ -182,19 +182,19 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
     }
 
     /** Keeps one node running, because healing needs a node that responds. */
-    private void requireOneLeft(Fault fault) {
+    private void requireSurvivor(Fault fault) {
         List<DevNode> running = cluster.running();
         if (fault.kind() == Fault.Kind.NODE
                 && running.size() == 1
                 && running.getFirst().id().value().equals(fault.name())) {
-            throw refused(
+            throw error(
                     Status.Code.FAILED_PRECONDITION,
                     "%s is the last running node: heal another one first, or freeze it instead"
                             .formatted(fault.name()));
         }
     }
 
-    private static String word(Fault.Kind kind) {
+    private static String kindName(Fault.Kind kind) {
         return kind.name().toLowerCase(Locale.ROOT);
     }
 
@@ -215,8 +215,7 @@ final class DevEndpoint extends DevServiceGrpc.DevServiceImplBase {
             case FAULT_KIND_FROZEN -> Optional.of(Fault.Kind.FROZEN);
             case FAULT_KIND_LINK -> Optional.of(Fault.Kind.LINK);
             case FAULT_KIND_SWITCH -> Optional.of(Fault.Kind.SWITCH);
-            case UNRECOGNIZED ->
-                throw refused(Status.Code.INVALID_ARGUMENT, "this version does not know the fault kind");
+            case UNRECOGNIZED -> throw error(Status.Code.INVALID_ARGUMENT, "this version does not know the fault kind");
         };
     }
 }

@@ -11,8 +11,8 @@ import io.quorumlb.node.core.state.network.Attachment;
 import io.quorumlb.node.core.state.network.InterfaceAddress;
 import io.quorumlb.node.core.state.network.NetworkView;
 import io.quorumlb.ovs.flow.SwitchPort;
-import io.quorumlb.ovs.packet.NeighbourQuestion;
-import io.quorumlb.ovs.packet.NeighbourSighting;
+import io.quorumlb.ovs.packet.NeighbourRequest;
+import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,11 +40,11 @@ final class DevNetwork {
     /** The nodes' addresses in a segment that has no routable network. */
     private static final String OTHER_ADDRESS = "198.51.100.";
 
-    private static final int OWN = 10;
+    private static final int HOST_OFFSET = 10;
 
     private static final MacAddress ROUTER = MacAddress.parse("02:00:00:00:ff:01");
-    private static final long MEMBERS = 0x0201_0000_0000L;
-    private static final long OWN_INTERFACES = 0x0200_0000_0000L;
+    private static final long MEMBER_MACS = 0x0201_0000_0000L;
+    private static final long LOCAL_MACS = 0x0200_0000_0000L;
 
     private final int number;
     private final Consumer<SwitchPort> ports;
@@ -75,14 +75,14 @@ final class DevNetwork {
 
     private void attach(Attachment attachment) {
         int first = 2 * interfaces.size() + 1;
-        var mac = new MacAddress(OWN_INTERFACES + interfaces.size() * 256L + number);
+        var mac = new MacAddress(LOCAL_MACS + interfaces.size() * 256L + number);
         interfaces.put(attachment.interfaceName(), mac);
         ports.accept(new SwitchPort(first, attachment.port(), new MacAddress(first)));
         ports.accept(new SwitchPort(first + 1, attachment.interfaceName(), mac));
     }
 
     /** Applies a new configuration. Returns all segment attachments if there are new ones. */
-    synchronized Optional<SortedMap<String, Attachment>> follow(Model next) {
+    synchronized Optional<SortedMap<String, Attachment>> update(Model next) {
         model = next;
         view = Optional.empty();
         boolean grown = false;
@@ -105,17 +105,18 @@ final class DevNetwork {
 
     /** Returns the node's interfaces and their neighbours. */
     synchronized NetworkView view() {
-        NetworkView made = view.orElseGet(this::look);
-        view = Optional.of(made);
-        return made;
+        NetworkView current = view.orElseGet(this::buildView);
+        view = Optional.of(current);
+        return current;
     }
 
-    private NetworkView look() {
-        SortedMap<String, InterfaceAddress> own = new TreeMap<>();
+    private NetworkView buildView() {
+        SortedMap<String, InterfaceAddress> local = new TreeMap<>();
         SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours = new TreeMap<>();
         SortedSet<IpAddress> uplink = new TreeSet<>(List.of(
-                IpAddress.parse(UPLINK_ADDRESS + (OWN + number)), IpAddress.parse(UPLINK_ADDRESS_6 + (OWN + number))));
-        own.put(UPLINK.interfaceName(), new InterfaceAddress(uplink, mac(UPLINK)));
+                IpAddress.parse(UPLINK_ADDRESS + (HOST_OFFSET + number)),
+                IpAddress.parse(UPLINK_ADDRESS_6 + (HOST_OFFSET + number))));
+        local.put(UPLINK.interfaceName(), new InterfaceAddress(uplink, mac(UPLINK)));
         SortedMap<IpAddress, MacAddress> routers = new TreeMap<>();
         nextHops().values().forEach(router -> routers.put(router, ROUTER));
         neighbours.put(UPLINK.interfaceName(), routers);
@@ -123,10 +124,12 @@ final class DevNetwork {
             Attachment attachment = Optional.ofNullable(attachments.get(segment.name()))
                     .orElseThrow(() -> new IllegalStateException(segment.name() + " is not attached"));
             SortedMap<IpAddress, MacAddress> members = members(segment);
-            own.put(attachment.interfaceName(), new InterfaceAddress(own(segment, members), mac(attachment)));
+            local.put(
+                    attachment.interfaceName(),
+                    new InterfaceAddress(localAddresses(segment, members), mac(attachment)));
             neighbours.put(attachment.interfaceName(), members);
         }
-        return new NetworkView(own, neighbours);
+        return new NetworkView(local, neighbours);
     }
 
     private MacAddress mac(Attachment attachment) {
@@ -142,27 +145,27 @@ final class DevNetwork {
                 member.staticMac().ifPresent(mac -> found.put(address, mac));
                 found.computeIfAbsent(
                         address,
-                        _ -> new MacAddress(MEMBERS + Integer.toUnsignedLong(Arrays.hashCode(address.bytes()))));
+                        _ -> new MacAddress(MEMBER_MACS + Integer.toUnsignedLong(Arrays.hashCode(address.bytes()))));
             }
         }
         return found;
     }
 
-    private SortedSet<IpAddress> own(Segment segment, SortedMap<IpAddress, MacAddress> members) {
+    private SortedSet<IpAddress> localAddresses(Segment segment, SortedMap<IpAddress, MacAddress> members) {
         SortedSet<IpAddress> addresses = new TreeSet<>();
         for (Segment.Network network : segment.networks()) {
             SortedSet<IpAddress> taken = new TreeSet<>(members.keySet());
             taken.addAll(network.gateways().values());
-            addresses.add(free(network.prefix(), taken));
+            addresses.add(freeAddress(network.prefix(), taken));
         }
         if (addresses.stream().noneMatch(IpAddress::routable)) {
-            addresses.add(IpAddress.parse(OTHER_ADDRESS + (OWN + number)));
+            addresses.add(IpAddress.parse(OTHER_ADDRESS + (HOST_OFFSET + number)));
         }
         return addresses;
     }
 
     /** Returns the node's address in a network, counted from the end to avoid conflicts. */
-    private IpAddress free(IpPrefix network, SortedSet<IpAddress> taken) {
+    private IpAddress freeAddress(IpPrefix network, SortedSet<IpAddress> taken) {
         int bytes = network.network().bytes().length;
         BigInteger first = new BigInteger(1, network.network().bytes());
         // The last address is the broadcast address.
@@ -189,15 +192,15 @@ final class DevNetwork {
     }
 
     /** Returns the replies to ARP/ND requests. */
-    List<NeighbourSighting> answers(List<NeighbourQuestion> questions) {
+    List<NeighbourUpdate> resolve(List<NeighbourRequest> requests) {
         NetworkView now = view();
-        List<NeighbourSighting> answers = new ArrayList<>();
-        for (NeighbourQuestion question : questions) {
-            Optional.ofNullable(now.neighbours().get(question.interfaceName()))
-                    .flatMap(macs -> Optional.ofNullable(macs.get(question.target())))
-                    .ifPresent(mac -> answers.add(new NeighbourSighting(
-                            question.interfaceName(), question.target(), mac, NeighbourSighting.Origin.NETWORK)));
+        List<NeighbourUpdate> updates = new ArrayList<>();
+        for (NeighbourRequest request : requests) {
+            Optional.ofNullable(now.neighbours().get(request.interfaceName()))
+                    .flatMap(macs -> Optional.ofNullable(macs.get(request.target())))
+                    .ifPresent(mac -> updates.add(new NeighbourUpdate(
+                            request.interfaceName(), request.target(), mac, NeighbourUpdate.Origin.NETWORK)));
         }
-        return answers;
+        return updates;
     }
 }

@@ -14,12 +14,12 @@ import java.util.function.Function;
 final class DevNode {
     private final NodeId id;
     private final int number;
-    private final Site site;
-    private final DevSwitch held = new DevSwitch();
+    private final Shared shared;
+    private final DevSwitch devSwitch = new DevSwitch();
     private final DevNetwork network;
-    private final Standstill standstill = new Standstill();
+    private final FreezeGate freezeGate = new FreezeGate();
     private final BindableService service;
-    private Optional<RunningNode> program = Optional.empty();
+    private Optional<DevController> process = Optional.empty();
     private long incarnation;
 
     /**
@@ -30,7 +30,7 @@ final class DevNode {
      * @param logs the simulated Raft log
      * @param faults the active faults
      */
-    record Site(SortedSet<NodeId> nodes, DevPorts ports, LogThread logs, Faults faults) {}
+    record Shared(SortedSet<NodeId> nodes, DevPorts ports, LogThread logs, Faults faults) {}
 
     /**
      * Creates a host without starting its controller.
@@ -38,11 +38,11 @@ final class DevNode {
      * @param number the node's number, from 1
      * @param service creates the additional gRPC service of the node
      */
-    DevNode(NodeId id, int number, Site site, Function<NodeId, BindableService> service) {
+    DevNode(NodeId id, int number, Shared shared, Function<NodeId, BindableService> service) {
         this.id = id;
         this.number = number;
-        this.site = site;
-        this.network = new DevNetwork(number, held::add);
+        this.shared = shared;
+        this.network = new DevNetwork(number, devSwitch::add);
         this.service = service.apply(id);
     }
 
@@ -52,68 +52,68 @@ final class DevNode {
      * @throws IOException if a port cannot be opened
      */
     synchronized void start() throws IOException {
-        if (program.isEmpty()) {
+        if (process.isEmpty()) {
             // Two starts within a millisecond need different incarnations.
             incarnation = Math.max(incarnation + 1, System.currentTimeMillis());
             var settings = new NodeSettings(
                     "dev",
                     id,
-                    site.nodes(),
+                    shared.nodes(),
                     incarnation,
                     DevNetwork.UPLINK,
                     DevNetwork.nextHops(),
                     network.attachments());
-            program = Optional.of(RunningNode.start(this, settings));
+            process = Optional.of(DevController.start(this, settings));
         }
     }
 
     /** Stops the controller. Its Raft log is kept. */
     synchronized void stop() {
-        program.ifPresent(RunningNode::close);
-        program = Optional.empty();
+        process.ifPresent(DevController::close);
+        process = Optional.empty();
     }
 
     /** Simulates a host failure: the controller stops and the switch loses its flows. */
-    void die() {
+    void kill() {
         stop();
-        held.restart();
+        devSwitch.restart();
     }
 
     /** Pauses the node. */
     void freeze() {
-        site.logs().freeze(id);
-        standstill.begin();
+        shared.logs().freeze(id);
+        freezeGate.freeze();
     }
 
     /** Resumes the node. */
     void thaw() {
-        site.logs().thaw(id);
-        standstill.end();
+        shared.logs().thaw(id);
+        freezeGate.thaw();
     }
 
     /** Disconnects the switch from the controller. */
-    void cutSwitch() {
-        held.cut();
-        running().ifPresent(node -> node.tell(new NodeEvent.SwitchLost("disconnected by an injected fault")));
+    void disconnectSwitch() {
+        devSwitch.disconnect();
+        running().ifPresent(node -> node.deliver(new NodeEvent.SwitchLost("disconnected by an injected fault")));
     }
 
     /** Reconnects the switch. */
-    void mendSwitch() {
-        held.mend();
+    void reconnectSwitch() {
+        devSwitch.reconnect();
     }
 
     /** Returns true if this node and the other can exchange packets. */
     boolean reaches(NodeId other) {
-        return !site.faults().apart(id, other) && !site.faults().has(Fault.Kind.NODE, other);
+        return !shared.faults().partitioned(id, other) && !shared.faults().has(Fault.Kind.NODE, other);
     }
 
-    private synchronized Optional<RunningNode> running() {
-        return program;
+    private synchronized Optional<DevController> running() {
+        return process;
     }
 
     /** Returns the controller's state; empty if it is not running. */
     Optional<StateWatch> watch() {
-        return running().map(RunningNode::watch);
+        return running().map(DevController::watch);
     }
 
     NodeId id() {
@@ -125,27 +125,27 @@ final class DevNode {
     }
 
     DevPorts ports() {
-        return site.ports();
+        return shared.ports();
     }
 
     LogThread logs() {
-        return site.logs();
+        return shared.logs();
     }
 
     Faults faults() {
-        return site.faults();
+        return shared.faults();
     }
 
-    DevSwitch held() {
-        return held;
+    DevSwitch devSwitch() {
+        return devSwitch;
     }
 
     DevNetwork network() {
         return network;
     }
 
-    Standstill standstill() {
-        return standstill;
+    FreezeGate freezeGate() {
+        return freezeGate;
     }
 
     BindableService service() {

@@ -47,7 +47,7 @@ record DevPorts(int first) {
     }
 
     /** Returns the first port that is already in use. */
-    OptionalInt taken() {
+    OptionalInt firstInUse() {
         return IntStream.rangeClosed(1, NODES)
                 .flatMap(node -> IntStream.of(api(node), peer(node), json(node), http(node)))
                 .filter(port -> !isFree(port))
@@ -55,10 +55,10 @@ record DevPorts(int first) {
     }
 
     /** Returns the first port of the next free range nearby, if there is one. */
-    OptionalInt free() {
+    OptionalInt nextFreeRange() {
         return IntStream.rangeClosed(1, ATTEMPTS)
                 .map(step -> first + step * NODES * PER_NODE)
-                .filter(port -> port <= MAX && new DevPorts(port).taken().isEmpty())
+                .filter(port -> port <= MAX && new DevPorts(port).firstInUse().isEmpty())
                 .findFirst();
     }
 

@@ -5,7 +5,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.node.core.state.Attempt;
+import io.quorumlb.node.core.state.ProbeAttempt;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
 import io.quorumlb.node.probe.Prober;
@@ -37,21 +37,22 @@ final class DevProber {
     }
 
     /** Runs one probe; blocks until it ends. */
-    Attempt<ProbeResult> probe(ProbeTarget target) {
+    ProbeAttempt<ProbeResult> probe(ProbeTarget target) {
         if (fails(target.memberId())) {
-            return new Attempt.Made<>(new ProbeResult(false, "injected fault"));
+            return new ProbeAttempt.Sent<>(new ProbeResult(false, "injected fault"));
         }
         return isLoopback(target.key().address())
                 ? prober.probe(
                         new ProbeTarget(target.memberId(), target.number(), target.key(), target.monitor(), LOOPBACK))
-                : new Attempt.Made<>(new ProbeResult(true, "simulated"));
+                : new ProbeAttempt.Sent<>(new ProbeResult(true, "simulated"));
     }
 
     private boolean fails(int memberId) {
         Model now = model.get();
         Optional<Member> member = now.members().find(memberId);
         return member.flatMap(it -> now.pools().find(it.poolId()))
-                .filter(pool -> faults.strike(self, pool.name(), member.get().name()))
+                .filter(pool ->
+                        faults.failsProbe(self, pool.name(), member.get().name()))
                 .isPresent();
     }
 

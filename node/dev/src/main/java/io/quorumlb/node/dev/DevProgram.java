@@ -45,7 +45,7 @@ public final class DevProgram {
             var wait = new StartupWait(out, NOTICE_INTERVAL);
             wait.until("the nodes", () -> cluster.await(NodeState::ready, Duration.ofSeconds(1)));
             if (options.start() == DevOptions.Start.EXAMPLE) {
-                ExampleSite.apply(options.ports().api(1), wait);
+                ExampleManifest.apply(options.ports().api(1), wait);
             }
             out.println(welcome(options));
             Thread.currentThread().join();
@@ -53,9 +53,9 @@ public final class DevProgram {
     }
 
     private static void requireFree(DevPorts ports) throws IOException {
-        OptionalInt taken = ports.taken();
+        OptionalInt taken = ports.firstInUse();
         if (taken.isPresent()) {
-            OptionalInt free = ports.free();
+            OptionalInt free = ports.nextFreeRange();
             throw new IOException(
                     "port %d on 127.0.0.1 is in use, perhaps by another cluster: stop that process, or use other ports%s"
                             .formatted(

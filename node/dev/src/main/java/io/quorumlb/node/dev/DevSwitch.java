@@ -32,13 +32,13 @@ final class DevSwitch implements Datapath {
     }
 
     /** Disconnects the controller. The switch keeps forwarding. */
-    synchronized void cut() {
-        model.cut();
+    synchronized void disconnect() {
+        model.disconnect();
     }
 
     /** Reconnects the controller. */
-    synchronized void mend() {
-        model.mend();
+    synchronized void reconnect() {
+        model.reconnect();
     }
 
     /** Traces a packet, and passes its final form to {@code end}. */
@@ -72,8 +72,8 @@ final class DevSwitch implements Datapath {
     }
 
     @Override
-    public synchronized void tellAgain() throws DatapathException {
-        model.tellAgain();
+    public synchronized void reannounceConnections() throws DatapathException {
+        model.reannounceConnections();
     }
 
     @Override

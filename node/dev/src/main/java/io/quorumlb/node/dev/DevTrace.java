@@ -23,13 +23,13 @@ final class DevTrace {
      *
      * @throws DatapathException if the switch is disconnected
      */
-    static PacketPath of(DevSwitch held, SwitchIntent intent, Tuple tuple) throws DatapathException {
-        if (!held.connected()) {
+    static PacketPath of(DevSwitch devSwitch, SwitchIntent intent, Tuple tuple) throws DatapathException {
+        if (!devSwitch.connected()) {
             throw new DatapathException(DatapathException.Outcome.UNREACHABLE, "the switch does not respond");
         }
         Packet packet = packet(intent, tuple);
         var end = new AtomicReference<>(packet);
-        Verdict verdict = held.trace(packet, end::set);
+        Verdict verdict = devSwitch.trace(packet, end::set);
         boolean classified = end.get().get(Field.REG0) != 0;
         return new PacketPath(
                 register(end.get(), Field.REG3),
@@ -69,10 +69,10 @@ final class DevTrace {
     }
 
     private static Packet packet(SwitchIntent intent, Tuple tuple) {
-        MacAddress own = intent.uplink().mac();
-        MacAddress router = intent.nextHop(tuple.source().family()).orElse(own);
-        Packet packet =
-                Packet.ip(intent.uplink().number(), router, own, tuple.source(), tuple.destination(), tuple.protocol());
+        MacAddress local = intent.uplink().mac();
+        MacAddress router = intent.nextHop(tuple.source().family()).orElse(local);
+        Packet packet = Packet.ip(
+                intent.uplink().number(), router, local, tuple.source(), tuple.destination(), tuple.protocol());
         return switch (tuple.protocol()) {
             case Tuple.TCP ->
                 packet.with(Field.TCP_SRC, tuple.sourcePort()).with(Field.TCP_DST, tuple.destinationPort());

@@ -27,7 +27,7 @@ record Fault(Kind kind, String name, SortedSet<NodeId> seenBy) {
         SWITCH;
 
         /** Returns true if the fault's name is a node ID. */
-        boolean ofNode() {
+        boolean affectsNode() {
             return this != MEMBER && this != POOL;
         }
     }
@@ -47,7 +47,7 @@ record Fault(Kind kind, String name, SortedSet<NodeId> seenBy) {
     }
 
     /** Returns true if the fault makes the observer's probes of the member fail. */
-    boolean strikes(NodeId observer, String pool, String member) {
+    boolean failsProbe(NodeId observer, String pool, String member) {
         return switch (kind) {
             case MEMBER -> name.equals(pool + "/" + member) && seenBy(observer);
             case POOL -> name.equals(pool) && seenBy(observer);

@@ -7,25 +7,25 @@ import java.util.List;
 
 /** The active faults. Thread-safe. */
 final class Faults {
-    private volatile List<Fault> present = List.of();
+    private volatile List<Fault> active = List.of();
 
     /** Returns the faults, sorted by kind and name. */
     List<Fault> all() {
-        return present;
+        return active;
     }
 
     /** Adds a fault, replacing one of the same kind and name. */
     synchronized void add(Fault fault) {
-        List<Fault> next = new ArrayList<>(present);
+        List<Fault> next = new ArrayList<>(active);
         next.removeIf(other -> same(other, fault));
         next.add(fault);
         next.sort(Comparator.comparing(Fault::kind).thenComparing(Fault::name));
-        present = List.copyOf(next);
+        active = List.copyOf(next);
     }
 
     /** Removes a fault. */
     synchronized void remove(Fault fault) {
-        present = present.stream().filter(other -> !same(other, fault)).toList();
+        active = active.stream().filter(other -> !same(other, fault)).toList();
     }
 
     private static boolean same(Fault one, Fault other) {
@@ -34,17 +34,17 @@ final class Faults {
 
     /** Returns true if the node has a fault of this kind. */
     boolean has(Fault.Kind kind, NodeId node) {
-        return present.stream()
+        return active.stream()
                 .anyMatch(fault -> fault.kind() == kind && fault.name().equals(node.value()));
     }
 
     /** Returns true if the two nodes cannot reach each other. */
-    boolean apart(NodeId one, NodeId other) {
+    boolean partitioned(NodeId one, NodeId other) {
         return has(Fault.Kind.LINK, one) || has(Fault.Kind.LINK, other);
     }
 
     /** Returns true if a fault makes the observer's probes of the member fail. */
-    boolean strike(NodeId observer, String pool, String member) {
-        return present.stream().anyMatch(fault -> fault.strikes(observer, pool, member));
+    boolean failsProbe(NodeId observer, String pool, String member) {
+        return active.stream().anyMatch(fault -> fault.failsProbe(observer, pool, member));
     }
 }

@@ -1,13 +1,13 @@
 package io.quorumlb.node.dev;
 
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.simulated.log.EventQueue;
-import io.quorumlb.simulated.log.Links;
 import io.quorumlb.simulated.log.LogSettings;
+import io.quorumlb.simulated.log.ReplicaNetwork;
 import io.quorumlb.simulated.log.SimulatedLog;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,13 +41,13 @@ final class LogThread implements AutoCloseable {
      *
      * @param links the connectivity between nodes; called on the log's thread
      */
-    LogThread(SortedSet<NodeId> nodes, Links links) {
+    LogThread(SortedSet<NodeId> nodes, ReplicaNetwork links) {
         log = new SimulatedLog(
                 nodes,
                 start,
                 time,
                 links,
-                LogSettings.product().withApplier(LoopbackSegment::apply).withWallMillis(System::currentTimeMillis));
+                LogSettings.defaults().withApplier(LoopbackSegment::apply).withWallMillis(System::currentTimeMillis));
         thread = Thread.ofPlatform().daemon().name("log").start(this::run);
     }
 
@@ -75,23 +75,23 @@ final class LogThread implements AutoCloseable {
         time.run(Duration.ofNanos(System.nanoTime() - start - time.nowNanos()));
     }
 
-    private <T> CompletableFuture<T> ask(Function<SimulatedLog, CompletableFuture<T>> question) {
-        var answer = new CompletableFuture<T>();
+    private <T> CompletableFuture<T> submit(Function<SimulatedLog, CompletableFuture<T>> operation) {
+        var result = new CompletableFuture<T>();
         tasks.add(() -> {
-            var _ = question.apply(log).whenComplete((found, failure) -> {
+            var _ = operation.apply(log).whenComplete((found, failure) -> {
                 if (failure == null) {
-                    answer.complete(found);
+                    result.complete(found);
                 } else {
-                    answer.completeExceptionally(failure);
+                    result.completeExceptionally(failure);
                 }
             });
         });
-        return answer;
+        return result;
     }
 
-    private void tell(Consumer<SimulatedLog> order) {
-        ask(model -> {
-                    order.accept(model);
+    private void runAndWait(Consumer<SimulatedLog> operation) {
+        submit(model -> {
+                    operation.accept(model);
                     return CompletableFuture.completedFuture(true);
                 })
                 .join();
@@ -102,19 +102,19 @@ final class LogThread implements AutoCloseable {
      *
      * @param consumer receives every event, in order, on the log's thread
      */
-    GenerationLog open(NodeId node, Consumer<LogEvent> consumer) {
-        return new Replica(ask(model -> CompletableFuture.completedFuture(model.open(node, consumer)))
+    ReplicatedLog open(NodeId node, Consumer<LogEvent> consumer) {
+        return new Replica(submit(model -> CompletableFuture.completedFuture(model.open(node, consumer)))
                 .join());
     }
 
     /** Pauses a node's replica. */
     void freeze(NodeId node) {
-        tell(model -> model.freeze(node));
+        runAndWait(model -> model.freeze(node));
     }
 
     /** Resumes a paused replica. */
     void thaw(NodeId node) {
-        tell(model -> model.thaw(node));
+        runAndWait(model -> model.thaw(node));
     }
 
     @Override
@@ -123,31 +123,31 @@ final class LogThread implements AutoCloseable {
     }
 
     /** A thread-safe view of one node's replica. */
-    private final class Replica implements GenerationLog {
-        private final GenerationLog own;
+    private final class Replica implements ReplicatedLog {
+        private final ReplicatedLog delegate;
 
-        private Replica(GenerationLog own) {
-            this.own = own;
+        private Replica(ReplicatedLog delegate) {
+            this.delegate = delegate;
         }
 
         @Override
         public CompletableFuture<ProposeOutcome> propose(Command command) {
-            return ask(_ -> own.propose(command));
+            return submit(_ -> delegate.propose(command));
         }
 
         @Override
         public CompletableFuture<Boolean> readBarrier() {
-            return ask(_ -> own.readBarrier());
+            return submit(_ -> delegate.readBarrier());
         }
 
         @Override
-        public CompletableFuture<Boolean> handOver(Optional<NodeId> to) {
-            return ask(_ -> own.handOver(to));
+        public CompletableFuture<Boolean> transferLeadership(Optional<NodeId> to) {
+            return submit(_ -> delegate.transferLeadership(to));
         }
 
         @Override
         public void close() {
-            tasks.add(own::close);
+            tasks.add(delegate::close);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.quorumlb.node.dev;
 
-import io.quorumlb.consensus.machine.Applied;
+import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.StateMachine;
@@ -24,7 +24,7 @@ final class LoopbackSegment {
     private LoopbackSegment() {}
 
     /** Applies a command with the real state machine, adding the segment to the initial state. */
-    static Applied apply(ClusterState state, Command command) {
+    static ApplyResult apply(ClusterState state, Command command) {
         return StateMachine.apply(state.revision() == 0 ? with(state) : state, command);
     }
 

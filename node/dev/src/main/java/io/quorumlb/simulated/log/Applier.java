@@ -1,6 +1,6 @@
 package io.quorumlb.simulated.log;
 
-import io.quorumlb.consensus.machine.Applied;
+import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 
@@ -8,5 +8,5 @@ import io.quorumlb.consensus.machine.Command;
 @FunctionalInterface
 public interface Applier {
     /** Returns the new state and the command's outcome. */
-    Applied apply(ClusterState state, Command command);
+    ApplyResult apply(ClusterState state, Command command);
 }

@@ -18,15 +18,15 @@ final class Election {
         void sendAll(LogMessage message);
 
         /** Returns the number of votes needed to win. */
-        int needed();
+        int quorumSize();
 
-        boolean leads();
+        boolean isLeader();
 
         /** Called when no leader is known in the current term. */
-        void leaderless();
+        void onLeaderLost();
 
         /** Called when a quorum has voted for this node. */
-        void elected();
+        void onElected();
     }
 
     private enum Stage {
@@ -36,7 +36,7 @@ final class Election {
     }
 
     private final NodeId self;
-    private final Disk disk;
+    private final ReplicaStorage disk;
     private final LogSettings settings;
     private final ReplicaProcess process;
     private final Random random;
@@ -47,7 +47,7 @@ final class Election {
     private long heardLeaderNanos;
     private boolean heardLeader;
 
-    Election(NodeId self, Disk disk, LogSettings settings, ReplicaProcess process, Random random, Host host) {
+    Election(NodeId self, ReplicaStorage disk, LogSettings settings, ReplicaProcess process, Random random, Host host) {
         this.self = self;
         this.disk = disk;
         this.settings = settings;
@@ -58,84 +58,84 @@ final class Election {
 
     /** Starts the election timer. */
     void start() {
-        expectLeader();
-        timer();
+        resetTimeout();
+        scheduleTimer();
     }
 
     /** Restarts the election timeout with a new random duration. */
-    void expectLeader() {
+    void resetTimeout() {
         long min = settings.electionMin().toNanos();
         long spread = settings.electionMax().toNanos() - min;
         dueNanos = process.now() + min + (long) (random.nextDouble() * spread);
     }
 
-    private void timer() {
+    private void scheduleTimer() {
         process.after(Duration.ofNanos(Math.max(0, dueNanos - process.now())), () -> {
-            if (!host.leads() && process.now() >= dueNanos) {
-                silence();
+            if (!host.isLeader() && process.now() >= dueNanos) {
+                onTimeout();
             }
             if (process.now() >= dueNanos) {
-                expectLeader();
+                resetTimeout();
             }
-            timer();
+            scheduleTimer();
         });
     }
 
     /** Records a message from the leader. */
-    void leaderHeard() {
+    void onLeaderMessage() {
         heardLeader = true;
         heardLeaderNanos = process.now();
-        expectLeader();
+        resetTimeout();
     }
 
     /** Abandons the election in progress. */
-    void end() {
+    void cancel() {
         stage = Stage.NONE;
     }
 
-    private void silence() {
+    private void onTimeout() {
         heardLeader = false;
         stage = Stage.NONE;
-        host.leaderless();
+        host.onLeaderLost();
         if (disk.voter()) {
             stage = Stage.TRIAL;
             votes.clear();
             votes.add(self);
-            host.sendAll(new LogMessage.AskTrialVote(disk.term(), disk.lastIndex(), disk.lastTerm()));
-            count();
+            host.sendAll(new LogMessage.PreVoteRequest(disk.term(), disk.lastIndex(), disk.lastTerm()));
+            countVotes();
         }
     }
 
     /** Requests votes in the next term. */
-    void stand() {
+    void startElection() {
         heardLeader = false;
         stage = Stage.VOTE;
         disk.enterTerm(disk.term() + 1);
         disk.voteFor(self);
-        host.leaderless();
+        host.onLeaderLost();
         votes.clear();
         votes.add(self);
-        expectLeader();
-        host.sendAll(new LogMessage.AskVote(disk.term(), disk.lastIndex(), disk.lastTerm()));
-        count();
+        resetTimeout();
+        host.sendAll(new LogMessage.VoteRequest(disk.term(), disk.lastIndex(), disk.lastTerm()));
+        countVotes();
     }
 
     /** Starts an election at the leader's request, unless one is already in progress. */
     void takeOver() {
-        if (stage == Stage.NONE && !host.leads() && disk.voter()) {
-            stand();
+        if (stage == Stage.NONE && !host.isLeader() && disk.voter()) {
+            startElection();
         }
     }
 
-    private void count() {
-        if (votes.size() < host.needed()) {
+    private void countVotes() {
+        if (votes.size() < host.quorumSize()) {
             return;
         }
         switch (stage) {
-            case TRIAL -> stand();
+            case TRIAL -> startElection();
             case VOTE -> {
                 stage = Stage.NONE;
-                host.elected();
+                host.onElected();
             }
             case NONE -> {
                 // The vote arrived too late.
@@ -143,43 +143,45 @@ final class Election {
         }
     }
 
-    void answer(NodeId from, LogMessage.AskTrialVote ask) {
-        boolean leaderLives = host.leads()
+    void handleRequest(NodeId from, LogMessage.PreVoteRequest request) {
+        boolean leaderAlive = host.isLeader()
                 || (heardLeader
                         && process.now() - heardLeaderNanos
                                 < settings.electionMin().toNanos());
-        boolean granted =
-                disk.voter() && ask.term() == disk.term() && !leaderLives && upToDate(ask.lastIndex(), ask.lastTerm());
-        host.send(from, new LogMessage.TrialVote(disk.term(), ask.term(), granted));
+        boolean granted = disk.voter()
+                && request.term() == disk.term()
+                && !leaderAlive
+                && upToDate(request.lastIndex(), request.lastTerm());
+        host.send(from, new LogMessage.PreVoteResponse(disk.term(), request.term(), granted));
     }
 
-    void answer(NodeId from, LogMessage.AskVote ask) {
+    void handleRequest(NodeId from, LogMessage.VoteRequest request) {
         boolean granted = disk.voter()
-                && ask.term() == disk.term()
+                && request.term() == disk.term()
                 && disk.vote().map(from::equals).orElse(true)
-                && upToDate(ask.lastIndex(), ask.lastTerm());
+                && upToDate(request.lastIndex(), request.lastTerm());
         if (granted) {
             disk.voteFor(from);
-            expectLeader();
+            resetTimeout();
         }
-        host.send(from, new LogMessage.Vote(disk.term(), granted));
+        host.send(from, new LogMessage.VoteResponse(disk.term(), granted));
     }
 
     private boolean upToDate(long lastIndex, long lastTerm) {
         return lastTerm > disk.lastTerm() || (lastTerm == disk.lastTerm() && lastIndex >= disk.lastIndex());
     }
 
-    void counted(NodeId from, LogMessage.TrialVote vote) {
-        if (vote.granted() && vote.asked() == disk.term() && stage == Stage.TRIAL) {
+    void handleVote(NodeId from, LogMessage.PreVoteResponse vote) {
+        if (vote.granted() && vote.requestTerm() == disk.term() && stage == Stage.TRIAL) {
             votes.add(from);
-            count();
+            countVotes();
         }
     }
 
-    void counted(NodeId from, LogMessage.Vote vote) {
+    void handleVote(NodeId from, LogMessage.VoteResponse vote) {
         if (vote.granted() && vote.term() == disk.term() && stage == Stage.VOTE) {
             votes.add(from);
-            count();
+            countVotes();
         }
     }
 }

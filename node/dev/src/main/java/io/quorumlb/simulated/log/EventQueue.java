@@ -7,10 +7,10 @@ import java.util.PriorityQueue;
 
 /** Virtual time as a task queue: the clock jumps to the due time of the next task. */
 public final class EventQueue implements VirtualTime {
-    private record Due(long atNanos, long number, Runnable task) {}
+    private record ScheduledTask(long atNanos, long number, Runnable task) {}
 
-    private final PriorityQueue<Due> queue =
-            new PriorityQueue<>(Comparator.comparingLong(Due::atNanos).thenComparingLong(Due::number));
+    private final PriorityQueue<ScheduledTask> queue = new PriorityQueue<>(
+            Comparator.comparingLong(ScheduledTask::atNanos).thenComparingLong(ScheduledTask::number));
     private long nowNanos;
     private long number;
 
@@ -25,12 +25,12 @@ public final class EventQueue implements VirtualTime {
             throw new IllegalArgumentException("negative delay: the task was due %s ago".formatted(delay.negated()));
         }
         number++;
-        queue.add(new Due(nowNanos + delay.toNanos(), number, task));
+        queue.add(new ScheduledTask(nowNanos + delay.toNanos(), number, task));
     }
 
     /** Runs the next task; returns false if there is none. */
     public boolean step() {
-        Due next = queue.poll();
+        ScheduledTask next = queue.poll();
         if (next == null) {
             return false;
         }

@@ -2,8 +2,8 @@ package io.quorumlb.simulated.log;
 
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.simulated.log.LogMessage.FollowerStatus;
 import io.quorumlb.simulated.log.LogMessage.Round;
-import io.quorumlb.simulated.log.LogMessage.Standing;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,18 +25,18 @@ final class LeaderProgress {
         /** The index of the next entry to send. */
         private long next;
         /** True once the follower's log is known to match. */
-        private boolean fits;
+        private boolean matched;
 
-        private long life = -1;
+        private long incarnation = -1;
         private boolean voter = true;
-        private long heardRound;
-        private long heardAsOfNanos;
+        private long ackedRound;
+        private long ackedAsOfNanos;
         /** The first round that started after the follower returned without its disk. */
         private long returnedRound;
 
         private Progress(long next, long nowNanos) {
             this.next = next;
-            heardAsOfNanos = nowNanos;
+            ackedAsOfNanos = nowNanos;
         }
 
         long match() {
@@ -50,7 +50,7 @@ final class LeaderProgress {
 
         /** Returns the index from which to resend unacknowledged entries. */
         long unacknowledged() {
-            return fits ? match + 1 : next;
+            return matched ? match + 1 : next;
         }
 
         void sentUpTo(long index) {
@@ -58,12 +58,12 @@ final class LeaderProgress {
         }
     }
 
-    private record Asked(long round, long index, Consumer<OptionalLong> answer) {}
+    private record PendingRead(long round, long index, Consumer<OptionalLong> callback) {}
 
     private final long firstIndex;
     private final SortedMap<NodeId, Progress> followers = new TreeMap<>();
     private final SortedMap<Long, CompletableFuture<ProposeOutcome>> proposals = new TreeMap<>();
-    private final List<Asked> barriers = new ArrayList<>();
+    private final List<PendingRead> barriers = new ArrayList<>();
     private long rounds;
     private boolean ready;
 
@@ -85,7 +85,7 @@ final class LeaderProgress {
         return ready;
     }
 
-    void isReady() {
+    void markReady() {
         ready = true;
     }
 
@@ -107,56 +107,56 @@ final class LeaderProgress {
      *
      * @return false if the response is from an earlier incarnation
      */
-    boolean heard(NodeId node, Round round, Standing standing) {
+    boolean recordResponse(NodeId node, Round round, FollowerStatus status) {
         Progress progress = follower(node);
-        if (standing.life() < progress.life) {
+        if (status.incarnation() < progress.incarnation) {
             return false;
         }
-        if (progress.life != standing.life()) {
-            boolean first = progress.life < 0;
-            progress.life = standing.life();
+        if (progress.incarnation != status.incarnation()) {
+            boolean first = progress.incarnation < 0;
+            progress.incarnation = status.incarnation();
             progress.match = 0;
-            progress.fits = false;
-            progress.heardRound = 0;
-            progress.returnedRound = standing.voter() ? 0 : rounds + 1;
+            progress.matched = false;
+            progress.ackedRound = 0;
+            progress.returnedRound = status.voter() ? 0 : rounds + 1;
             if (!first) {
                 progress.next = Math.min(progress.next, firstIndex);
             }
         }
-        progress.voter = standing.voter();
-        progress.heardRound = Math.max(progress.heardRound, round.number());
-        progress.heardAsOfNanos = Math.max(progress.heardAsOfNanos, round.startedAtNanos());
+        progress.voter = status.voter();
+        progress.ackedRound = Math.max(progress.ackedRound, round.number());
+        progress.ackedAsOfNanos = Math.max(progress.ackedAsOfNanos, round.startedAtNanos());
         return true;
     }
 
-    void holds(NodeId node, long index) {
+    void recordMatch(NodeId node, long index) {
         Progress progress = follower(node);
         progress.match = Math.max(progress.match, index);
         progress.next = Math.max(progress.next, index + 1);
-        progress.fits = true;
+        progress.matched = true;
     }
 
-    void differs(NodeId node, long index) {
+    void recordMismatch(NodeId node, long index) {
         Progress progress = follower(node);
-        progress.fits = false;
+        progress.matched = false;
         progress.next = Math.max(progress.match, Math.min(progress.next - 1, index)) + 1;
     }
 
     /** Returns the highest index stored by {@code needed} voters, including the leader if it votes. */
-    long held(long ownLast, boolean ownVote, int needed) {
-        List<Long> held = new ArrayList<>();
+    long quorumIndex(long ownLast, boolean ownVote, int needed) {
+        List<Long> indexes = new ArrayList<>();
         if (ownVote) {
-            held.add(ownLast);
+            indexes.add(ownLast);
         }
-        followers.values().stream().filter(progress -> progress.voter).forEach(progress -> held.add(progress.match));
-        held.sort(Comparator.reverseOrder());
-        return held.size() < needed ? 0 : held.get(needed - 1);
+        followers.values().stream().filter(progress -> progress.voter).forEach(progress -> indexes.add(progress.match));
+        indexes.sort(Comparator.reverseOrder());
+        return indexes.size() < needed ? 0 : indexes.get(needed - 1);
     }
 
     /** Returns the number of other voters that acknowledged a round started at or after the given time. */
-    int heardSince(long nanos) {
+    int responsiveVotersSince(long nanos) {
         return (int) followers.values().stream()
-                .filter(progress -> progress.voter && progress.heardAsOfNanos >= nanos)
+                .filter(progress -> progress.voter && progress.ackedAsOfNanos >= nanos)
                 .count();
     }
 
@@ -165,17 +165,17 @@ final class LeaderProgress {
         Progress returned = follower(node);
         boolean othersInTerm = followers.values().stream()
                 .filter(progress -> progress != returned)
-                .allMatch(progress -> progress.heardRound >= returned.returnedRound);
+                .allMatch(progress -> progress.ackedRound >= returned.returnedRound);
         boolean complete = returned.match >= committed;
         boolean again = ready && !returned.voter && returned.returnedRound > 0 && othersInTerm && complete;
-        return again ? OptionalLong.of(returned.life) : OptionalLong.empty();
+        return again ? OptionalLong.of(returned.incarnation) : OptionalLong.empty();
     }
 
     void proposed(long index, CompletableFuture<ProposeOutcome> outcome) {
         proposals.put(index, outcome);
     }
 
-    int underWay() {
+    int pendingCount() {
         return proposals.size();
     }
 
@@ -184,42 +184,42 @@ final class LeaderProgress {
     }
 
     /** Registers a read-index request that a quorum must confirm in the given round. */
-    void asked(Round round, long index, Consumer<OptionalLong> answer) {
-        barriers.add(new Asked(round.number(), index, answer));
+    void addPendingRead(Round round, long index, Consumer<OptionalLong> callback) {
+        barriers.add(new PendingRead(round.number(), index, callback));
     }
 
     /** Removes the read-index requests that enough other voters have confirmed, and returns their callbacks. */
-    List<Runnable> confirmed(int neededBesideLeader) {
-        List<Runnable> answers = new ArrayList<>();
-        barriers.removeIf(asked -> {
+    List<Runnable> confirmed(int followerQuorum) {
+        List<Runnable> callbacks = new ArrayList<>();
+        barriers.removeIf(read -> {
             long confirmations = followers.values().stream()
-                    .filter(progress -> progress.voter && progress.heardRound >= asked.round())
+                    .filter(progress -> progress.voter && progress.ackedRound >= read.round())
                     .count();
-            boolean enough = confirmations >= neededBesideLeader;
+            boolean enough = confirmations >= followerQuorum;
             if (enough) {
-                answers.add(() -> asked.answer().accept(OptionalLong.of(asked.index())));
+                callbacks.add(() -> read.callback().accept(OptionalLong.of(read.index())));
             }
             return enough;
         });
-        return answers;
+        return callbacks;
     }
 
     /** Returns the voter with the longest matching log. */
-    Optional<NodeId> bestHeir() {
+    Optional<NodeId> bestSuccessor() {
         return followers.entrySet().stream()
-                .filter(entry -> entry.getValue().voter && entry.getValue().fits)
+                .filter(entry -> entry.getValue().voter && entry.getValue().matched)
                 .max(Comparator.comparingLong(entry -> entry.getValue().match))
                 .map(Map.Entry::getKey);
     }
 
     /** Ends the leadership. Pending proposals get an unknown outcome, because another leader may commit them. */
-    void leave() {
+    void stepDown() {
         proposals
                 .values()
                 .forEach(outcome -> outcome.complete(
                         new ProposeOutcome.Unknown("the leader lost leadership before the entry was committed")));
         proposals.clear();
-        barriers.forEach(asked -> asked.answer().accept(OptionalLong.empty()));
+        barriers.forEach(read -> read.callback().accept(OptionalLong.empty()));
         barriers.clear();
     }
 }

@@ -28,16 +28,16 @@ sealed interface LogMessage {
     record Round(long number, long startedAtNanos) {}
 
     /** Requests a pre-vote for the next term. */
-    record AskTrialVote(long term, long lastIndex, long lastTerm) implements LogMessage {}
+    record PreVoteRequest(long term, long lastIndex, long lastTerm) implements LogMessage {}
 
     /** The response to a pre-vote request; {@code asked} is the requester's term. */
-    record TrialVote(long term, long asked, boolean granted) implements LogMessage {}
+    record PreVoteResponse(long term, long requestTerm, boolean granted) implements LogMessage {}
 
     /** Requests a vote in this term. */
-    record AskVote(long term, long lastIndex, long lastTerm) implements LogMessage {}
+    record VoteRequest(long term, long lastIndex, long lastTerm) implements LogMessage {}
 
     /** Grants or denies a vote. */
-    record Vote(long term, boolean granted) implements LogMessage {}
+    record VoteResponse(long term, boolean granted) implements LogMessage {}
 
     /** Appends entries after a position that must match in both logs; a heartbeat has no entries. */
     record Append(long term, Round round, long previousIndex, long previousTerm, List<Entry> entries, long commit)
@@ -48,31 +48,31 @@ sealed interface LogMessage {
     }
 
     /** Sends a snapshot in place of purged entries. */
-    record Install(long term, Round round, Snapshot snapshot) implements LogMessage {}
+    record InstallSnapshot(long term, Round round, Snapshot snapshot) implements LogMessage {}
 
     /** Acknowledges that the sender's stored log matches the leader's up to the index. */
-    record Held(long term, Round round, Standing standing, long index) implements LogMessage {}
+    record AppendAccepted(long term, Round round, FollowerStatus status, long index) implements LogMessage {}
 
     /** Reports a log mismatch; the leader should retry after the index. */
-    record Differs(long term, Round round, Standing standing, long index) implements LogMessage {}
+    record AppendRejected(long term, Round round, FollowerStatus status, long index) implements LogMessage {}
 
     /**
      * The state of the responding follower.
      *
-     * @param life the incarnation number of its process
+     * @param incarnation the incarnation number of its process
      * @param voter false after it lost its disk
      */
-    record Standing(long life, boolean voter) {}
+    record FollowerStatus(long incarnation, boolean voter) {}
 
     /** Requests the leader's commit index. */
-    record AskCommitted(long term, long id) implements LogMessage {}
+    record ReadIndexRequest(long term, long id) implements LogMessage {}
 
     /** The leader's commit index at the time of the request; empty if it cannot confirm one. */
-    record Committed(long term, long id, OptionalLong index) implements LogMessage {}
+    record ReadIndexResponse(long term, long id, OptionalLong index) implements LogMessage {}
 
     /** Tells a follower to start an election immediately, for a leadership transfer. */
-    record TakeOver(long term) implements LogMessage {}
+    record TimeoutNow(long term) implements LogMessage {}
 
     /** Tells a wiped node that it has caught up and may vote again, in later terms only. */
-    record Readmit(long term, long life) implements LogMessage {}
+    record Readmit(long term, long incarnation) implements LogMessage {}
 }

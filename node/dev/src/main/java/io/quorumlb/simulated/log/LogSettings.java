@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * @param heartbeat the heartbeat interval of an idle leader
  * @param proposeTimeout the time after which a pending proposal has an unknown outcome
  * @param readTimeout the time after which a pending read barrier fails
- * @param handOverTimeout the time after which a leadership transfer is abandoned
+ * @param transferTimeout the time after which a leadership transfer is abandoned
  * @param applyMax the maximum delay between commit and apply; each node draws a random delay each time
  * @param snapshotEntries the number of applied entries between snapshots, at least 1
  * @param keptEntries the number of entries retained before a snapshot
@@ -30,7 +30,7 @@ public record LogSettings(
         Duration heartbeat,
         Duration proposeTimeout,
         Duration readTimeout,
-        Duration handOverTimeout,
+        Duration transferTimeout,
         Duration applyMax,
         long snapshotEntries,
         long keptEntries,
@@ -39,7 +39,7 @@ public record LogSettings(
         IntUnaryOperator quorum)
         implements LogSettingsBuilder.With {
     /** Returns the production settings, but with election timeouts of 300 to 600 ms. */
-    public static LogSettings product() {
+    public static LogSettings defaults() {
         return new LogSettings(
                 Duration.ofMillis(300),
                 Duration.ofMillis(600),
@@ -56,7 +56,7 @@ public record LogSettings(
     }
 
     /** Returns a command as the log stores it: from feature level 1, a generation carries the time of its proposal. */
-    Command timed(Command command, int level) {
+    Command withTimestamp(Command command, int level) {
         return command instanceof Command.CommitGeneration commit && level > 0
                 ? commit.withAtMillis(wallMillis.getAsLong())
                 : command;

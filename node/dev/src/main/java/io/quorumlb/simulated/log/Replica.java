@@ -10,8 +10,8 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.simulated.log.LogMessage.Append;
 import io.quorumlb.simulated.log.LogMessage.Entry;
+import io.quorumlb.simulated.log.LogMessage.FollowerStatus;
 import io.quorumlb.simulated.log.LogMessage.Round;
-import io.quorumlb.simulated.log.LogMessage.Standing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 
 /**
  * One simulated Raft replica, for the lifetime of one process. The class is long because Raft's rules share most of
- * their state; the separable parts are in {@link Election}, {@link LeaderProgress} and {@link EntryApplication}.
+ * their state; the separable parts are in {@link Election}, {@link LeaderProgress} and {@link ApplyLoop}.
  */
 final class Replica implements Election.Host {
     private static final int BATCH_MAX = 64;
@@ -37,32 +37,32 @@ final class Replica implements Election.Host {
     private record Transfer(NodeId to, CompletableFuture<Boolean> done) {}
 
     private final NodeId self;
-    private final long life;
+    private final long incarnation;
     private final SortedSet<NodeId> others;
-    private final Disk disk;
+    private final ReplicaStorage disk;
     private final SimulatedLog cluster;
     private final LogSettings settings;
     private final ReplicaProcess process;
     private final Election election;
     private final Consumer<LogEvent> consumer;
-    private final EntryApplication applying;
-    private final SortedMap<Long, Consumer<OptionalLong>> questions = new TreeMap<>();
+    private final ApplyLoop applyLoop;
+    private final SortedMap<Long, Consumer<OptionalLong>> pendingReads = new TreeMap<>();
     private Optional<NodeId> leader = Optional.empty();
-    private Optional<LeaderProgress> office = Optional.empty();
+    private Optional<LeaderProgress> leaderState = Optional.empty();
     private Optional<Transfer> transfer = Optional.empty();
-    private Leadership told = new Leadership.Searching(0);
-    private long lastQuestion;
+    private Leadership publishedLeadership = new Leadership.Searching(0);
+    private long lastReadId;
 
     Replica(
             NodeId self,
-            long life,
-            Disk disk,
+            long incarnation,
+            ReplicaStorage disk,
             SimulatedLog cluster,
             ReplicaProcess process,
             Random random,
             Consumer<LogEvent> consumer) {
         this.self = self;
-        this.life = life;
+        this.incarnation = incarnation;
         this.disk = disk;
         this.cluster = cluster;
         this.process = process;
@@ -70,27 +70,27 @@ final class Replica implements Election.Host {
         settings = cluster.settings();
         others = new TreeSet<>(cluster.voters());
         others.remove(self);
-        applying = new EntryApplication(disk, settings, process, random, consumer, this::applied);
+        applyLoop = new ApplyLoop(disk, settings, process, random, consumer, this::applied);
         election = new Election(self, disk, settings, process, random, this);
     }
 
     /** Publishes the stored state and starts the election timer. */
     void start() {
-        applying.start();
-        tell(new Leadership.Searching(disk.term()));
+        applyLoop.start();
+        publish(new Leadership.Searching(disk.term()));
         election.start();
     }
 
-    Leadership told() {
-        return told;
+    Leadership publishedLeadership() {
+        return publishedLeadership;
     }
 
     ClusterState state() {
-        return applying.state();
+        return applyLoop.state();
     }
 
     long applied() {
-        return applying.applied();
+        return applyLoop.applied();
     }
 
     private void after(Duration delay, Runnable task) {
@@ -112,17 +112,17 @@ final class Replica implements Election.Host {
     }
 
     @Override
-    public int needed() {
+    public int quorumSize() {
         return settings.quorum().applyAsInt(others.size() + 1);
     }
 
-    private int neededBeside() {
-        return needed() - (disk.voter() ? 1 : 0);
+    private int followerQuorum() {
+        return quorumSize() - (disk.voter() ? 1 : 0);
     }
 
-    private void tell(Leadership now) {
-        if (!now.equals(told) && now.term() >= told.term()) {
-            told = now;
+    private void publish(Leadership now) {
+        if (!now.equals(publishedLeadership) && now.term() >= publishedLeadership.term()) {
+            publishedLeadership = now;
             consumer.accept(new LogEvent.LeadershipChanged(now));
         }
     }
@@ -130,33 +130,34 @@ final class Replica implements Election.Host {
     // ---- leadership ----
 
     @Override
-    public boolean leads() {
-        return office.isPresent();
+    public boolean isLeader() {
+        return leaderState.isPresent();
     }
 
     @Override
-    public void leaderless() {
+    public void onLeaderLost() {
         leader = Optional.empty();
-        tell(new Leadership.Searching(disk.term()));
+        publish(new Leadership.Searching(disk.term()));
     }
 
     @Override
-    public void elected() {
+    public void onElected() {
         disk.append(new Entry(disk.term(), Optional.empty()));
-        office = Optional.of(new LeaderProgress(others, disk.lastIndex(), now()));
+        leaderState = Optional.of(new LeaderProgress(others, disk.lastIndex(), now()));
         heartbeat(disk.term());
         commit();
     }
 
     private void heartbeat(long term) {
-        office.filter(_ -> disk.term() == term).ifPresent(held -> {
+        leaderState.filter(_ -> disk.term() == term).ifPresent(leading -> {
             long since = now() - settings.electionMax().toNanos();
-            if (held.heardSince(since) < neededBeside()) {
+            if (leading.responsiveVotersSince(since) < followerQuorum()) {
                 follow(disk.term(), Optional.empty());
                 return;
             }
-            Round round = held.nextRound(now());
-            others.forEach(node -> send(held, node, round, held.follower(node).unacknowledged()));
+            Round round = leading.nextRound(now());
+            others.forEach(
+                    node -> send(leading, node, round, leading.follower(node).unacknowledged()));
             after(settings.heartbeat(), () -> heartbeat(term));
         });
     }
@@ -164,72 +165,72 @@ final class Replica implements Election.Host {
     private void follow(long term, Optional<NodeId> of) {
         boolean newTerm = term > disk.term();
         disk.enterTerm(term);
-        if (leads() || newTerm) {
-            election.expectLeader();
+        if (isLeader() || newTerm) {
+            election.resetTimeout();
         }
-        election.end();
-        Optional<LeaderProgress> left = office;
-        office = Optional.empty();
-        if (newTerm || of.isPresent() || left.isPresent()) {
+        election.cancel();
+        Optional<LeaderProgress> previous = leaderState;
+        leaderState = Optional.empty();
+        if (newTerm || of.isPresent() || previous.isPresent()) {
             leader = of;
         }
-        tell(leader.<Leadership>map(node -> new Leadership.Following(disk.term(), node))
+        publish(leader.<Leadership>map(node -> new Leadership.Following(disk.term(), node))
                 .orElseGet(() -> new Leadership.Searching(disk.term())));
-        left.ifPresent(LeaderProgress::leave);
+        previous.ifPresent(LeaderProgress::stepDown);
         of.ifPresent(node -> transfer.ifPresent(it -> transferred(it, node.equals(it.to()))));
     }
 
     // ---- messages ----
 
     /** Handles a message from another replica. */
-    void take(NodeId from, LogMessage message) {
+    void receive(NodeId from, LogMessage message) {
         if (message.term() > disk.term()) {
             follow(message.term(), Optional.empty());
         }
         switch (message) {
-            case LogMessage.AskTrialVote ask -> election.answer(from, ask);
-            case LogMessage.TrialVote vote -> election.counted(from, vote);
-            case LogMessage.AskVote ask -> election.answer(from, ask);
-            case LogMessage.Vote vote -> election.counted(from, vote);
+            case LogMessage.PreVoteRequest request -> election.handleRequest(from, request);
+            case LogMessage.PreVoteResponse vote -> election.handleVote(from, vote);
+            case LogMessage.VoteRequest request -> election.handleRequest(from, request);
+            case LogMessage.VoteResponse vote -> election.handleVote(from, vote);
             case Append append -> append(from, append);
-            case LogMessage.Install install -> install(from, install);
-            case LogMessage.Held(long term, Round round, Standing standing, long index) ->
-                inOffice(term, held -> {
-                    if (held.heard(from, round, standing)) {
-                        held.holds(from, index);
-                        acknowledged(held, from);
+            case LogMessage.InstallSnapshot install -> install(from, install);
+            case LogMessage.AppendAccepted(long term, Round round, FollowerStatus status, long index) ->
+                ifLeaderIn(term, leading -> {
+                    if (leading.recordResponse(from, round, status)) {
+                        leading.recordMatch(from, index);
+                        acknowledged(leading, from);
                     }
                 });
-            case LogMessage.Differs(long term, Round round, Standing standing, long index) ->
-                inOffice(term, held -> {
-                    if (held.heard(from, round, standing)) {
-                        held.differs(from, index);
-                        acknowledged(held, from);
+            case LogMessage.AppendRejected(long term, Round round, FollowerStatus status, long index) ->
+                ifLeaderIn(term, leading -> {
+                    if (leading.recordResponse(from, round, status)) {
+                        leading.recordMismatch(from, index);
+                        acknowledged(leading, from);
                     }
                 });
-            case LogMessage.AskCommitted(long _, long id) ->
-                askCommitted(index -> send(from, new LogMessage.Committed(disk.term(), id, index)));
-            case LogMessage.Committed(long _, long id, OptionalLong index) ->
-                Optional.ofNullable(questions.remove(id)).ifPresent(asker -> asker.accept(index));
-            case LogMessage.TakeOver(long term) -> {
+            case LogMessage.ReadIndexRequest(long _, long id) ->
+                confirmCommitIndex(index -> send(from, new LogMessage.ReadIndexResponse(disk.term(), id, index)));
+            case LogMessage.ReadIndexResponse(long _, long id, OptionalLong index) ->
+                Optional.ofNullable(pendingReads.remove(id)).ifPresent(callback -> callback.accept(index));
+            case LogMessage.TimeoutNow(long term) -> {
                 if (term == disk.term()) {
                     election.takeOver();
                 }
             }
             case LogMessage.Readmit(long term, long readmitted) -> {
-                if (term == disk.term() && readmitted == life && !disk.voter()) {
-                    disk.readmitted(from);
+                if (term == disk.term() && readmitted == incarnation && !disk.voter()) {
+                    disk.readmit(from);
                 }
             }
         }
     }
 
-    private void inOffice(long term, Consumer<LeaderProgress> then) {
-        office.filter(_ -> term == disk.term()).ifPresent(then);
+    private void ifLeaderIn(long term, Consumer<LeaderProgress> action) {
+        leaderState.filter(_ -> term == disk.term()).ifPresent(action);
     }
 
-    private Standing standing() {
-        return new Standing(life, disk.voter());
+    private FollowerStatus status() {
+        return new FollowerStatus(incarnation, disk.voter());
     }
 
     private boolean fromLeader(NodeId from, long term) {
@@ -237,14 +238,14 @@ final class Replica implements Election.Host {
             return false;
         }
         follow(term, Optional.of(from));
-        election.leaderHeard();
+        election.onLeaderMessage();
         return true;
     }
 
     private void append(NodeId from, Append append) {
         if (!fromLeader(from, append.term())) {
             // The higher term makes the sender step down.
-            send(from, new LogMessage.Differs(disk.term(), append.round(), standing(), disk.lastIndex()));
+            send(from, new LogMessage.AppendRejected(disk.term(), append.round(), status(), disk.lastIndex()));
             return;
         }
         long previous = append.previousIndex();
@@ -252,84 +253,84 @@ final class Replica implements Election.Host {
                 || (previous <= disk.lastIndex() && disk.termAt(previous) == append.previousTerm());
         if (!known) {
             long hint = Math.min(disk.lastIndex(), previous - 1);
-            send(from, new LogMessage.Differs(disk.term(), append.round(), standing(), hint));
+            send(from, new LogMessage.AppendRejected(disk.term(), append.round(), status(), hint));
             return;
         }
         disk.firstConflict(previous, append.entries())
-                .filter(index -> index <= applying.committed())
-                .ifPresent(index ->
-                        cluster.broken("%s had committed index %d, but %s overwrites it".formatted(self, index, from)));
+                .filter(index -> index <= applyLoop.committed())
+                .ifPresent(index -> cluster.reportViolation(
+                        "%s had committed index %d, but %s overwrites it".formatted(self, index, from)));
         disk.write(previous, append.entries());
         long match = previous + append.entries().size();
-        send(from, new LogMessage.Held(disk.term(), append.round(), standing(), match));
-        applying.commit(Math.min(append.commit(), match));
+        send(from, new LogMessage.AppendAccepted(disk.term(), append.round(), status(), match));
+        applyLoop.commit(Math.min(append.commit(), match));
     }
 
-    private void install(NodeId from, LogMessage.Install install) {
+    private void install(NodeId from, LogMessage.InstallSnapshot install) {
         if (!fromLeader(from, install.term())) {
-            send(from, new LogMessage.Differs(disk.term(), install.round(), standing(), disk.lastIndex()));
+            send(from, new LogMessage.AppendRejected(disk.term(), install.round(), status(), disk.lastIndex()));
             return;
         }
-        applying.install(install.snapshot());
+        applyLoop.install(install.snapshot());
         long index = install.snapshot().index();
-        send(from, new LogMessage.Held(disk.term(), install.round(), standing(), index));
+        send(from, new LogMessage.AppendAccepted(disk.term(), install.round(), status(), index));
     }
 
-    private void sendNew(LeaderProgress held, Round round) {
-        others.forEach(node -> send(held, node, round, held.follower(node).next()));
+    private void sendNew(LeaderProgress leading, Round round) {
+        others.forEach(node -> send(leading, node, round, leading.follower(node).next()));
     }
 
-    private void send(LeaderProgress held, NodeId to, Round round, long begin) {
-        LeaderProgress.Progress progress = held.follower(to);
+    private void send(LeaderProgress leading, NodeId to, Round round, long begin) {
+        LeaderProgress.Progress progress = leading.follower(to);
         if (begin <= disk.baseIndex()) {
-            send(to, new LogMessage.Install(disk.term(), round, disk.snapshot()));
+            send(to, new LogMessage.InstallSnapshot(disk.term(), round, disk.snapshot()));
             progress.sentUpTo(disk.snapshot().index());
         } else {
             List<Entry> entries = disk.from(begin, BATCH_MAX);
             long previous = begin - 1;
-            send(to, new Append(disk.term(), round, previous, disk.termAt(previous), entries, applying.committed()));
+            send(to, new Append(disk.term(), round, previous, disk.termAt(previous), entries, applyLoop.committed()));
             progress.sentUpTo(previous + entries.size());
         }
     }
 
-    private void acknowledged(LeaderProgress held, NodeId from) {
+    private void acknowledged(LeaderProgress leading, NodeId from) {
         commit();
-        LeaderProgress.Progress progress = held.follower(from);
+        LeaderProgress.Progress progress = leading.follower(from);
         if (progress.next() <= disk.lastIndex()) {
-            send(held, from, held.nextRound(now()), progress.next());
+            send(leading, from, leading.nextRound(now()), progress.next());
         }
-        held.readmissible(from, applying.committed())
+        leading.readmissible(from, applyLoop.committed())
                 .ifPresent(readmitted -> send(from, new LogMessage.Readmit(disk.term(), readmitted)));
         if (transfer.filter(it -> it.to().equals(from)).isPresent() && progress.match() == disk.lastIndex()) {
-            send(from, new LogMessage.TakeOver(disk.term()));
+            send(from, new LogMessage.TimeoutNow(disk.term()));
         }
-        held.confirmed(neededBeside()).forEach(Runnable::run);
+        leading.confirmed(followerQuorum()).forEach(Runnable::run);
     }
 
     // ---- commit and apply ----
 
     private void commit() {
-        office.ifPresent(held -> {
-            long index = held.held(disk.lastIndex(), disk.voter(), needed());
-            long before = applying.committed();
+        leaderState.ifPresent(leading -> {
+            long index = leading.quorumIndex(disk.lastIndex(), disk.voter(), quorumSize());
+            long before = applyLoop.committed();
             if (index > before && disk.termAt(index) == disk.term()) {
                 for (long chosen = before + 1; chosen <= index; chosen++) {
                     cluster.chosen(chosen, disk.entry(chosen));
                 }
-                applying.commit(index);
-                sendNew(held, held.nextRound(now()));
+                applyLoop.commit(index);
+                sendNew(leading, leading.nextRound(now()));
             }
         });
     }
 
     private void applied(long index, Optional<Outcome> outcome) {
-        office.ifPresent(held -> {
-            if (index == held.firstIndex()) {
-                held.isReady();
-                tell(new Leadership.Leading(disk.term()));
+        leaderState.ifPresent(leading -> {
+            if (index == leading.firstIndex()) {
+                leading.markReady();
+                publish(new Leadership.Leading(disk.term()));
             }
             outcome.ifPresent(it ->
-                    held.finished(index).ifPresent(proposal -> proposal.complete(new ProposeOutcome.Committed(it))));
+                    leading.finished(index).ifPresent(proposal -> proposal.complete(new ProposeOutcome.Committed(it))));
         });
     }
 
@@ -337,64 +338,65 @@ final class Replica implements Election.Host {
 
     void propose(Command command, CompletableFuture<ProposeOutcome> outcome) {
         int level = state().featureLevel();
-        OptionalInt missing = FeatureLevels.missing(command, level);
+        OptionalInt missing = FeatureLevels.unmetLevel(command, level);
         if (missing.isPresent()) {
             outcome.complete(new ProposeOutcome.TooNew(missing.getAsInt(), level));
             return;
         }
-        Optional<LeaderProgress> held =
-                office.filter(it -> it.ready() && transfer.isEmpty() && it.underWay() < PENDING_MAX);
-        if (held.isEmpty()) {
+        Optional<LeaderProgress> leading =
+                leaderState.filter(it -> it.ready() && transfer.isEmpty() && it.pendingCount() < PENDING_MAX);
+        if (leading.isEmpty()) {
             outcome.complete(new ProposeOutcome.NotLeader(leader));
             return;
         }
-        disk.append(new Entry(disk.term(), Optional.of(settings.timed(command, level))));
-        held.get().proposed(disk.lastIndex(), outcome);
-        sendNew(held.get(), held.get().nextRound(now()));
+        disk.append(new Entry(disk.term(), Optional.of(settings.withTimestamp(command, level))));
+        leading.get().proposed(disk.lastIndex(), outcome);
+        sendNew(leading.get(), leading.get().nextRound(now()));
         commit();
     }
 
     /** Requests the leader's commit index. The callback gets empty if there is no leader, and may never be called. */
-    void askLeader(Consumer<OptionalLong> asker) {
-        if (leads()) {
-            askCommitted(asker);
+    void requestReadIndex(Consumer<OptionalLong> callback) {
+        if (isLeader()) {
+            confirmCommitIndex(callback);
         } else if (leader.isPresent()) {
-            lastQuestion++;
-            questions.put(lastQuestion, asker);
-            send(leader.get(), new LogMessage.AskCommitted(disk.term(), lastQuestion));
+            lastReadId++;
+            pendingReads.put(lastReadId, callback);
+            send(leader.get(), new LogMessage.ReadIndexRequest(disk.term(), lastReadId));
         } else {
-            asker.accept(OptionalLong.empty());
+            callback.accept(OptionalLong.empty());
         }
     }
 
-    void whenApplied(long index, Runnable then) {
-        applying.whenApplied(index, then);
+    void whenApplied(long index, Runnable action) {
+        applyLoop.whenApplied(index, action);
     }
 
-    private void askCommitted(Consumer<OptionalLong> answer) {
-        Optional<LeaderProgress> held = office.filter(LeaderProgress::ready);
-        if (held.isEmpty()) {
-            answer.accept(OptionalLong.empty());
+    private void confirmCommitIndex(Consumer<OptionalLong> callback) {
+        Optional<LeaderProgress> leading = leaderState.filter(LeaderProgress::ready);
+        if (leading.isEmpty()) {
+            callback.accept(OptionalLong.empty());
             return;
         }
-        Round round = held.get().nextRound(now());
-        held.get().asked(round, applying.committed(), answer);
-        sendNew(held.get(), round);
-        held.get().confirmed(neededBeside()).forEach(Runnable::run);
+        Round round = leading.get().nextRound(now());
+        leading.get().addPendingRead(round, applyLoop.committed(), callback);
+        sendNew(leading.get(), round);
+        leading.get().confirmed(followerQuorum()).forEach(Runnable::run);
     }
 
-    void handOver(Optional<NodeId> to, CompletableFuture<Boolean> done) {
-        Optional<LeaderProgress> held = office.filter(it -> it.ready() && transfer.isEmpty());
-        Optional<NodeId> heir = held.flatMap(it -> to.or(it::bestHeir)).filter(others::contains);
-        if (held.isEmpty() || heir.isEmpty()) {
+    void transferLeadership(Optional<NodeId> to, CompletableFuture<Boolean> done) {
+        Optional<LeaderProgress> leading = leaderState.filter(it -> it.ready() && transfer.isEmpty());
+        Optional<NodeId> target =
+                leading.flatMap(it -> to.or(it::bestSuccessor)).filter(others::contains);
+        if (leading.isEmpty() || target.isEmpty()) {
             done.complete(false);
             return;
         }
-        var begun = new Transfer(heir.get(), done);
-        transfer = Optional.of(begun);
-        LeaderProgress.Progress progress = held.get().follower(heir.get());
-        send(held.get(), heir.get(), held.get().nextRound(now()), progress.unacknowledged());
-        after(settings.handOverTimeout(), () -> transferred(begun, false));
+        var started = new Transfer(target.get(), done);
+        transfer = Optional.of(started);
+        LeaderProgress.Progress progress = leading.get().follower(target.get());
+        send(leading.get(), target.get(), leading.get().nextRound(now()), progress.unacknowledged());
+        after(settings.transferTimeout(), () -> transferred(started, false));
     }
 
     private void transferred(Transfer which, boolean done) {
@@ -405,9 +407,9 @@ final class Replica implements Election.Host {
     }
 
     /** Steps down if this node is the leader. */
-    void leave() {
-        Optional<LeaderProgress> left = office;
-        office = Optional.empty();
-        left.ifPresent(LeaderProgress::leave);
+    void stepDown() {
+        Optional<LeaderProgress> previous = leaderState;
+        leaderState = Optional.empty();
+        previous.ifPresent(LeaderProgress::stepDown);
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumlb.simulated.log;
 
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import java.time.Duration;
@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The {@link GenerationLog} of one simulated replica, for the lifetime of its process. Calls to a running replica
+ * The {@link ReplicatedLog} of one simulated replica, for the lifetime of its process. Calls to a running replica
  * always complete asynchronously.
  */
-final class ReplicaLog implements GenerationLog {
+final class ReplicaLog implements ReplicatedLog {
     private final Replica replica;
     private final ReplicaProcess process;
     private final LogSettings settings;
     /** The actions that complete the pending calls if the log is closed. */
-    private final SortedMap<Long, Runnable> underWay = new TreeMap<>();
+    private final SortedMap<Long, Runnable> pending = new TreeMap<>();
 
     private long calls;
 
@@ -32,17 +32,17 @@ final class ReplicaLog implements GenerationLog {
 
     /** Schedules a call and makes sure that it completes on timeout and on close. */
     private <T> CompletableFuture<T> call(
-            Duration timeout, T late, T closed, Runnable begin, CompletableFuture<T> done) {
+            Duration timeout, T onTimeout, T onClose, Runnable begin, CompletableFuture<T> done) {
         if (!process.running()) {
-            done.complete(closed);
+            done.complete(onClose);
             return done;
         }
         calls++;
         long id = calls;
-        underWay.put(id, () -> done.complete(closed));
+        pending.put(id, () -> done.complete(onClose));
         process.after(Duration.ZERO, begin);
-        process.after(timeout, () -> done.complete(late));
-        var _ = done.whenComplete((_, _) -> underWay.remove(id));
+        process.after(timeout, () -> done.complete(onTimeout));
+        var _ = done.whenComplete((_, _) -> pending.remove(id));
         return done;
     }
 
@@ -64,7 +64,7 @@ final class ReplicaLog implements GenerationLog {
                 settings.readTimeout(),
                 false,
                 false,
-                () -> replica.askLeader(index -> {
+                () -> replica.requestReadIndex(index -> {
                     if (index.isPresent()) {
                         replica.whenApplied(index.getAsLong(), () -> done.complete(true));
                     } else {
@@ -75,18 +75,18 @@ final class ReplicaLog implements GenerationLog {
     }
 
     @Override
-    public CompletableFuture<Boolean> handOver(Optional<NodeId> to) {
+    public CompletableFuture<Boolean> transferLeadership(Optional<NodeId> to) {
         var done = new CompletableFuture<Boolean>();
-        return call(settings.handOverTimeout(), false, false, () -> replica.handOver(to, done), done);
+        return call(settings.transferTimeout(), false, false, () -> replica.transferLeadership(to, done), done);
     }
 
     @Override
     public void close() {
         if (process.running()) {
             // Proposals that reached the log get an unknown outcome; all other calls had no effect.
-            replica.leave();
+            replica.stepDown();
             process.end();
-            List.copyOf(underWay.values()).forEach(Runnable::run);
+            List.copyOf(pending.values()).forEach(Runnable::run);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.quorumlb.simulated.log;
 
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
@@ -41,8 +41,8 @@ public final class SimulatedLog {
 
     private record Running(ReplicaProcess process, Replica replica) {}
 
-    private static final class Machine {
-        private Disk disk = new Disk(true);
+    private static final class Host {
+        private ReplicaStorage disk = new ReplicaStorage(true);
         private Optional<Running> running = Optional.empty();
         private long wipes;
     }
@@ -50,12 +50,12 @@ public final class SimulatedLog {
     private final SortedSet<NodeId> voters;
     private final long seed;
     private final VirtualTime time;
-    private final Links links;
+    private final ReplicaNetwork links;
     private final LogSettings settings;
-    private final SortedMap<NodeId, Machine> machines = new TreeMap<>();
+    private final SortedMap<NodeId, Host> hosts = new TreeMap<>();
     private final List<Chosen> chosen = new ArrayList<>();
     private Optional<String> violation = Optional.empty();
-    private long lives;
+    private long incarnations;
 
     /**
      * Creates the log of a cluster with no running nodes.
@@ -65,13 +65,14 @@ public final class SimulatedLog {
      * @param time drives timers and messages
      * @param links the network for Raft messages
      */
-    public SimulatedLog(SortedSet<NodeId> voters, long seed, VirtualTime time, Links links, LogSettings settings) {
+    public SimulatedLog(
+            SortedSet<NodeId> voters, long seed, VirtualTime time, ReplicaNetwork links, LogSettings settings) {
         this.voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
         this.seed = seed;
         this.time = time;
         this.links = links;
         this.settings = settings;
-        voters.forEach(node -> machines.put(node, new Machine()));
+        voters.forEach(node -> hosts.put(node, new Host()));
     }
 
     /**
@@ -79,37 +80,34 @@ public final class SimulatedLog {
      *
      * @param consumer receives every event in order; may call the returned log, but must not open or kill nodes
      */
-    public GenerationLog open(NodeId node, Consumer<LogEvent> consumer) {
-        Machine machine = machine(node);
+    public ReplicatedLog open(NodeId node, Consumer<LogEvent> consumer) {
+        Host host = host(node);
         if (running(node)) {
             throw new IllegalStateException("node %s is already running".formatted(node));
         }
-        lives++;
-        var random =
-                new Random(seed * 1_000_003 + lives * 31 + voters.headSet(node).size());
+        incarnations++;
+        var random = new Random(
+                seed * 1_000_003 + incarnations * 31 + voters.headSet(node).size());
         var process = new ReplicaProcess(time);
-        var replica = new Replica(node, lives, machine.disk, this, process, random, consumer);
-        machine.running = Optional.of(new Running(process, replica));
+        var replica = new Replica(node, incarnations, host.disk, this, process, random, consumer);
+        host.running = Optional.of(new Running(process, replica));
         replica.start();
         return new ReplicaLog(replica, process, settings);
     }
 
     /** Ends a node's process like {@code kill -9}: its pending calls never complete. */
     public void kill(NodeId node) {
-        machine(node).running.map(Running::process).ifPresent(ReplicaProcess::end);
+        host(node).running.map(Running::process).ifPresent(ReplicaProcess::end);
     }
 
     /** Pauses a node's process until it is thawed, closed or killed. */
     public void freeze(NodeId node) {
-        running(machine(node)).map(Running::process).ifPresent(ReplicaProcess::freeze);
+        running(host(node)).map(Running::process).ifPresent(ReplicaProcess::freeze);
     }
 
     /** Resumes a frozen process, which first handles its overdue timers and queued messages. */
     public void thaw(NodeId node) {
-        running(machine(node))
-                .map(Running::process)
-                .filter(ReplicaProcess::frozen)
-                .ifPresent(ReplicaProcess::thaw);
+        running(host(node)).map(Running::process).filter(ReplicaProcess::frozen).ifPresent(ReplicaProcess::thaw);
     }
 
     /** Replaces the disk of a stopped node with an empty one. */
@@ -117,34 +115,34 @@ public final class SimulatedLog {
         if (running(node)) {
             throw new IllegalStateException("node %s is running: kill it first".formatted(node));
         }
-        Machine machine = machine(node);
-        machine.disk = new Disk(false);
-        machine.wipes++;
+        Host host = host(node);
+        host.disk = new ReplicaStorage(false);
+        host.wipes++;
     }
 
     /** Returns true if a node's process exists, even if it is frozen. */
     public boolean running(NodeId node) {
-        return running(machine(node)).isPresent();
+        return running(host(node)).isPresent();
     }
 
     /** Returns false for a node that has lost its disk and has not been readmitted yet. */
     public boolean voting(NodeId node) {
-        return machine(node).disk.voter();
+        return host(node).disk.voter();
     }
 
     /** Returns the leadership that a node last published; empty if the node is not running. */
     public Optional<Leadership> leadership(NodeId node) {
-        return running(machine(node)).map(Running::replica).map(Replica::told);
+        return running(host(node)).map(Running::replica).map(Replica::publishedLeadership);
     }
 
     /** Returns a node's applied state; empty if the node is not running. */
     public Optional<ClusterState> state(NodeId node) {
-        return running(machine(node)).map(Running::replica).map(Replica::state);
+        return running(host(node)).map(Running::replica).map(Replica::state);
     }
 
     /** Returns a node's last applied index; empty if the node is not running. */
     public Optional<Long> applied(NodeId node) {
-        return running(machine(node)).map(Running::replica).map(Replica::applied);
+        return running(host(node)).map(Running::replica).map(Replica::applied);
     }
 
     /** Returns the committed entries, starting at index 1. The list only grows. */
@@ -170,12 +168,12 @@ public final class SimulatedLog {
     }
 
     void send(NodeId from, NodeId to, LogMessage message) {
-        long wipes = machine(from).wipes;
-        Optional<Running> receiver = running(machine(to));
+        long wipes = host(from).wipes;
+        Optional<Running> receiver = running(host(to));
         links.delay(from, to)
-                .ifPresent(delay -> receiver.ifPresent(there -> time.after(delay, () -> {
-                    if (machine(from).wipes == wipes) {
-                        there.process().run(() -> there.replica().take(from, message));
+                .ifPresent(delay -> receiver.ifPresent(target -> time.after(delay, () -> {
+                    if (host(from).wipes == wipes) {
+                        target.process().run(() -> target.replica().receive(from, message));
                     }
                 })));
     }
@@ -185,25 +183,25 @@ public final class SimulatedLog {
         if (index <= chosen.size()) {
             Chosen before = chosen.get((int) index - 1);
             if (!before.equals(now)) {
-                broken("two entries committed at one index: %s and %s".formatted(before, now));
+                reportViolation("two entries committed at one index: %s and %s".formatted(before, now));
             }
         } else if (index == chosen.size() + 1L) {
             chosen.add(now);
         } else {
-            broken("index %d is committed before index %d".formatted(index, chosen.size() + 1));
+            reportViolation("index %d is committed before index %d".formatted(index, chosen.size() + 1));
         }
     }
 
-    void broken(String how) {
-        violation = violation.or(() -> Optional.of(how));
+    void reportViolation(String description) {
+        violation = violation.or(() -> Optional.of(description));
     }
 
-    private Machine machine(NodeId node) {
-        return Optional.ofNullable(machines.get(node))
+    private Host host(NodeId node) {
+        return Optional.ofNullable(hosts.get(node))
                 .orElseThrow(() -> new IllegalArgumentException("no node %s among %s".formatted(node, voters)));
     }
 
-    private static Optional<Running> running(Machine machine) {
-        return machine.running.filter(it -> it.process().running());
+    private static Optional<Running> running(Host host) {
+        return host.running.filter(it -> it.process().running());
     }
 }

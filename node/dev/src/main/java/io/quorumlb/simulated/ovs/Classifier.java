@@ -48,13 +48,13 @@ final class Classifier {
     private static final int TTL = FieldIndex.of(Field.IP_TTL);
 
     /** A flow with its match as three parallel arrays: field word, mask and value. */
-    private static final class Ready {
+    private static final class CompiledFlow {
         private final Flow flow;
         private final int[] words;
         private final long[] masks;
         private final long[] values;
 
-        private Ready(Flow flow) {
+        private CompiledFlow(Flow flow) {
             this.flow = flow;
             List<Match.Term> terms = flow.key().match().terms();
             List<Match.Term> wide =
@@ -83,7 +83,7 @@ final class Classifier {
         }
     }
 
-    private final SortedMap<Integer, List<Ready>> tables = new TreeMap<>();
+    private final SortedMap<Integer, List<CompiledFlow>> tables = new TreeMap<>();
     private final IntPredicate portExists;
     private final Map<Integer, Group> groups;
 
@@ -98,14 +98,14 @@ final class Classifier {
         this.portExists = portExists;
         this.groups = new TreeMap<>(groups);
         for (Flow flow : flows) {
-            tables.computeIfAbsent(flow.key().table(), _ -> new ArrayList<>()).add(new Ready(flow));
+            tables.computeIfAbsent(flow.key().table(), _ -> new ArrayList<>()).add(new CompiledFlow(flow));
         }
     }
 
     private Optional<Flow> find(int table, long[] packet) {
-        for (Ready ready : tables.getOrDefault(table, List.of())) {
-            if (ready.matches(packet)) {
-                return Optional.of(ready.flow);
+        for (CompiledFlow compiled : tables.getOrDefault(table, List.of())) {
+            if (compiled.matches(packet)) {
+                return Optional.of(compiled.flow);
             }
         }
         return Optional.empty();
@@ -114,18 +114,22 @@ final class Classifier {
     /**
      * Returns the verdict for a packet.
      *
-     * @param met receives each flow that the packet matches
-     * @param memory the conntrack table; if empty, no connection is tracked, not even this packet's
-     * @param end receives the packet in its final state
+     * @param onMatch receives each flow that the packet matches
+     * @param conntrack the conntrack table; if empty, no connection is tracked, not even this packet's
+     * @param onFinish receives the packet in its final state
      */
-    Verdict forward(Packet packet, Consumer<FlowKey> met, Optional<ConnectionMemory> memory, Consumer<Packet> end) {
+    Verdict forward(
+            Packet packet,
+            Consumer<FlowKey> onMatch,
+            Optional<SimulatedConntrack> conntrack,
+            Consumer<Packet> onFinish) {
         long[] fields = packet.values();
-        Verdict verdict = forward(fields, met, memory);
-        end.accept(Packet.withRegisters(fields));
+        Verdict verdict = forward(fields, onMatch, conntrack);
+        onFinish.accept(Packet.withRegisters(fields));
         return verdict;
     }
 
-    private Verdict forward(long[] fields, Consumer<FlowKey> met, Optional<ConnectionMemory> memory) {
+    private Verdict forward(long[] fields, Consumer<FlowKey> onMatch, Optional<SimulatedConntrack> conntrack) {
         // A TCP packet without flags counts as the SYN of a new connection.
         if (fields[FieldIndex.of(Field.TCP_FLAGS)] == 0 && fields[FieldIndex.of(Field.IP_PROTO)] == IPPROTO_TCP) {
             fields[FieldIndex.of(Field.TCP_FLAGS)] = SYN;
@@ -148,24 +152,25 @@ final class Classifier {
                 cause = Verdict.Cause.CIRCLE;
                 break;
             }
-            met.accept(flow.get().key());
+            onMatch.accept(flow.get().key());
             for (Instruction instruction : flow.get().instructions()) {
                 switch (instruction) {
                     case Instruction.ApplyActions(List<Action> actions)
                     when actions.getFirst() instanceof Action.ToGroup(int id) -> next = toGroup(id, fields);
                     case Instruction.ApplyActions(List<Action> actions)
-                    when actions.getLast() instanceof Action.Track track && track.next() != Action.Track.ON -> {
-                        apply(actions.subList(0, actions.size() - 1), fields, departures, memory);
-                        track(track, fields, memory);
+                    when actions.getLast() instanceof Action.Conntrack track
+                            && track.next() != Action.Conntrack.NO_RECIRCULATION -> {
+                        apply(actions.subList(0, actions.size() - 1), fields, departures, conntrack);
+                        track(track, fields, conntrack);
                         next = track.next();
                     }
                     case Instruction.ApplyActions(List<Action> actions) -> {
-                        Optional<Verdict.Cause> stopped = apply(actions, fields, departures, memory);
+                        Optional<Verdict.Cause> stopped = apply(actions, fields, departures, conntrack);
                         if (stopped.isPresent()) {
                             cause = stopped.get();
                         }
                         if (cause == Verdict.Cause.TIME_TO_LIVE) {
-                            return ended(departures, table, cause, path);
+                            return verdict(departures, table, cause, path);
                         }
                     }
                     case Instruction.GotoTable(int target) -> next = target;
@@ -174,7 +179,7 @@ final class Classifier {
                 }
             }
         }
-        return ended(departures, table, cause, path);
+        return verdict(departures, table, cause, path);
     }
 
     /** Executes a group's actions and returns the next table. A missing group drops the packet. */
@@ -198,15 +203,15 @@ final class Classifier {
         return next;
     }
 
-    private void track(Action.Track track, long[] fields, Optional<ConnectionMemory> memory) {
+    private void track(Action.Conntrack track, long[] fields, Optional<SimulatedConntrack> conntrack) {
         int mark = FieldIndex.of(Field.CT_MARK);
-        fields[mark] = memory.map(known -> known.mark(track.zone(), fields)).orElse(0L);
-        apply(track.marking(), fields, new ArrayList<>(), memory);
+        fields[mark] = conntrack.map(known -> known.mark(track.zone(), fields)).orElse(0L);
+        apply(track.onCommit(), fields, new ArrayList<>(), conntrack);
         if (track.commit()) {
-            memory.ifPresent(known -> known.remember(track.zone(), fields, fields[mark]));
+            conntrack.ifPresent(known -> known.commit(track.zone(), fields, fields[mark]));
         }
-        boolean reply = memory.filter(known -> known.isFromOtherSide(track.zone(), fields))
-                .isPresent();
+        boolean reply =
+                conntrack.filter(known -> known.isReply(track.zone(), fields)).isPresent();
         fields[FieldIndex.of(Field.CT_STATE)] = reply ? TRACKED_REPLY : TRACKED_NEW;
     }
 
@@ -215,7 +220,7 @@ final class Classifier {
         fields[FieldIndex.of(Field.CT_MARK)] = 0;
     }
 
-    private static Verdict ended(
+    private static Verdict verdict(
             List<Verdict.Departure> departures, int table, Verdict.Cause cause, List<FlowKey> path) {
         return departures.isEmpty() ? new Verdict.Dropped(table, cause, path) : new Verdict.Sent(departures, path);
     }
@@ -225,7 +230,7 @@ final class Classifier {
             List<Action> actions,
             long[] fields,
             List<Verdict.Departure> departures,
-            Optional<ConnectionMemory> memory) {
+            Optional<SimulatedConntrack> conntrack) {
         Optional<Verdict.Cause> stopped = Optional.empty();
         for (Action action : actions) {
             switch (action) {
@@ -253,14 +258,14 @@ final class Classifier {
                 case Action.Controller _, Action.ToMeter _ -> {
                     // The simulation has no controller to receive packets, and no time in which a meter could overflow.
                 }
-                case Action.ForgetTracked _ -> forgetTracked(fields);
-                case Action.Track track
-                when track.next() == Action.Track.ON -> {
-                    track(track, fields, memory);
+                case Action.ConntrackClear _ -> forgetTracked(fields);
+                case Action.Conntrack track
+                when track.next() == Action.Conntrack.NO_RECIRCULATION -> {
+                    track(track, fields, conntrack);
                     // The packet continues untracked, whatever its earlier conntrack state.
                     forgetTracked(fields);
                 }
-                case Action.ToGroup _, Action.Resubmit _, Action.Track _ ->
+                case Action.ToGroup _, Action.Resubmit _, Action.Conntrack _ ->
                     throw new IllegalStateException("must be the last and only action: " + action);
                 case Action.Unrecognised unknown ->
                     throw new IllegalStateException("the simulated switch does not support " + unknown);
@@ -275,11 +280,11 @@ final class Classifier {
 
     private static void move(Action.Move move, long[] fields) {
         BigInteger mask = BigInteger.ONE.shiftLeft(move.bits()).subtract(BigInteger.ONE);
-        BigInteger bits = whole(fields, move.source())
+        BigInteger bits = readField(fields, move.source())
                 .shiftRight(move.sourceOffset())
                 .and(mask)
                 .shiftLeft(move.destinationOffset());
-        BigInteger written = whole(fields, move.destination())
+        BigInteger written = readField(fields, move.destination())
                 .andNot(mask.shiftLeft(move.destinationOffset()))
                 .or(bits);
         fields[FieldIndex.of(move.destination())] = written.longValue();
@@ -287,7 +292,7 @@ final class Classifier {
                 written.shiftRight(Long.SIZE).longValue();
     }
 
-    private static BigInteger whole(long[] fields, Field field) {
+    private static BigInteger readField(long[] fields, Field field) {
         return unsigned(fields[FieldIndex.high(field)]).shiftLeft(Long.SIZE).or(unsigned(fields[FieldIndex.of(field)]));
     }
 

@@ -19,10 +19,10 @@ public final class FlowRules {
     private FlowRules() {}
 
     /** Returns the OpenFlow error with which the switch rejects a flow; empty if the flow is valid. */
-    public static Optional<String> refusal(Flow flow) {
+    public static Optional<String> validate(Flow flow) {
         Match match = flow.key().match();
         for (Match.Term term : match.terms()) {
-            if (!present(match, term.field())) {
+            if (!hasPrerequisites(match, term.field())) {
                 return Optional.of("BAD_MATCH/OFPBMC_BAD_PREREQ");
             }
         }
@@ -35,7 +35,7 @@ public final class FlowRules {
                 }
                 case Instruction.ApplyActions(var actions) -> {
                     for (Action action : actions) {
-                        if (!fits(match, action)) {
+                        if (!isConsistent(match, action)) {
                             return Optional.of("BAD_ACTION/OFPBAC_MATCH_INCONSISTENT");
                         }
                     }
@@ -47,11 +47,12 @@ public final class FlowRules {
         return Optional.empty();
     }
 
-    private static boolean fits(Match match, Action action) {
+    private static boolean isConsistent(Match match, Action action) {
         return switch (action) {
-            case Action.SetField set -> present(match, set.field());
-            case Action.Move move -> present(match, move.source()) && present(match, move.destination());
-            case Action.DecTtl _ -> present(match, Field.IP_TTL);
+            case Action.SetField set -> hasPrerequisites(match, set.field());
+            case Action.Move move ->
+                hasPrerequisites(match, move.source()) && hasPrerequisites(match, move.destination());
+            case Action.DecTtl _ -> hasPrerequisites(match, Field.IP_TTL);
             case Action.Output _,
                     Action.InPort _,
                     Action.Controller _,
@@ -59,51 +60,52 @@ public final class FlowRules {
                     Action.ToGroup _,
                     Action.Resubmit _,
                     Action.Multipath _,
-                    Action.Track _,
-                    Action.ForgetTracked _ -> true;
+                    Action.Conntrack _,
+                    Action.ConntrackClear _ -> true;
             case Action.Unrecognised unknown ->
                 throw new IllegalArgumentException("the simulated switch does not support " + unknown);
         };
     }
 
     /** Returns true if every matching packet has the field. */
-    private static boolean present(Match match, Field field) {
+    private static boolean hasPrerequisites(Match match, Field field) {
         return switch (field) {
             case IN_PORT, ETH_DST, ETH_SRC, ETH_TYPE, REG0, REG1, REG2, REG3, REG4, REG5, XXREG2, CT_STATE, CT_MARK ->
                 true;
             case DP_HASH -> false;
             case IP_PROTO, IP_FRAG, IP_TTL ->
-                exactly(match, Field.ETH_TYPE, ETH_TYPE_IPV4) || exactly(match, Field.ETH_TYPE, ETH_TYPE_IPV6);
-            case IPV4_SRC, IPV4_DST -> exactly(match, Field.ETH_TYPE, ETH_TYPE_IPV4);
-            case IPV6_SRC, IPV6_DST -> exactly(match, Field.ETH_TYPE, ETH_TYPE_IPV6);
+                matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_IPV4)
+                        || matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_IPV6);
+            case IPV4_SRC, IPV4_DST -> matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_IPV4);
+            case IPV6_SRC, IPV6_DST -> matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_IPV6);
             case TCP_SRC, TCP_DST, TCP_FLAGS -> ip(match, 6);
             case UDP_SRC, UDP_DST -> ip(match, 17);
-            case ICMPV4_TYPE, ICMPV4_CODE -> exactly(match, Field.ETH_TYPE, ETH_TYPE_IPV4) && ip(match, 1);
+            case ICMPV4_TYPE, ICMPV4_CODE -> matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_IPV4) && ip(match, 1);
             case ICMPV6_TYPE, ICMPV6_CODE -> icmpv6(match);
             case ND_TARGET, ND_RESERVED, ND_OPTIONS_TYPE ->
                 neighbour(match, SOLICITATION) || neighbour(match, ADVERTISEMENT);
             case ND_SLL -> neighbour(match, SOLICITATION);
             case ND_TLL -> neighbour(match, ADVERTISEMENT);
-            case ARP_OP, ARP_SPA, ARP_TPA, ARP_SHA, ARP_THA -> exactly(match, Field.ETH_TYPE, ETH_TYPE_ARP);
+            case ARP_OP, ARP_SPA, ARP_TPA, ARP_SHA, ARP_THA -> matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_ARP);
         };
     }
 
     private static boolean ip(Match match, long protocol) {
-        return present(match, Field.IP_PROTO) && exactly(match, Field.IP_PROTO, protocol);
+        return hasPrerequisites(match, Field.IP_PROTO) && matchesExactly(match, Field.IP_PROTO, protocol);
     }
 
     private static boolean icmpv6(Match match) {
-        return exactly(match, Field.ETH_TYPE, ETH_TYPE_IPV6) && ip(match, IPPROTO_ICMPV6);
+        return matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_IPV6) && ip(match, IPPROTO_ICMPV6);
     }
 
     /** As in Open vSwitch, an unmatched ICMPv6 code counts as zero. */
     private static boolean neighbour(Match match, long type) {
         return icmpv6(match)
-                && exactly(match, Field.ICMPV6_TYPE, type)
-                && (match.term(Field.ICMPV6_CODE).isEmpty() || exactly(match, Field.ICMPV6_CODE, 0));
+                && matchesExactly(match, Field.ICMPV6_TYPE, type)
+                && (match.term(Field.ICMPV6_CODE).isEmpty() || matchesExactly(match, Field.ICMPV6_CODE, 0));
     }
 
-    private static boolean exactly(Match match, Field field, long value) {
+    private static boolean matchesExactly(Match match, Field field, long value) {
         return match.term(field)
                 .filter(term -> term.isExact() && term.value() == value)
                 .isPresent();

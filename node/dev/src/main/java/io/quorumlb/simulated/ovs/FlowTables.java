@@ -28,15 +28,15 @@ import java.util.function.UnaryOperator;
 final class FlowTables {
     private static final int PACKET_BYTES = 60;
 
-    private static final class Held {
+    private static final class FlowEntry {
         private final Flow flow;
         private long packets;
         private long bytes;
 
-        private Held(Flow flow, Optional<Held> before) {
+        private FlowEntry(Flow flow, Optional<FlowEntry> before) {
             this.flow = flow;
-            packets = before.map(held -> held.packets).orElse(0L);
-            bytes = before.map(held -> held.bytes).orElse(0L);
+            packets = before.map(entry -> entry.packets).orElse(0L);
+            bytes = before.map(entry -> entry.bytes).orElse(0L);
         }
 
         private InstalledFlow installed() {
@@ -45,7 +45,7 @@ final class FlowTables {
     }
 
     private final CookieOwner owner;
-    private final NavigableMap<FlowKey, Held> flows = new TreeMap<>();
+    private final NavigableMap<FlowKey, FlowEntry> flows = new TreeMap<>();
     private final SortedMap<Integer, Group> groups = new TreeMap<>();
     private final Map<Integer, Integer> limits = new TreeMap<>();
 
@@ -54,7 +54,7 @@ final class FlowTables {
     }
 
     List<Flow> flows() {
-        return flows.values().stream().map(held -> held.flow).toList();
+        return flows.values().stream().map(entry -> entry.flow).toList();
     }
 
     SortedMap<Integer, Group> groups() {
@@ -64,43 +64,43 @@ final class FlowTables {
     SwitchSnapshot snapshot(Map<String, SwitchPort> ports) {
         var own = new TreeMap<FlowKey, InstalledFlow>();
         var foreign = new ArrayList<InstalledFlow>();
-        flows.forEach((key, held) -> {
-            if (owner.owns(held.flow.cookie())) {
-                own.put(key, held.installed());
+        flows.forEach((key, entry) -> {
+            if (owner.owns(entry.flow.cookie())) {
+                own.put(key, entry.installed());
             } else {
-                foreign.add(held.installed());
+                foreign.add(entry.installed());
             }
         });
         return new SwitchSnapshot(FlowMap.of(own), foreign, new TreeMap<>(ports), groups);
     }
 
     void count(FlowKey key) {
-        Held held = flows.get(key);
-        if (held != null) {
-            held.packets++;
-            held.bytes += PACKET_BYTES;
+        FlowEntry entry = flows.get(key);
+        if (entry != null) {
+            entry.packets++;
+            entry.bytes += PACKET_BYTES;
         }
     }
 
     /** Applies the controller's change atomically, or rejects all of it. */
     void change(FlowDelta delta) throws DatapathException {
         for (Flow flow : delta.add()) {
-            Optional<String> refusal = FlowRules.refusal(flow);
-            if (refusal.isPresent()) {
-                throw refused(refusal.get(), flow);
+            Optional<String> rejection = FlowRules.validate(flow);
+            if (rejection.isPresent()) {
+                throw rejected(rejection.get(), flow);
             }
         }
         var after = new TreeMap<>(flows);
         for (FlowKey key : delta.delete()) {
-            Held held = after.get(key);
-            if (held != null && owner.owns(held.flow.cookie())) {
+            FlowEntry entry = after.get(key);
+            if (entry != null && owner.owns(entry.flow.cookie())) {
                 after.remove(key);
             }
         }
         for (Flow flow : delta.add()) {
             after.put(flow.key(), added(flow, after));
-            if (tooMany(after.keySet(), flow.key().table())) {
-                throw refused("FLOW_MOD_FAILED/OFPFMFC_TABLE_FULL", flow);
+            if (exceedsLimit(after.keySet(), flow.key().table())) {
+                throw rejected("FLOW_MOD_FAILED/OFPFMFC_TABLE_FULL", flow);
             }
         }
         delta.putGroups().forEach(group -> groups.put(group.id(), group));
@@ -109,17 +109,18 @@ final class FlowTables {
         flows.putAll(after);
     }
 
-    private boolean tooMany(Collection<FlowKey> keys, int table) {
-        Integer most = limits.get(table);
-        return most != null && keys.stream().filter(key -> key.table() == table).count() > most;
+    private boolean exceedsLimit(Collection<FlowKey> keys, int table) {
+        Integer limit = limits.get(table);
+        return limit != null
+                && keys.stream().filter(key -> key.table() == table).count() > limit;
     }
 
-    private static DatapathException refused(String error, Flow flow) {
+    private static DatapathException rejected(String error, Flow flow) {
         return new DatapathException(Outcome.REFUSED, "the switch rejected flow %s: %s".formatted(flow, error));
     }
 
-    private static Held added(Flow flow, Map<FlowKey, Held> among) {
-        return new Held(flow, Optional.ofNullable(among.get(flow.key())));
+    private static FlowEntry added(Flow flow, Map<FlowKey, FlowEntry> existing) {
+        return new FlowEntry(flow, Optional.ofNullable(existing.get(flow.key())));
     }
 
     // ---- external modifications ----
@@ -129,16 +130,16 @@ final class FlowTables {
         groups.clear();
     }
 
-    void limit(int table, int mostFlows) {
-        limits.put(table, mostFlows);
+    void limit(int table, int maxFlows) {
+        limits.put(table, maxFlows);
     }
 
-    void unlimited() {
+    void clearLimits() {
         limits.clear();
     }
 
     void put(Flow flow) {
-        FlowRules.refusal(flow).ifPresent(error -> {
+        FlowRules.validate(flow).ifPresent(error -> {
             throw new IllegalArgumentException("%s: %s".formatted(flow, error));
         });
         flows.put(flow.key(), added(flow, flows));
@@ -149,25 +150,25 @@ final class FlowTables {
     }
 
     boolean alter(FlowKey key, UnaryOperator<Flow> change) {
-        Held held = flows.get(key);
-        if (held == null) {
+        FlowEntry entry = flows.get(key);
+        if (entry == null) {
             return false;
         }
-        Flow altered = change.apply(held.flow);
+        Flow altered = change.apply(entry.flow);
         if (!altered.key().equals(key)) {
             throw new IllegalArgumentException("the key must remain %s, but is %s".formatted(key, altered.key()));
         }
-        flows.put(key, new Held(altered, Optional.of(held)));
+        flows.put(key, new FlowEntry(altered, Optional.of(entry)));
         return true;
     }
 
     /** Removes a group and the flows that use it. */
     boolean removeGroup(int id) {
-        boolean there = groups.remove(id) != null;
+        boolean existed = groups.remove(id) != null;
         flows.values()
-                .removeIf(held -> held.flow.instructions().stream()
+                .removeIf(entry -> entry.flow.instructions().stream()
                         .anyMatch(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
                                 && actions.contains(new Action.ToGroup(id))));
-        return there;
+        return existed;
     }
 }

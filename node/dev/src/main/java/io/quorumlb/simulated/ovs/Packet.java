@@ -23,7 +23,7 @@ public final class Packet {
     private static final int SOLICITATION = 135;
     private static final int TTL = 64;
     private static final int ACK = 0x10;
-    private static final int HOP_LIMIT_OF_NEIGHBOURS = 255;
+    private static final int ND_HOP_LIMIT = 255;
     private static final MacAddress BROADCAST = new MacAddress(0xffff_ffff_ffffL);
 
     private final long[] words;
@@ -65,7 +65,7 @@ public final class Packet {
     }
 
     /** Returns this TCP packet as part of an established connection; by default a packet is a SYN. */
-    public Packet ongoing() {
+    public Packet established() {
         return with(Field.TCP_FLAGS, ACK);
     }
 
@@ -93,21 +93,21 @@ public final class Packet {
 
     /** Returns a unicast neighbour solicitation. */
     public static Packet solicitation(
-            int inPort, MacAddress asker, MacAddress asked, Ipv6Address from, Ipv6Address wanted) {
-        return icmp(inPort, asker, asked, from, wanted, SOLICITATION)
-                .with(Field.IP_TTL, HOP_LIMIT_OF_NEIGHBOURS)
-                .with(Field.ND_TARGET, wanted)
-                .with(Field.ND_SLL, asker.value());
+            int inPort, MacAddress sender, MacAddress recipient, Ipv6Address from, Ipv6Address target) {
+        return icmp(inPort, sender, recipient, from, target, SOLICITATION)
+                .with(Field.IP_TTL, ND_HOP_LIMIT)
+                .with(Field.ND_TARGET, target)
+                .with(Field.ND_SLL, sender.value());
     }
 
     /** Returns a broadcast ARP request. */
-    public static Packet arpRequest(int inPort, MacAddress asker, Ipv4Address from, Ipv4Address wanted) {
-        return empty(inPort, asker, BROADCAST)
+    public static Packet arpRequest(int inPort, MacAddress sender, Ipv4Address from, Ipv4Address target) {
+        return empty(inPort, sender, BROADCAST)
                 .with(Field.ETH_TYPE, ETH_TYPE_ARP)
                 .with(Field.ARP_OP, ARP_REQUEST)
                 .with(Field.ARP_SPA, from)
-                .with(Field.ARP_TPA, wanted)
-                .with(Field.ARP_SHA, asker.value());
+                .with(Field.ARP_TPA, target)
+                .with(Field.ARP_SHA, sender.value());
     }
 
     /**

@@ -37,11 +37,11 @@ public final class PacketHash {
         if (type != ETH_TYPE_IPV4 && type != ETH_TYPE_IPV6) {
             return 0;
         }
-        boolean four = type == ETH_TYPE_IPV4;
+        boolean isIpv4 = type == ETH_TYPE_IPV4;
         boolean udp = values[FieldIndex.of(Field.IP_PROTO)] == Tuple.UDP;
         var tuple = new Tuple(
-                four ? four(values, Field.IPV4_SRC) : six(values, Field.IPV6_SRC),
-                four ? four(values, Field.IPV4_DST) : six(values, Field.IPV6_DST),
+                isIpv4 ? ipv4(values, Field.IPV4_SRC) : ipv6(values, Field.IPV6_SRC),
+                isIpv4 ? ipv4(values, Field.IPV4_DST) : ipv6(values, Field.IPV6_DST),
                 (int) values[FieldIndex.of(Field.IP_PROTO)],
                 (int) values[FieldIndex.of(udp ? Field.UDP_SRC : Field.TCP_SRC)],
                 (int) values[FieldIndex.of(udp ? Field.UDP_DST : Field.TCP_DST)]);
@@ -50,11 +50,11 @@ public final class PacketHash {
                 : SlotFormula.slot(function, fields, tuple, basis, slots);
     }
 
-    private static IpAddress four(long[] values, Field field) {
+    private static IpAddress ipv4(long[] values, Field field) {
         return new Ipv4Address((int) values[FieldIndex.of(field)]);
     }
 
-    private static IpAddress six(long[] values, Field field) {
+    private static IpAddress ipv6(long[] values, Field field) {
         return new Ipv6Address(values[FieldIndex.high(field)], values[FieldIndex.of(field)]);
     }
 }

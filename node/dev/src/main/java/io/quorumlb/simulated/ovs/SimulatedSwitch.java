@@ -57,10 +57,10 @@ public final class SimulatedSwitch implements Datapath {
     private final Deque<Failure> failures = new ArrayDeque<>();
     private final Connection first = new Connection();
     private Optional<Classifier> classifier = Optional.empty();
-    private boolean runs = true;
+    private boolean running = true;
     private boolean reachable = true;
     /** Incremented whenever all connections break. */
-    private long life;
+    private long epoch;
 
     private long version;
 
@@ -82,22 +82,22 @@ public final class SimulatedSwitch implements Datapath {
 
     /** One controller's connection. */
     private final class Connection implements Datapath {
-        private long contact = -1;
-        private long whole = -1;
+        private long connectedEpoch = -1;
+        private long fullReadEpoch = -1;
         private long sent;
         private boolean closed;
 
         @Override
         public SwitchSnapshot readBack() throws DatapathException {
             connect("read");
-            whole = contact;
+            fullReadEpoch = connectedEpoch;
             return snapshot();
         }
 
         @Override
         public SwitchSnapshot readBack(SortedSet<Integer> pools) throws DatapathException {
             connect("read");
-            if (whole != contact) {
+            if (fullReadEpoch != connectedEpoch) {
                 throw new DatapathException(Outcome.UNREACHABLE, "a new connection must read the whole switch first");
             }
             SwitchSnapshot snapshot = snapshot();
@@ -114,8 +114,8 @@ public final class SimulatedSwitch implements Datapath {
             connect("change");
             Optional<Failure> failure = Optional.ofNullable(failures.poll());
             if (failure.equals(Optional.of(Failure.UNREACHABLE))) {
-                contact = -1;
-                whole = -1;
+                connectedEpoch = -1;
+                fullReadEpoch = -1;
                 throw new DatapathException(Outcome.UNREACHABLE, "the connection broke");
             }
             sent += delta.size();
@@ -126,8 +126,8 @@ public final class SimulatedSwitch implements Datapath {
                 change(delta);
             }
             if (failure.isPresent()) {
-                contact = -1;
-                whole = -1;
+                connectedEpoch = -1;
+                fullReadEpoch = -1;
                 throw new DatapathException(Outcome.UNKNOWN, "the switch did not respond to the commit");
             }
         }
@@ -145,25 +145,25 @@ public final class SimulatedSwitch implements Datapath {
         }
 
         @Override
-        public void tellAgain() throws DatapathException {
+        public void reannounceConnections() throws DatapathException {
             // The simulation keeps no record of earlier notifications.
             connect("change");
         }
 
         private void connect(String verb) throws DatapathException {
-            if (closed || !runs || !reachable) {
-                contact = -1;
-                whole = -1;
+            if (closed || !running || !reachable) {
+                connectedEpoch = -1;
+                fullReadEpoch = -1;
                 throw new DatapathException(
                         Outcome.UNREACHABLE,
                         closed ? "this datapath was closed" : "cannot %s the switch: no response".formatted(verb));
             }
-            contact = life;
+            connectedEpoch = epoch;
         }
 
         @Override
         public boolean connected() {
-            return contact == life && runs && reachable && !closed;
+            return connectedEpoch == epoch && running && reachable && !closed;
         }
 
         @Override
@@ -178,7 +178,7 @@ public final class SimulatedSwitch implements Datapath {
     }
 
     /** Returns a new connection, as a restarted controller would open. Existing connections stay open. */
-    public Datapath another() {
+    public Datapath newConnection() {
         return new Connection();
     }
 
@@ -208,8 +208,8 @@ public final class SimulatedSwitch implements Datapath {
     }
 
     @Override
-    public void tellAgain() throws DatapathException {
-        first.tellAgain();
+    public void reannounceConnections() throws DatapathException {
+        first.reannounceConnections();
     }
 
     /** Returns how many frames controllers have sent out of the port. */
@@ -251,27 +251,27 @@ public final class SimulatedSwitch implements Datapath {
     }
 
     /** Cuts all connections to the switch, which keeps forwarding. */
-    public void cut() {
+    public void disconnect() {
         reachable = false;
-        life++;
+        epoch++;
     }
 
-    /** Undoes {@link #cut}; the next call reconnects. */
-    public void mend() {
+    /** Undoes {@link #disconnect}; the next call reconnects. */
+    public void reconnect() {
         reachable = true;
     }
 
     /** Stops the switch: it loses its flows and forwards nothing. */
     public void stop() {
-        runs = false;
-        life++;
+        running = false;
+        epoch++;
         tables.clear();
         changed();
     }
 
     /** Starts the switch with empty tables. */
     public void start() {
-        runs = true;
+        running = true;
     }
 
     /** Restarts the switch with empty tables. */
@@ -281,13 +281,13 @@ public final class SimulatedSwitch implements Datapath {
     }
 
     /** Limits the number of flows in a table; existing flows stay. */
-    public void limit(int table, int mostFlows) {
-        tables.limit(table, mostFlows);
+    public void limit(int table, int maxFlows) {
+        tables.limit(table, maxFlows);
     }
 
     /** Undoes every {@link #limit}. */
-    public void unlimited() {
-        tables.unlimited();
+    public void clearLimits() {
+        tables.clearLimits();
     }
 
     /** Adds or replaces a flow with any cookie, as another controller would. */
@@ -298,28 +298,28 @@ public final class SimulatedSwitch implements Datapath {
 
     /** Removes a flow, as another controller would. Returns true if it existed. */
     public boolean remove(FlowKey key) {
-        boolean there = tables.remove(key);
+        boolean existed = tables.remove(key);
         changed();
-        return there;
+        return existed;
     }
 
     /** Modifies a flow but keeps its key and counters, as another controller would. Returns true if it existed. */
     public boolean alter(FlowKey key, UnaryOperator<Flow> change) {
-        boolean there = tables.alter(key, change);
+        boolean existed = tables.alter(key, change);
         changed();
-        return there;
+        return existed;
     }
 
     /** Sets the reported hash fingerprint, to simulate another Open vSwitch build. Forwarding is unaffected. */
-    public void hashesGive(Fingerprint other) {
+    public void setFingerprint(Fingerprint other) {
         fingerprint = other;
     }
 
     /** Deletes a group and the flows that use it, as another controller would. Returns true if it existed. */
     public boolean removeGroup(int id) {
-        boolean there = tables.removeGroup(id);
+        boolean existed = tables.removeGroup(id);
         changed();
-        return there;
+        return existed;
     }
 
     /** Adds a port, or changes its number or address. */
@@ -359,21 +359,21 @@ public final class SimulatedSwitch implements Datapath {
     }
 
     /** Returns the verdict for a packet with the given conntrack table, which the packet updates. */
-    public Verdict trace(Packet packet, ConnectionMemory memory) {
-        return forward(packet, _ -> {}, Optional.of(memory), _ -> {});
+    public Verdict trace(Packet packet, SimulatedConntrack conntrack) {
+        return forward(packet, _ -> {}, Optional.of(conntrack), _ -> {});
     }
 
     private Verdict forward(
-            Packet packet, Consumer<FlowKey> met, Optional<ConnectionMemory> memory, Consumer<Packet> end) {
-        return runs
-                ? classifier().forward(packet, met, memory, end)
+            Packet packet, Consumer<FlowKey> onMatch, Optional<SimulatedConntrack> conntrack, Consumer<Packet> end) {
+        return running
+                ? classifier().forward(packet, onMatch, conntrack, end)
                 : new Verdict.Dropped(0, Verdict.Cause.NO_SWITCH, List.of());
     }
 
     private Classifier classifier() {
-        Classifier ready = classifier.orElseGet(() -> new Classifier(flows(), tables.groups(), this::portExists));
-        classifier = Optional.of(ready);
-        return ready;
+        Classifier compiled = classifier.orElseGet(() -> new Classifier(flows(), tables.groups(), this::portExists));
+        classifier = Optional.of(compiled);
+        return compiled;
     }
 
     private boolean portExists(int number) {

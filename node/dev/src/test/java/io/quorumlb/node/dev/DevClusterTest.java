@@ -9,7 +9,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.node.api.NodeProgram;
+import io.quorumlb.node.api.NodeJsProgram;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
@@ -56,14 +56,15 @@ import org.junit.jupiter.api.TestInstance;
 class DevClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private final DevPorts ports = new DevPorts(new DevPorts(21_000).free().orElseThrow());
+    private final DevPorts ports =
+            new DevPorts(new DevPorts(21_000).nextFreeRange().orElseThrow());
     private DevCluster cluster;
 
     @BeforeAll
     void start() throws Exception {
         cluster = DevCluster.start(ports);
         assertTrue(cluster.await(NodeState::ready, PATIENCE));
-        ExampleSite.apply(ports.api(1), new StartupWait(System.out, PATIENCE));
+        ExampleManifest.apply(ports.api(1), new StartupWait(System.out, PATIENCE));
     }
 
     @AfterAll
@@ -300,8 +301,8 @@ class DevClusterTest {
 
     @Test
     void aClientInAnotherLanguageDeploys() throws Exception {
-        NodeProgram.assumeInstalled();
-        NodeProgram client = NodeProgram.run("orchestrate.js", "--endpoint", "127.0.0.1:" + ports.api(2));
+        NodeJsProgram.assumeInstalled();
+        NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", "127.0.0.1:" + ports.api(2));
         assertEquals(0, client.status(), client.output());
     }
 
@@ -311,7 +312,7 @@ class DevClusterTest {
                 IOException.class, () -> DevProgram.run(List.of("--port", String.valueOf(ports.first())), System.out));
         assertEquals(
                 "port %d on 127.0.0.1 is taken, perhaps by another cluster: end what has it, or use others: lbnode dev --port %d"
-                        .formatted(ports.first(), ports.free().orElseThrow()),
+                        .formatted(ports.first(), ports.nextFreeRange().orElseThrow()),
                 refused.getMessage());
     }
 }

@@ -18,9 +18,9 @@ public interface Announcer {
     AnnounceResult announce(SortedSet<IpAddress> vips);
 
     /** Renews the lease of the current routes without changing them. */
-    AnnounceResult keep();
+    AnnounceResult renew();
 
-    /** Like {@link #keep()}, but first re-announces routes that the watchdog withdrew because the lease expired. */
+    /** Like {@link #renew()}, but first re-announces routes that the watchdog withdrew because the lease expired. */
     AnnounceResult restore();
 
     /** Withdraws all routes. They stay withdrawn when the daemon reloads its configuration or restarts. */

@@ -18,11 +18,11 @@ import java.util.TreeSet;
  * this class writes. The class is stateless: every call compares the desired routes with BIRD's.
  */
 public final class BirdAnnouncer implements Announcer {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Path socket;
     private final List<BirdRoutes> protocols;
-    private final Lease lease;
+    private final RouteLease lease;
 
     /**
      * Creates an announcer without connecting.
@@ -34,9 +34,9 @@ public final class BirdAnnouncer implements Announcer {
     public BirdAnnouncer(Path socket, SortedMap<IpFamily, Path> includes, Path lease) {
         this.socket = socket;
         List<BirdRoutes> found = new ArrayList<>();
-        includes.forEach((family, include) -> found.add(new BirdRoutes(family, new SmallFile(include))));
+        includes.forEach((family, include) -> found.add(new BirdRoutes(family, new AtomicTextFile(include))));
         this.protocols = List.copyOf(found);
-        this.lease = new Lease(new SmallFile(lease), socket);
+        this.lease = new RouteLease(new AtomicTextFile(lease), socket);
     }
 
     @Override
@@ -44,29 +44,29 @@ public final class BirdAnnouncer implements Announcer {
         if (vips.isEmpty()) {
             return withdraw();
         }
-        SortedSet<IpAddress> strange = new TreeSet<>(vips);
-        protocols.forEach(protocol -> strange.removeAll(protocol.own(vips)));
-        if (!strange.isEmpty()) {
+        SortedSet<IpAddress> unsupported = new TreeSet<>(vips);
+        protocols.forEach(protocol -> unsupported.removeAll(protocol.ofFamily(vips)));
+        if (!unsupported.isEmpty()) {
             return new AnnounceResult(
                     false,
                     "cannot announce VIP %s: no route file is configured for its address family"
-                            .formatted(strange.first()));
+                            .formatted(unsupported.first()));
         }
-        try (BirdSession bird = BirdSession.open(socket, LIMIT)) {
-            bring(bird, vips);
+        try (BirdSession bird = BirdSession.open(socket, TIMEOUT)) {
+            reconcile(bird, vips);
         } catch (BirdException e) {
             return new AnnounceResult(false, e.getMessage());
         } catch (IOException e) {
             return new AnnounceResult(false, unwritable(e));
         }
-        return confirmed();
+        return renewLease();
     }
 
     private static String unwritable(IOException e) {
         return "cannot write the route file (%s): check the directory and its permissions".formatted(e.getMessage());
     }
 
-    private AnnounceResult confirmed() {
+    private AnnounceResult renewLease() {
         try {
             lease.renew();
             return new AnnounceResult(true, "");
@@ -79,13 +79,13 @@ public final class BirdAnnouncer implements Announcer {
     }
 
     @Override
-    public AnnounceResult keep() {
-        try (BirdSession bird = BirdSession.open(socket, LIMIT)) {
+    public AnnounceResult renew() {
+        try (BirdSession bird = BirdSession.open(socket, TIMEOUT)) {
             boolean up = false;
             for (BirdRoutes protocol : protocols) {
                 up |= protocol.up(bird);
             }
-            return up ? confirmed() : new AnnounceResult(false, "");
+            return up ? renewLease() : new AnnounceResult(false, "");
         } catch (BirdException e) {
             return new AnnounceResult(false, e.getMessage());
         }
@@ -93,16 +93,16 @@ public final class BirdAnnouncer implements Announcer {
 
     @Override
     public AnnounceResult restore() {
-        try (BirdSession bird = BirdSession.open(socket, LIMIT)) {
+        try (BirdSession bird = BirdSession.open(socket, TIMEOUT)) {
             for (BirdRoutes protocol : protocols) {
-                if (protocol.lapsed(bird)) {
-                    protocol.bringUp(bird);
+                if (protocol.leaseExpired(bird)) {
+                    protocol.enable(bird);
                 }
             }
         } catch (BirdException e) {
             return new AnnounceResult(false, e.getMessage());
         }
-        return keep();
+        return renew();
     }
 
     @Override
@@ -111,14 +111,14 @@ public final class BirdAnnouncer implements Announcer {
         String problem = "";
         for (BirdRoutes protocol : protocols) {
             try {
-                protocol.settle(new TreeSet<>());
+                protocol.writeRoutes(new TreeSet<>());
             } catch (IOException e) {
                 problem = unwritable(e);
             }
         }
-        try (BirdSession bird = BirdSession.open(socket, LIMIT)) {
+        try (BirdSession bird = BirdSession.open(socket, TIMEOUT)) {
             for (BirdRoutes protocol : protocols) {
-                protocol.bringDown(bird);
+                protocol.disable(bird);
             }
             return new AnnounceResult(false, problem);
         } catch (BirdException e) {
@@ -127,25 +127,25 @@ public final class BirdAnnouncer implements Announcer {
         }
     }
 
-    private void bring(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException, IOException {
+    private void reconcile(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException, IOException {
         boolean differs = false;
         for (BirdRoutes protocol : protocols) {
-            SortedSet<IpAddress> own = protocol.own(vips);
-            if (!own.isEmpty()) {
-                differs |= !protocol.held(bird, own);
+            SortedSet<IpAddress> familyVips = protocol.ofFamily(vips);
+            if (!familyVips.isEmpty()) {
+                differs |= !protocol.holds(bird, familyVips);
             } else if (protocol.state(bird).isPresent()) {
-                protocol.bringDown(bird);
+                protocol.disable(bird);
             }
         }
         if (differs) {
             configure(bird, vips);
         }
         for (BirdRoutes protocol : protocols) {
-            SortedSet<IpAddress> own = protocol.own(vips);
+            SortedSet<IpAddress> familyVips = protocol.ofFamily(vips);
             // Write the file even if nothing is announced: a later `configure` may enable a protocol that is down.
-            protocol.settle(own);
-            if (!own.isEmpty()) {
-                protocol.bringUp(bird);
+            protocol.writeRoutes(familyVips);
+            if (!familyVips.isEmpty()) {
+                protocol.enable(bird);
             }
         }
     }
@@ -153,17 +153,17 @@ public final class BirdAnnouncer implements Announcer {
     private void configure(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException, IOException {
         try {
             for (BirdRoutes protocol : protocols) {
-                protocol.prepare(bird, protocol.own(vips));
+                protocol.prepare(bird, protocol.ofFamily(vips));
             }
             bird.require("configure");
         } finally {
             for (BirdRoutes protocol : protocols) {
-                protocol.settle(protocol.own(vips));
+                protocol.writeRoutes(protocol.ofFamily(vips));
             }
         }
         for (BirdRoutes protocol : protocols) {
-            SortedSet<IpAddress> own = protocol.own(vips);
-            if (!own.isEmpty() && !protocol.held(bird, own)) {
+            SortedSet<IpAddress> familyVips = protocol.ofFamily(vips);
+            if (!familyVips.isEmpty() && !protocol.holds(bird, familyVips)) {
                 throw new BirdException("BIRD has not loaded the VIPs: its configuration must include %s in '%s'"
                         .formatted(protocol.include().path(), protocol.declaration()));
             }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * filters are the operator's choice.
  */
 public final class BirdExports {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int PROTOCOL_ROW = 1002;
     private static final int ROUTE_ROW = 1007;
     private static final String BGP = "BGP";
@@ -45,12 +45,12 @@ public final class BirdExports {
     /** Creates a reader for BIRD's control socket and the route file of each address family, without connecting. */
     public BirdExports(Path socket, SortedMap<IpFamily, Path> includes) {
         this.socket = socket;
-        includes.forEach((family, include) -> families.add(new BirdRoutes(family, new SmallFile(include))));
+        includes.forEach((family, include) -> families.add(new BirdRoutes(family, new AtomicTextFile(include))));
     }
 
     /** Returns the routes of the static protocols and those that are exported. Blocks for up to 2 s; changes nothing. */
     public RouteExports read() {
-        try (BirdSession bird = BirdSession.open(socket, LIMIT)) {
+        try (BirdSession bird = BirdSession.open(socket, TIMEOUT)) {
             return read(bird);
         } catch (BirdException _) {
             // Nothing counts as announced. The announcer and doctor report why BIRD does not respond.
@@ -107,12 +107,12 @@ public final class BirdExports {
                 // BIRD rejects the command if the session has just gone down: its reply then has no routes.
                 String command = "show route exported '%s' where proto = \"%s\"".formatted(protocol.name(), source);
                 // Counting keeps the usual replies, all or none, short with thousands of VIPs.
-                int count = count(bird.ask(command + " count"));
+                int count = count(bird.send(command + " count"));
                 if (count == vips.size()) {
                     return vips;
                 }
                 if (count > 0) {
-                    exported.addAll(BirdRoutes.addresses(bird.ask(command).texts(ROUTE_ROW)));
+                    exported.addAll(BirdRoutes.addresses(bird.send(command).texts(ROUTE_ROW)));
                 }
             }
         }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * @param family the address family
  * @param include the route file that BIRD's configuration includes in the protocol
  */
-record BirdRoutes(IpFamily family, SmallFile include) {
+record BirdRoutes(IpFamily family, AtomicTextFile include) {
     private static final int PROTOCOL_ROW = 1002;
     private static final int STATIC_ROW = 1009;
     private static final int MESSAGE_ROW = 1006;
@@ -27,7 +27,7 @@ record BirdRoutes(IpFamily family, SmallFile include) {
     private static final String UP = "up";
     private static final String DOWN = "down";
     /** The message with which the watchdog disables the protocol when the lease expires. */
-    private static final String LAPSED = "no controller confirmed the announcement";
+    private static final String LEASE_EXPIRED_MESSAGE = "no controller confirmed the announcement";
     /** An included line that overrides the {@code disabled yes} above the include. */
     private static final String ENABLED_LINE = "disabled no;\n";
 
@@ -50,12 +50,12 @@ record BirdRoutes(IpFamily family, SmallFile include) {
     }
 
     /** Returns the VIPs of this address family. */
-    SortedSet<IpAddress> own(SortedSet<IpAddress> vips) {
+    SortedSet<IpAddress> ofFamily(SortedSet<IpAddress> vips) {
         return vips.stream().filter(vip -> vip.family() == family).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns true if BIRD holds exactly these routes, announced or not. */
-    boolean held(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException {
+    boolean holds(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException {
         var _ = requireState(bird);
         return routes(bird, protocol()).equals(vips);
     }
@@ -84,7 +84,7 @@ record BirdRoutes(IpFamily family, SmallFile include) {
 
     /**
      * Writes the routes for the next {@code configure}. To keep a running protocol up, an extra line overrides its
-     * {@code disabled yes}. {@link #settle} removes that line, so that a restarted BIRD waits for the controller.
+     * {@code disabled yes}. {@link #writeRoutes} removes that line, so that a restarted BIRD waits for the controller.
      */
     void prepare(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException, IOException {
         boolean up = state(bird).filter(state -> !state.equals(DOWN)).isPresent();
@@ -92,17 +92,17 @@ record BirdRoutes(IpFamily family, SmallFile include) {
     }
 
     /** Writes the routes without the override line. */
-    void settle(SortedSet<IpAddress> vips) throws IOException {
+    void writeRoutes(SortedSet<IpAddress> vips) throws IOException {
         include.ensure(text(vips));
     }
 
-    void bringUp(BirdSession bird) throws BirdException {
+    void enable(BirdSession bird) throws BirdException {
         var _ = requireState(bird);
-        bringUp(bird, protocol());
-        bringUp(bird, spare());
+        enable(bird, protocol());
+        enable(bird, spare());
     }
 
-    private static void bringUp(BirdSession bird, String protocol) throws BirdException {
+    private static void enable(BirdSession bird, String protocol) throws BirdException {
         if (state(bird, protocol).filter(state -> !state.equals(UP)).isEmpty()) {
             return;
         }
@@ -115,13 +115,13 @@ record BirdRoutes(IpFamily family, SmallFile include) {
     }
 
     /** Withdraws the routes. The spare is disabled first, so that it does not announce them briefly. */
-    void bringDown(BirdSession bird) throws BirdException {
+    void disable(BirdSession bird) throws BirdException {
         var _ = requireState(bird);
-        bringDown(bird, spare());
-        bringDown(bird, protocol());
+        disable(bird, spare());
+        disable(bird, protocol());
     }
 
-    private static void bringDown(BirdSession bird, String protocol) throws BirdException {
+    private static void disable(BirdSession bird, String protocol) throws BirdException {
         if (state(bird, protocol).filter(state -> !state.equals(DOWN)).isEmpty()) {
             return;
         }
@@ -138,7 +138,7 @@ record BirdRoutes(IpFamily family, SmallFile include) {
     }
 
     private static Optional<String> state(BirdSession bird, String protocol) throws BirdException {
-        for (String row : bird.ask("show protocols " + protocol).texts(PROTOCOL_ROW)) {
+        for (String row : bird.send("show protocols " + protocol).texts(PROTOCOL_ROW)) {
             String[] columns = row.strip().split("\\s+", -1);
             if (columns.length > STATE_COLUMN && columns[0].equals(protocol)) {
                 return Optional.of(columns[STATE_COLUMN]);
@@ -152,11 +152,11 @@ record BirdRoutes(IpFamily family, SmallFile include) {
     }
 
     /** Returns true if the watchdog disabled the protocol because the lease expired. */
-    boolean lapsed(BirdSession bird) throws BirdException {
+    boolean leaseExpired(BirdSession bird) throws BirdException {
         return state(bird).filter(DOWN::equals).isPresent()
-                && bird.ask("show protocols all " + protocol()).texts(MESSAGE_ROW).stream()
+                && bird.send("show protocols all " + protocol()).texts(MESSAGE_ROW).stream()
                         .map(String::strip)
-                        .anyMatch(row -> row.startsWith("Message:") && row.endsWith(LAPSED));
+                        .anyMatch(row -> row.startsWith("Message:") && row.endsWith(LEASE_EXPIRED_MESSAGE));
     }
 
     private String requireState(BirdSession bird) throws BirdException {

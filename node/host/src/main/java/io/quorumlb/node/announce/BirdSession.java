@@ -23,15 +23,15 @@ final class BirdSession implements AutoCloseable {
     private static final int GREETING = 1;
 
     private final Path socket;
-    private final Duration limit;
+    private final Duration timeout;
     private final long deadlineNanos;
     private final SocketChannel channel;
     private final Selector selector;
     private final ByteBuffer input = ByteBuffer.allocate(READ_BYTES).flip();
 
-    private BirdSession(Path socket, Duration limit, long deadlineNanos, SocketChannel channel, Selector selector) {
+    private BirdSession(Path socket, Duration timeout, long deadlineNanos, SocketChannel channel, Selector selector) {
         this.socket = socket;
-        this.limit = limit;
+        this.timeout = timeout;
         this.deadlineNanos = deadlineNanos;
         this.channel = channel;
         this.selector = selector;
@@ -41,12 +41,12 @@ final class BirdSession implements AutoCloseable {
      * Connects and waits for BIRD's greeting.
      *
      * @param socket the control socket
-     * @param limit the time allowed for the whole session
+     * @param timeout the time allowed for the whole session
      * @throws BirdException if the connection fails, the server is not BIRD, or it does not respond
      */
-    static BirdSession open(Path socket, Duration limit) throws BirdException {
-        long deadlineNanos = System.nanoTime() + limit.toNanos();
-        BirdSession session = connect(socket, limit, deadlineNanos);
+    static BirdSession open(Path socket, Duration timeout) throws BirdException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        BirdSession session = connect(socket, timeout, deadlineNanos);
         try {
             BirdReply greeting = session.readReply();
             if (greeting.lines().getLast().code() != GREETING) {
@@ -60,7 +60,7 @@ final class BirdSession implements AutoCloseable {
         }
     }
 
-    private static BirdSession connect(Path socket, Duration limit, long deadlineNanos) throws BirdException {
+    private static BirdSession connect(Path socket, Duration timeout, long deadlineNanos) throws BirdException {
         SocketChannel channel = null;
         try {
             channel = SocketChannel.open(StandardProtocolFamily.UNIX);
@@ -70,7 +70,7 @@ final class BirdSession implements AutoCloseable {
             }
             Selector selector = Selector.open();
             channel.register(selector, SelectionKey.OP_READ);
-            return new BirdSession(socket, limit, deadlineNanos, channel, selector);
+            return new BirdSession(socket, timeout, deadlineNanos, channel, selector);
         } catch (IOException e) {
             if (channel != null) {
                 closeQuietly(channel);
@@ -85,7 +85,7 @@ final class BirdSession implements AutoCloseable {
      *
      * @throws BirdException if the reply is late or violates BIRD's protocol
      */
-    BirdReply ask(String command) throws BirdException {
+    BirdReply send(String command) throws BirdException {
         ByteBuffer bytes = ByteBuffer.wrap((command + "\n").getBytes(StandardCharsets.US_ASCII));
         try {
             while (bytes.hasRemaining()) {
@@ -94,7 +94,7 @@ final class BirdSession implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            throw lost(e);
+            throw connectionLost(e);
         }
         return readReply();
     }
@@ -105,7 +105,7 @@ final class BirdSession implements AutoCloseable {
      * @throws BirdException also if BIRD rejects the command
      */
     BirdReply require(String command) throws BirdException {
-        BirdReply reply = ask(command);
+        BirdReply reply = send(command);
         if (reply.failed()) {
             throw new BirdException("BIRD rejected '%s': %s".formatted(command, reply.summary()));
         }
@@ -143,7 +143,7 @@ final class BirdSession implements AutoCloseable {
                 fill();
             }
         } catch (IOException e) {
-            throw lost(e);
+            throw connectionLost(e);
         }
     }
 
@@ -162,7 +162,7 @@ final class BirdSession implements AutoCloseable {
     private void await(int operation) throws IOException, BirdException {
         long leftNanos = deadlineNanos - System.nanoTime();
         if (leftNanos <= 0) {
-            throw new BirdException("BIRD at %s did not respond within %d ms".formatted(socket, limit.toMillis()));
+            throw new BirdException("BIRD at %s did not respond within %d ms".formatted(socket, timeout.toMillis()));
         }
         channel.keyFor(selector).interestOps(operation);
         selector.select(Duration.ofNanos(leftNanos).toMillis() + 1);
@@ -172,7 +172,7 @@ final class BirdSession implements AutoCloseable {
         }
     }
 
-    private BirdException lost(IOException e) {
+    private BirdException connectionLost(IOException e) {
         return new BirdException("lost the connection to BIRD at %s: %s".formatted(socket, e.getMessage()), e);
     }
 

@@ -37,7 +37,7 @@ public record NetworkSettings(
      * Returns true if frames on the bridge's ports also reach the host's network stack. The kernel datapath consumes
      * them first.
      */
-    boolean kernelListens() {
+    boolean hostSeesFrames() {
         return datapathType == DatapathType.NETDEV;
     }
 }

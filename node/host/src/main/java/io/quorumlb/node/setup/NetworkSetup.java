@@ -38,21 +38,21 @@ public final class NetworkSetup {
      */
     public int check() throws IOException {
         return with(configuration -> {
-            requireNoClaims();
-            int left = 0;
-            for (Task task : tasks(configuration)) {
-                boolean done = look(task);
-                left += done ? 0 : 1;
-                out.printf("  %s  %s%n", done ? "ok   " : "to do", task.sentence());
+            requireSafeInterfaces();
+            int pending = 0;
+            for (SetupTask task : tasks(configuration)) {
+                boolean done = isDone(task);
+                pending += done ? 0 : 1;
+                out.printf("  %s  %s%n", done ? "ok   " : "to do", task.description());
             }
-            return left;
+            return pending;
         });
     }
 
     /** Checks a task. A task on an interface that does not exist yet counts as pending. */
-    private static boolean look(Task task) throws IOException, LinuxException {
+    private static boolean isDone(SetupTask task) throws IOException, LinuxException {
         try {
-            return task.done().isSo();
+            return task.done().holds();
         } catch (LinuxException e) {
             if (e.noInterface()) {
                 return false;
@@ -67,9 +67,9 @@ public final class NetworkSetup {
      * @return the number of tasks run
      * @throws IOException if a task fails; gives the cause and the remedy. Earlier tasks stay applied
      */
-    public int make() throws IOException {
+    public int apply() throws IOException {
         return with(configuration -> {
-            requireNoClaims();
+            requireSafeInterfaces();
             return run(tasks(configuration));
         });
     }
@@ -78,18 +78,18 @@ public final class NetworkSetup {
      * Reverts the changes that setup made, and no others.
      *
      * @return the number of tasks run
-     * @throws IOException as for {@link #make}
+     * @throws IOException as for {@link #apply}
      */
     public int undo() throws IOException {
         return with(configuration -> run(new UndoTasks(settings, configuration).all()));
     }
 
-    private int run(List<Task> tasks) throws IOException, LinuxException {
+    private int run(List<SetupTask> tasks) throws IOException, LinuxException {
         int done = 0;
-        for (Task task : tasks) {
-            if (!look(task)) {
+        for (SetupTask task : tasks) {
+            if (!isDone(task)) {
                 task.action().run();
-                out.println("  done   " + task.sentence());
+                out.println("  done   " + task.description());
                 done++;
             }
         }
@@ -97,11 +97,11 @@ public final class NetworkSetup {
     }
 
     private interface Work {
-        int with(SwitchConfiguration configuration) throws IOException, LinuxException;
+        int with(OvsdbSession configuration) throws IOException, LinuxException;
     }
 
     private int with(Work work) throws IOException {
-        try (var configuration = SwitchConfiguration.open(settings)) {
+        try (var configuration = OvsdbSession.open(settings)) {
             return work.with(configuration);
         } catch (LinuxException e) {
             String hint =
@@ -111,27 +111,28 @@ public final class NetworkSetup {
     }
 
     /** Runs on every invocation. An interface that is already attached has no addresses or routes, so it passes. */
-    private void requireNoClaims() throws IOException, LinuxException {
-        List<String> problems =
-                new Claims(Machine.read(), settings.control(), OperatorSession.address()).against(settings.links());
+    private void requireSafeInterfaces() throws IOException, LinuxException {
+        List<String> problems = new InterfaceSafetyCheck(
+                        HostInterfaces.read(), settings.control(), OperatorSession.address())
+                .problems(settings.links());
         if (!problems.isEmpty()) {
             throw new IOException("nothing was changed.\n  " + String.join("\n  ", problems));
         }
     }
 
-    private List<Task> tasks(SwitchConfiguration configuration) {
+    private List<SetupTask> tasks(OvsdbSession configuration) {
         var inSwitch = new SwitchTasks(settings, configuration);
         var physical = new PhysicalTasks(settings, configuration);
-        var guard = new Guard(settings);
-        SortedSet<String> wanted = new TreeSet<>(settings.physical());
-        settings.links().forEach(link -> wanted.add(link.interfaceName()));
-        List<Task> tasks = new ArrayList<>(new UndoTasks(settings, configuration).ports(wanted));
+        var guard = new UserspaceIngressGuard(settings);
+        SortedSet<String> desired = new TreeSet<>(settings.physical());
+        settings.links().forEach(link -> desired.add(link.interfaceName()));
+        List<SetupTask> tasks = new ArrayList<>(new UndoTasks(settings, configuration).ports(desired));
         tasks.addAll(inSwitch.bridge());
         if (settings.datapathType() == DatapathType.SYSTEM) {
-            tasks.add(new EarlyStart(settings, configuration).task());
+            tasks.add(new EarlyStartWorkaround(settings, configuration).task());
         }
-        if (settings.kernelListens()) {
-            tasks.add(new Task(
+        if (settings.hostSeesFrames()) {
+            tasks.add(new SetupTask(
                     "the host's network stack ignores frames from %s".formatted(String.join(", ", settings.physical())),
                     guard::loaded,
                     guard::load));
@@ -139,16 +140,16 @@ public final class NetworkSetup {
         for (NetworkLink link : settings.links()) {
             tasks.addAll(inSwitch.ports(link));
             tasks.addAll(physical.of(link));
-            tasks.add(own(configuration, link));
+            tasks.add(internalPortTask(configuration, link));
         }
         tasks.add(inSwitch.version());
         return tasks;
     }
 
-    private static Task own(SwitchConfiguration configuration, NetworkLink link) {
-        var own = new OwnInterface(link);
+    private static SetupTask internalPortTask(OvsdbSession configuration, NetworkLink link) {
+        var port = new InternalPort(link);
         String name = link.interfaceName();
-        return new Task(
+        return new SetupTask(
                 "%s has %s"
                         .formatted(
                                 name,
@@ -157,25 +158,25 @@ public final class NetworkSetup {
                                         link.addresses().stream()
                                                 .map(InterfacePrefix::toString)
                                                 .toList())),
-                () -> own.trouble().isEmpty() && outdated(configuration, link).isEmpty(),
+                () -> port.drift().isEmpty() && outdated(configuration, link).isEmpty(),
                 () -> {
                     SortedSet<InterfacePrefix> outdated = outdated(configuration, link);
-                    PortNotes notes = configuration.notes(name).withGiven(own.missing());
-                    configuration.note(
+                    PortUndoRecord notes = configuration.undoRecord(name).withAddedAddresses(port.missing());
+                    configuration.saveUndoRecord(
                             name,
                             Offload.TX_CHECKSUMS.on(name) ? notes.withOffloads(List.of(Offload.TX_CHECKSUMS)) : notes);
                     for (InterfacePrefix address : outdated) {
                         InterfaceAddresses.remove(name, address);
                     }
-                    own.correct();
+                    port.repair();
                 });
     }
 
     /** Returns the addresses that an earlier run added and the configuration no longer lists. */
-    private static SortedSet<InterfacePrefix> outdated(SwitchConfiguration configuration, NetworkLink link)
+    private static SortedSet<InterfacePrefix> outdated(OvsdbSession configuration, NetworkLink link)
             throws LinuxException {
         SortedSet<InterfacePrefix> outdated =
-                new TreeSet<>(configuration.notes(link.interfaceName()).given());
+                new TreeSet<>(configuration.undoRecord(link.interfaceName()).addedAddresses());
         outdated.removeAll(link.addresses());
         outdated.retainAll(InterfaceAddresses.read(link.interfaceName()));
         return outdated;

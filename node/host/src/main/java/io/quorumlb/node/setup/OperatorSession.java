@@ -11,7 +11,7 @@ import java.util.Optional;
 final class OperatorSession {
     private static final String VARIABLE = "SSH_CONNECTION=";
     /** Client address, client port, server address, server port. */
-    private static final int WORDS = 4;
+    private static final int FIELDS = 4;
 
     private OperatorSession() {}
 
@@ -47,13 +47,13 @@ final class OperatorSession {
     }
 
     static Optional<IpAddress> parse(String connection) {
-        String[] words = connection.strip().split("\\s+", -1);
-        if (words.length != WORDS) {
+        String[] fields = connection.strip().split("\\s+", -1);
+        if (fields.length != FIELDS) {
             return Optional.empty();
         }
         try {
             // A link-local address has a zone suffix.
-            return Optional.of(IpAddress.parse(words[2].replaceFirst("%.*", "")));
+            return Optional.of(IpAddress.parse(fields[2].replaceFirst("%.*", "")));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }

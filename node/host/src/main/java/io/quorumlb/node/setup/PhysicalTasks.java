@@ -14,32 +14,32 @@ import java.util.List;
 /** The tasks that prepare a physical interface for the bridge. Each records the previous state first. */
 final class PhysicalTasks {
     private final NetworkSettings settings;
-    private final SwitchConfiguration configuration;
+    private final OvsdbSession configuration;
 
-    PhysicalTasks(NetworkSettings settings, SwitchConfiguration configuration) {
+    PhysicalTasks(NetworkSettings settings, OvsdbSession configuration) {
         this.settings = settings;
         this.configuration = configuration;
     }
 
-    List<Task> of(NetworkLink link) {
+    List<SetupTask> of(NetworkLink link) {
         String name = link.physical();
-        List<Task> tasks = new ArrayList<>();
-        tasks.add(new Task(
-                "%s has no addresses%s".formatted(name, leaving(name)),
-                () -> InterfaceAddresses.read(name).isEmpty() && !LinkSettings.makesLinkLocal(name),
-                () -> takeAddresses(name)));
-        if (settings.kernelListens()) {
-            tasks.add(new Task(
+        List<SetupTask> tasks = new ArrayList<>();
+        tasks.add(new SetupTask(
+                "%s has no addresses%s".formatted(name, removalNotice(name)),
+                () -> InterfaceAddresses.read(name).isEmpty() && !LinkSettings.generatesLinkLocal(name),
+                () -> removeAddresses(name)));
+        if (settings.hostSeesFrames()) {
+            tasks.add(new SetupTask(
                     "%s has receive and checksum offloads off".formatted(name),
-                    () -> on(name).isEmpty(),
+                    () -> activeOffloads(name).isEmpty(),
                     () -> turnOff(configuration, name)));
         }
-        tasks.add(new Task("%s is up".formatted(name), () -> LinkSettings.up(name), () -> switchOn(name)));
+        tasks.add(new SetupTask("%s is up".formatted(name), () -> LinkSettings.isUp(name), () -> bringUp(name)));
         return tasks;
     }
 
     /** Lists the addresses that will be removed, if the interface exists yet. */
-    private static String leaving(String name) {
+    private static String removalNotice(String name) {
         try {
             List<String> routable = InterfaceAddresses.read(name).stream()
                     .filter(address -> address.address().routable())
@@ -51,30 +51,31 @@ final class PhysicalTasks {
         }
     }
 
-    private void takeAddresses(String name) throws IOException, LinuxException {
+    private void removeAddresses(String name) throws IOException, LinuxException {
         var present = InterfaceAddresses.read(name);
         List<Route> routes = Routes.read().stream()
                 .filter(route ->
                         route.interfaceName().equals(name) && route.gateway().isPresent())
                 .toList();
-        PortNotes notes = configuration.notes(name).withHad(present).withRoutes(routes);
-        boolean makesLinkLocal = LinkSettings.makesLinkLocal(name);
-        configuration.note(name, makesLinkLocal ? notes.withLinkLocal() : notes);
+        PortUndoRecord notes =
+                configuration.undoRecord(name).withOriginalAddresses(present).withRoutes(routes);
+        boolean makesLinkLocal = LinkSettings.generatesLinkLocal(name);
+        configuration.saveUndoRecord(name, makesLinkLocal ? notes.withLinkLocal() : notes);
         if (makesLinkLocal) {
-            LinkSettings.setMakesLinkLocal(name, false);
+            LinkSettings.setGeneratesLinkLocal(name, false);
         }
         for (InterfacePrefix address : present) {
             InterfaceAddresses.remove(name, address);
         }
     }
 
-    private void switchOn(String name) throws IOException, LinuxException {
-        configuration.note(name, configuration.notes(name).withDown());
+    private void bringUp(String name) throws IOException, LinuxException {
+        configuration.saveUndoRecord(name, configuration.undoRecord(name).withDown());
         LinkSettings.setUp(name, true);
     }
 
     /** Returns the active offloads, except those that are fixed on: the node can start with these, and doctor reports them. */
-    static List<Offload> on(String name) throws LinuxException {
+    static List<Offload> activeOffloads(String name) throws LinuxException {
         List<Offload> found = new ArrayList<>();
         if (Offload.TX_CHECKSUMS.on(name)) {
             found.add(Offload.TX_CHECKSUMS);
@@ -88,9 +89,9 @@ final class PhysicalTasks {
     }
 
     /** Turns the offloads off. */
-    static void turnOff(SwitchConfiguration configuration, String name) throws IOException, LinuxException {
-        List<Offload> present = on(name);
-        configuration.note(name, configuration.notes(name).withOffloads(present));
+    static void turnOff(OvsdbSession configuration, String name) throws IOException, LinuxException {
+        List<Offload> present = activeOffloads(name);
+        configuration.saveUndoRecord(name, configuration.undoRecord(name).withOffloads(present));
         for (Offload offload : present) {
             offload.set(name, false);
         }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /** The tasks in the switch's database: the bridge, its ports and a few settings. */
 final class SwitchTasks {
     /** The external ID that marks a bridge created by setup. The next one lists the global settings that setup made. */
-    static final String MADE = "quorumlb-made";
+    static final String CREATED = "quorumlb-made";
 
     static final String SETTINGS = "quorumlb-settings";
 
@@ -26,23 +26,23 @@ final class SwitchTasks {
     private static final List<String> THREADS = List.of("n-handler-threads", "n-revalidator-threads");
 
     private final NetworkSettings settings;
-    private final SwitchConfiguration configuration;
+    private final OvsdbSession configuration;
 
-    SwitchTasks(NetworkSettings settings, SwitchConfiguration configuration) {
+    SwitchTasks(NetworkSettings settings, OvsdbSession configuration) {
         this.settings = settings;
         this.configuration = configuration;
     }
 
     /** Returns the tasks that come before all others. */
-    List<Task> bridge() {
-        String datapath = settings.datapathType().word();
+    List<SetupTask> bridge() {
+        String datapath = settings.datapathType().ovsName();
         return List.of(
-                new Task(
+                new SetupTask(
                         "bridge %s exists (datapath %s, fail mode secure)".formatted(settings.bridge(), datapath),
                         this::hasBridge,
                         () -> configuration.change(
-                                new DatabaseChange.AddBridge(datapath, new TreeMap<>(Map.of(MADE, "yes"))))),
-                new Task("the switch's thread counts are set", this::hasThreads, this::setThreads));
+                                new DatabaseChange.AddBridge(datapath, new TreeMap<>(Map.of(CREATED, "yes"))))),
+                new SetupTask("the switch's thread counts are set", this::hasThreads, this::setThreads));
     }
 
     /** An existing bridge is used if it matches, and is never modified, because that would flush its flows. */
@@ -58,14 +58,14 @@ final class SwitchTasks {
                                     + " 'ovs-vsctl set-fail-mode %s secure', which flushes its flows, and retry")
                             .formatted(name, found.get().failMode(), name));
         }
-        if (!found.get().datapathType().equals(settings.datapathType().word())
+        if (!found.get().datapathType().equals(settings.datapathType().ovsName())
                 && !(found.get().datapathType().isEmpty() && settings.datapathType() == DatapathType.SYSTEM)) {
             throw new IOException(("bridge %s exists with datapath '%s', but '%s' is configured. Change"
                             + " dataplane.datapathType, or remove the bridge with --undo and retry")
                     .formatted(
                             name,
                             found.get().datapathType(),
-                            settings.datapathType().word()));
+                            settings.datapathType().ovsName()));
         }
         return true;
     }
@@ -83,22 +83,22 @@ final class SwitchTasks {
     private void setThreads() throws IOException {
         List<DatabaseChange> changes = new ArrayList<>();
         List<String> missing = missingThreads();
-        missing.forEach(name -> changes.add(new DatabaseChange.Configure(name, "1")));
-        changes.add(new DatabaseChange.NoteSwitch(SETTINGS, String.join(" ", missing)));
+        missing.forEach(name -> changes.add(new DatabaseChange.SetOtherConfig(name, "1")));
+        changes.add(new DatabaseChange.SetSwitchExternalId(SETTINGS, String.join(" ", missing)));
         configuration.change(changes.toArray(DatabaseChange[]::new));
     }
 
     /** Returns the tasks for a network's ports. */
-    List<Task> ports(NetworkLink link) {
+    List<SetupTask> ports(NetworkLink link) {
         String bridge = settings.bridge();
         return List.of(
-                new Task(
+                new SetupTask(
                         "%s is a port of %s, towards %s".formatted(link.physical(), bridge, link.name()),
-                        () -> taken(link.physical()),
+                        () -> isAttached(link.physical()),
                         () -> add(link.physical(), "", Optional.empty())),
-                new Task(
+                new SetupTask(
                         "%s is an internal port with MAC address %s".formatted(link.interfaceName(), link.mac()),
-                        () -> taken(link.interfaceName())
+                        () -> isAttached(link.interfaceName())
                                 && configuration
                                         .layout()
                                         .port(link.interfaceName())
@@ -108,11 +108,11 @@ final class SwitchTasks {
                         () -> add(link.interfaceName(), "internal", Optional.of(link.mac()))));
     }
 
-    private boolean taken(String port) {
+    private boolean isAttached(String port) {
         return configuration
                 .layout()
                 .port(port)
-                .filter(SwitchLayout.Port::taken)
+                .filter(SwitchLayout.Port::attached)
                 .isPresent();
     }
 
@@ -124,32 +124,32 @@ final class SwitchTasks {
                     xdp ? new TreeMap<>(Map.of("n_rxq", "1", "xdp-mode", "native")) : new TreeMap<>();
             configuration.change(new DatabaseChange.AddPort(
                     name,
-                    xdp ? settings.portType().word() : type,
+                    xdp ? settings.portType().ovsName() : type,
                     mac,
                     options,
-                    PortNotes.NONE.withMade().texts()));
+                    PortUndoRecord.NONE.withCreated().entries()));
         } else if (mac.isPresent()) {
-            configuration.change(new DatabaseChange.Readdress(name, mac.get()));
+            configuration.change(new DatabaseChange.SetPortMac(name, mac.get()));
         } else {
             // A switch that has just started may not have opened the port yet.
             configuration.change();
         }
         Optional<SwitchLayout.Port> port = configuration.layout().port(name);
-        if (port.filter(SwitchLayout.Port::taken).isEmpty()) {
+        if (port.filter(SwitchLayout.Port::attached).isEmpty()) {
             String reason = port.map(SwitchLayout.Port::error)
                     .filter(text -> !text.isEmpty())
                     .orElse("no reason given");
             throw new IOException("the switch rejected port %s (datapath %s, port type %s): %s; %s"
                     .formatted(
                             name,
-                            settings.datapathType().word(),
-                            settings.portType().word(),
+                            settings.datapathType().ovsName(),
+                            settings.portType().ovsName(),
                             reason,
-                            advice()));
+                            remedy()));
         }
     }
 
-    private String advice() {
+    private String remedy() {
         if (settings.datapathType() == DatapathType.SYSTEM) {
             return "load the kernel module (modprobe openvswitch), or set dataplane.datapathType to netdev";
         }
@@ -160,10 +160,10 @@ final class SwitchTasks {
     }
 
     /** Returns the task that records the switch's version, which controllers check for compatibility. */
-    Task version() {
-        return new Task(
+    SetupTask version() {
+        return new SetupTask(
                 "the switch's database has the running version",
                 () -> configuration.layout().version().equals(configuration.runningVersion()),
-                () -> configuration.change(new DatabaseChange.Version(configuration.runningVersion())));
+                () -> configuration.change(new DatabaseChange.SetVersion(configuration.runningVersion())));
     }
 }

@@ -22,30 +22,30 @@ import java.util.TreeSet;
 /** The tasks that revert a setup, derived from its records in the switch's database. */
 final class UndoTasks {
     private final NetworkSettings settings;
-    private final SwitchConfiguration configuration;
+    private final OvsdbSession configuration;
 
-    UndoTasks(NetworkSettings settings, SwitchConfiguration configuration) {
+    UndoTasks(NetworkSettings settings, OvsdbSession configuration) {
         this.settings = settings;
         this.configuration = configuration;
     }
 
     /** Returns the tasks that revert everything. */
-    List<Task> all() {
-        List<Task> tasks = new ArrayList<>(ports(List.of()));
-        tasks.add(new Task("the ingress guard is removed", () -> !IngressGuard.loaded(), IngressGuard::remove));
+    List<SetupTask> all() {
+        List<SetupTask> tasks = new ArrayList<>(ports(List.of()));
+        tasks.add(new SetupTask("the ingress guard is removed", () -> !IngressGuard.isLoaded(), IngressGuard::remove));
         SwitchLayout layout = configuration.layout();
         if (layout.bridge()
-                .filter(found -> found.notes().containsKey(SwitchTasks.MADE))
+                .filter(found -> found.externalIds().containsKey(SwitchTasks.CREATED))
                 .isPresent()) {
-            tasks.add(new Task(
+            tasks.add(new SetupTask(
                     "bridge %s is removed".formatted(settings.bridge()),
                     () -> configuration.layout().bridge().isEmpty(),
                     this::removeBridge));
         }
-        if (layout.notes().containsKey(SwitchTasks.SETTINGS)) {
-            tasks.add(new Task(
+        if (layout.externalIds().containsKey(SwitchTasks.SETTINGS)) {
+            tasks.add(new SetupTask(
                     "the switch's thread counts are back to their defaults",
-                    () -> !configuration.layout().notes().containsKey(SwitchTasks.SETTINGS),
+                    () -> !configuration.layout().externalIds().containsKey(SwitchTasks.SETTINGS),
                     this::removeSettings));
         }
         return tasks;
@@ -67,70 +67,75 @@ final class UndoTasks {
         List<DatabaseChange> changes = new ArrayList<>();
         Arrays.stream(configuration
                         .layout()
-                        .notes()
+                        .externalIds()
                         .getOrDefault(SwitchTasks.SETTINGS, "")
                         .split(" ", -1))
                 .filter(name -> !name.isEmpty())
-                .forEach(name -> changes.add(new DatabaseChange.Unconfigure(name)));
-        changes.add(new DatabaseChange.ForgetSwitch(SwitchTasks.SETTINGS));
+                .forEach(name -> changes.add(new DatabaseChange.RemoveOtherConfig(name)));
+        changes.add(new DatabaseChange.RemoveSwitchExternalId(SwitchTasks.SETTINGS));
         configuration.change(changes.toArray(DatabaseChange[]::new));
     }
 
     /** Returns the tasks that release every port that setup changed, except the given ones. */
-    List<Task> ports(Collection<String> wanted) {
-        SortedMap<String, PortNotes> touched = new TreeMap<>();
+    List<SetupTask> ports(Collection<String> desired) {
+        SortedMap<String, PortUndoRecord> touched = new TreeMap<>();
         configuration
                 .layout()
                 .bridge()
-                .ifPresent(bridge ->
-                        bridge.ports().forEach((name, port) -> touched.put(name, PortNotes.of(port.notes()))));
-        List<Task> tasks = new ArrayList<>();
+                .ifPresent(bridge -> bridge.ports()
+                        .forEach((name, port) -> touched.put(name, PortUndoRecord.of(port.externalIds()))));
+        List<SetupTask> tasks = new ArrayList<>();
         touched.forEach((name, notes) -> {
-            if (!notes.none() && !wanted.contains(name)) {
-                tasks.add(new Task(
-                        sentence(name, notes), () -> configuration.notes(name).none(), () -> giveBack(name)));
+            if (!notes.isEmpty() && !desired.contains(name)) {
+                tasks.add(new SetupTask(
+                        describe(name, notes),
+                        () -> configuration.undoRecord(name).isEmpty(),
+                        () -> release(name)));
             }
         });
         return tasks;
     }
 
-    private String sentence(String name, PortNotes notes) {
-        String fate = notes.made() ? "is removed from %s".formatted(settings.bridge()) : "is restored";
-        List<String> back = notes.had().stream()
+    private String describe(String name, PortUndoRecord notes) {
+        String outcome = notes.created() ? "is removed from %s".formatted(settings.bridge()) : "is restored";
+        List<String> restored = notes.originalAddresses().stream()
                 .filter(address -> address.address().routable())
                 .map(InterfacePrefix::toString)
                 .toList();
         return "%s %s%s"
-                .formatted(name, fate, back.isEmpty() ? "" : ", and has %s again".formatted(String.join(", ", back)));
+                .formatted(
+                        name,
+                        outcome,
+                        restored.isEmpty() ? "" : ", and has %s again".formatted(String.join(", ", restored)));
     }
 
     /**
      * Removes the undo record last, so that an interrupted run can be repeated. An internal interface disappears with
      * its port.
      */
-    private void giveBack(String name) throws IOException, LinuxException {
-        PortNotes notes = configuration.notes(name);
-        if (Machine.has(name)) {
+    private void release(String name) throws IOException, LinuxException {
+        PortUndoRecord notes = configuration.undoRecord(name);
+        if (HostInterfaces.has(name)) {
             restore(name, notes);
         }
         configuration.change(
-                notes.made()
+                notes.created()
                         ? new DatabaseChange.RemovePort(name)
-                        : new DatabaseChange.ForgetPort(
-                                name, new TreeSet<>(notes.texts().keySet())));
+                        : new DatabaseChange.RemovePortExternalIds(
+                                name, new TreeSet<>(notes.entries().keySet())));
     }
 
-    private static void restore(String name, PortNotes notes) throws LinuxException {
-        for (InterfacePrefix address : notes.given()) {
+    private static void restore(String name, PortUndoRecord notes) throws LinuxException {
+        for (InterfacePrefix address : notes.addedAddresses()) {
             InterfaceAddresses.remove(name, address);
         }
         for (Offload offload : notes.offloads()) {
             offload.set(name, true);
         }
         if (notes.linkLocal()) {
-            LinkSettings.setMakesLinkLocal(name, true);
+            LinkSettings.setGeneratesLinkLocal(name, true);
         }
-        for (InterfacePrefix address : notes.had()) {
+        for (InterfacePrefix address : notes.originalAddresses()) {
             InterfaceAddresses.add(name, address);
         }
         if (notes.down()) {

@@ -57,11 +57,11 @@ class BirdAnnouncerTest {
     @Test
     void keepingConfirmsWhatIsAnnouncedAndNothingElse() throws Exception {
         try (var bird = RealBird.start(directory)) {
-            assertEquals(WITHDRAWN, bird.announcer().keep(), "nothing is announced");
+            assertEquals(WITHDRAWN, bird.announcer().renew(), "nothing is announced");
             assertFalse(
                     Files.exists(bird.lease) && !Files.readString(bird.lease).isBlank(), "nothing is confirmed");
             bird.announcer().announce(vips("10.99.0.10"));
-            assertEquals(ANNOUNCED, bird.announcer().keep(), "another process");
+            assertEquals(ANNOUNCED, bird.announcer().renew(), "another process");
             assertEquals("2", Files.readAllLines(bird.lease).getFirst());
             assertEquals(List.of("10.99.0.10/32"), routes(bird));
         }
@@ -73,7 +73,7 @@ class BirdAnnouncerTest {
             var announcer = bird.announcer();
             announcer.announce(vips("10.99.0.10"));
             bird.ask("disable \"vips*\" \"no controller confirmed the announcement\"");
-            assertEquals(WITHDRAWN, announcer.keep(), "that is not kept");
+            assertEquals(WITHDRAWN, announcer.renew(), "that is not kept");
 
             assertEquals(ANNOUNCED, announcer.restore());
 

@@ -44,7 +44,7 @@ class BirdSessionTest {
                 var session = BirdSession.open(server.path, LIMIT)) {
             assertEquals(
                     List.of("10.99.0.10/32\tblackhole", "10.99.0.11/32\tblackhole"),
-                    session.ask("show static vips").texts(1009));
+                    session.send("show static vips").texts(1009));
         }
     }
 
@@ -68,7 +68,7 @@ class BirdSessionTest {
     void silenceAfterTheGreetingEndsAtTheDeadline() throws Exception {
         try (var server = new Speaker(GREETING + "1002-vips  Static");
                 var session = BirdSession.open(server.path, Duration.ofSeconds(2))) {
-            var silent = assertThrows(BirdException.class, () -> session.ask("show protocols vips"));
+            var silent = assertThrows(BirdException.class, () -> session.send("show protocols vips"));
             assertTrue(silent.getMessage().contains("does not answer"), silent.getMessage());
         }
     }
@@ -98,7 +98,7 @@ class BirdSessionTest {
         try (var server = new Speaker(GREETING);
                 var session = BirdSession.open(server.path, LIMIT)) {
             server.hangUp();
-            assertThrows(BirdException.class, () -> session.ask("show protocols vips"));
+            assertThrows(BirdException.class, () -> session.send("show protocols vips"));
         }
     }
 

@@ -141,7 +141,7 @@ final class RealBird implements AutoCloseable {
     /** Asks one question over a connection of its own. */
     BirdReply ask(String command) throws BirdException {
         try (BirdSession session = BirdSession.open(socket, Duration.ofSeconds(2))) {
-            return session.ask(command);
+            return session.send(command);
         }
     }
 

@@ -36,7 +36,7 @@ class ConntrackSysctlsTest {
                     PortType.AF_PACKET,
                     List.of(),
                     IpAddress.parse("192.0.2.10"));
-            try (var _ = NetworkCare.start(settings)) {
+            try (var _ = NetworkReconciler.start(settings)) {
                 assertEquals(-1, System.in.read());
             }
         }

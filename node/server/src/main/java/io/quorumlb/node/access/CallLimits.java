@@ -2,7 +2,7 @@ package io.quorumlb.node.access;
 
 import io.grpc.Attributes;
 import io.quorumlb.consensus.model.Caller;
-import io.quorumlb.node.connection.Connection;
+import io.quorumlb.node.connection.GrpcConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,28 +24,28 @@ final class CallLimits {
     static final long REQUEST_BYTES_MAX = 32L << 20;
 
     /** Size of the responses that clients have not read yet. */
-    static final long ANSWER_BYTES_MAX = 128L << 20;
+    static final long RESPONSE_BYTES_MAX = 128L << 20;
 
     /** The time that a caller has to send its request, and to read a response. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Duration TURN_MAX = Duration.ofSeconds(5);
-    private static final List<String> WAITING = List.of("ListChanges", "WaitForGeneration", "Watch");
+    private static final Duration ADMISSION_WAIT_MAX = Duration.ofSeconds(5);
+    private static final List<String> LONG_POLL_METHODS = List.of("ListChanges", "WaitForGeneration", "Watch");
 
-    private final Shares calls = new Shares(CALLS_MAX);
-    private final Shares waits = new Shares(WAITS_MAX);
-    private final Shares arriving = new Shares(ARRIVING_MAX);
-    private final Shares requests = new Shares(REQUEST_BYTES_MAX);
-    private final Shares answers = new Shares(ANSWER_BYTES_MAX);
-    private final Duration patience;
+    private final CallerQuota calls = new CallerQuota(CALLS_MAX);
+    private final CallerQuota waits = new CallerQuota(WAITS_MAX);
+    private final CallerQuota arriving = new CallerQuota(ARRIVING_MAX);
+    private final CallerQuota requests = new CallerQuota(REQUEST_BYTES_MAX);
+    private final CallerQuota responses = new CallerQuota(RESPONSE_BYTES_MAX);
+    private final Duration transferTimeout;
 
     CallLimits() {
-        this(PATIENCE);
+        this(TRANSFER_TIMEOUT);
     }
 
     /** Creates limits with another transfer timeout. */
-    CallLimits(Duration patience) {
-        this.patience = patience;
+    CallLimits(Duration transferTimeout) {
+        this.transferTimeout = transferTimeout;
     }
 
     /**
@@ -55,20 +55,20 @@ final class CallLimits {
      * @param attributes the call's attributes
      * @return the resources that the call holds until it ends; empty if the caller is at its limit
      */
-    Optional<HeldByCall> begin(String method, Caller caller, Attributes attributes) {
-        Shares places = WAITING.contains(method) ? waits : calls;
-        if (!places.take(caller, 1)) {
+    Optional<CallResources> begin(String method, Caller caller, Attributes attributes) {
+        CallerQuota slots = LONG_POLL_METHODS.contains(method) ? waits : calls;
+        if (!slots.tryAcquire(caller, 1)) {
             return Optional.empty();
         }
         try {
-            if (arriving.awaitOne(caller, TURN_MAX)) {
-                return Optional.of(new HeldByCall(
-                        caller, places, arriving, requests, answers, Connection.of(attributes), patience));
+            if (arriving.acquireOne(caller, ADMISSION_WAIT_MAX)) {
+                return Optional.of(new CallResources(
+                        caller, slots, arriving, requests, responses, GrpcConnection.of(attributes), transferTimeout));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        places.give(caller, 1);
+        slots.release(caller, 1);
         return Optional.empty();
     }
 }

@@ -40,7 +40,7 @@ public final class CredentialCheck {
         check.identity("peers.", settings.certificate(), settings.key(), "peers.ca", settings.ca())
                 .ifPresent(identity -> {
                     try {
-                        PeerFiles.requireNode(identity, self, now);
+                        PeerCredentials.requireNode(identity, self, now);
                     } catch (GeneralSecurityException e) {
                         check.problem("peers.certificate", settings.certificate(), String.valueOf(e.getMessage()));
                     }
@@ -49,12 +49,12 @@ public final class CredentialCheck {
     }
 
     private Optional<ServerIdentity> identity(
-            String section, Path certificateFile, Path keyFile, String authorityField, Path authorityFile) {
+            String section, Path certificateFile, Path keyFile, String caField, Path caFile) {
         String certificateField = section + "certificate";
         Optional<List<X509Certificate>> chain = read(certificateField, certificateFile, Pem::certificates);
         Optional<PrivateKey> key = read(section + "key", keyFile, Pem::key);
-        Optional<List<X509Certificate>> authorities = read(authorityField, authorityFile, Pem::certificates);
-        if (!WatchedFiles.openToAll(List.of(keyFile)).isEmpty()) {
+        Optional<List<X509Certificate>> cas = read(caField, caFile, Pem::certificates);
+        if (!WatchedFiles.worldReadable(List.of(keyFile)).isEmpty()) {
             problem(section + "key", keyFile, "the key is world-readable: chmod o-r " + keyFile);
         }
         chain.map(all -> all.getFirst().getNotAfter().toInstant())
@@ -63,11 +63,11 @@ public final class CredentialCheck {
                         certificateField,
                         certificateFile,
                         "expired at %s: renew it with 'lbctl ca renew'".formatted(end)));
-        if (chain.isEmpty() || key.isEmpty() || authorities.isEmpty()) {
+        if (chain.isEmpty() || key.isEmpty() || cas.isEmpty()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(ServerIdentity.of(chain.get(), key.get(), authorities.get()));
+            return Optional.of(ServerIdentity.of(chain.get(), key.get(), cas.get()));
         } catch (GeneralSecurityException e) {
             problem(section + "key", keyFile, "%s %s".formatted(e.getMessage(), certificateFile));
             return Optional.empty();
@@ -85,22 +85,22 @@ public final class CredentialCheck {
     }
 
     /** Parses a file's content. */
-    private interface Form<T> {
+    private interface Parser<T> {
         T of(byte[] content) throws GeneralSecurityException;
     }
 
-    private <T> Optional<T> read(String field, Path file, Form<T> form) {
+    private <T> Optional<T> read(String field, Path file, Parser<T> parser) {
         try {
-            return Optional.of(form.of(TextFile.bytes(file, BYTES_MAX)));
+            return Optional.of(parser.of(TextFile.bytes(file, BYTES_MAX)));
         } catch (UnreadableFileException e) {
-            problem(field, file, e.why());
+            problem(field, file, e.reason());
         } catch (GeneralSecurityException e) {
             problem(field, file, String.valueOf(e.getMessage()));
         }
         return Optional.empty();
     }
 
-    private void problem(String field, Path file, String what) {
-        problems.add("%s: %s: %s".formatted(field, file, what));
+    private void problem(String field, Path file, String message) {
+        problems.add("%s: %s: %s".formatted(field, file, message));
     }
 }

@@ -16,21 +16,21 @@ import org.slf4j.LoggerFactory;
 final class IdentityFiles {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityFiles.class);
 
-    private final Places places;
+    private final Locations locations;
     private final Check check;
     private final Supplier<Instant> clock;
     private final WatchedFiles files;
-    private final CurrentKey key;
+    private final ReloadingKeyManager key;
 
     /**
      * The paths of the files.
      *
      * @param certificate the node's certificate followed by its chain, PEM
      * @param key the private key, PEM
-     * @param authorities the trusted CAs, PEM
-     * @param authoritiesField the configuration field of the CA file, for messages
+     * @param ca the trusted CAs, PEM
+     * @param caField the configuration field of the CA file, for messages
      */
-    record Places(Path certificate, Path key, Path authorities, String authoritiesField) {}
+    record Locations(Path certificate, Path key, Path ca, String caField) {}
 
     /** An additional requirement on the identity. */
     interface Check {
@@ -44,16 +44,16 @@ final class IdentityFiles {
      * @param clock used to reject a new certificate that has expired
      * @throws IOException if a file cannot be used; names the file and the reason
      */
-    IdentityFiles(Places places, Check check, Supplier<Instant> clock) throws IOException {
-        this.places = places;
+    IdentityFiles(Locations locations, Check check, Supplier<Instant> clock) throws IOException {
+        this.locations = locations;
         this.check = check;
         this.clock = clock;
-        files = new WatchedFiles(List.of(places.certificate(), places.key(), places.authorities()));
-        key = new CurrentKey(read());
+        files = new WatchedFiles(List.of(locations.certificate(), locations.key(), locations.ca()));
+        key = new ReloadingKeyManager(read());
     }
 
     /** Returns the key manager. */
-    CurrentKey key() {
+    ReloadingKeyManager key() {
         return key;
     }
 
@@ -63,16 +63,17 @@ final class IdentityFiles {
     }
 
     /** Polls the files once. Returns true if a new identity is now in use. */
-    boolean look() {
+    boolean poll() {
         if (!files.changed()) {
             return false;
         }
         try {
             ServerIdentity next = read();
             if (next.notAfter().isBefore(clock.get())) {
-                throw new IOException("certificate %s: expired at %s".formatted(places.certificate(), next.notAfter()));
+                throw new IOException(
+                        "certificate %s: expired at %s".formatted(locations.certificate(), next.notAfter()));
             }
-            key.become(next);
+            key.replace(next);
             return true;
         } catch (IOException e) {
             LOG.error("ignoring the new certificate files and keeping the previous ones: {}", e.getMessage());
@@ -84,24 +85,25 @@ final class IdentityFiles {
         List<byte[]> contents = files.read();
         try {
             ServerIdentity identity = ServerIdentity.of(
-                    read("certificate", places.certificate(), contents.getFirst(), Pem::certificates),
-                    read("key", places.key(), contents.get(1), Pem::key),
-                    read(places.authoritiesField(), places.authorities(), contents.get(2), Pem::certificates));
+                    read("certificate", locations.certificate(), contents.getFirst(), Pem::certificates),
+                    read("key", locations.key(), contents.get(1), Pem::key),
+                    read(locations.caField(), locations.ca(), contents.get(2), Pem::certificates));
             check.of(identity);
             return identity;
         } catch (GeneralSecurityException e) {
-            throw new IOException("%s and %s: %s".formatted(places.certificate(), places.key(), e.getMessage()), e);
+            throw new IOException(
+                    "%s and %s: %s".formatted(locations.certificate(), locations.key(), e.getMessage()), e);
         }
     }
 
     /** Parses a file's content. */
-    private interface Form<T> {
+    private interface Parser<T> {
         T of(byte[] content) throws GeneralSecurityException;
     }
 
-    private static <T> T read(String field, Path file, byte[] content, Form<T> form) throws IOException {
+    private static <T> T read(String field, Path file, byte[] content, Parser<T> parser) throws IOException {
         try {
-            return form.of(content);
+            return parser.of(content);
         } catch (GeneralSecurityException e) {
             throw new IOException("%s %s: %s".formatted(field, file, e.getMessage()), e);
         }

@@ -20,12 +20,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Encrypted credentials for hosts that are about to join. An offer is served once. It expires after {@link #KEPT}, or
+ * Encrypted credentials for hosts that are about to join. An offer is served once. It expires after {@link #LIFETIME}, or
  * when its node joins, is removed or is replaced. Thread-safe.
  */
 public final class JoinOffers {
     /** The lifetime of an offer. */
-    public static final Duration KEPT = Duration.ofMinutes(15);
+    public static final Duration LIFETIME = Duration.ofMinutes(15);
 
     private static final int COUNT_MAX = 16;
     private static final int BYTES_MAX = 64 << 10;
@@ -41,7 +41,7 @@ public final class JoinOffers {
      * The offer is valid while all of {@code awaited} are committed unchanged. {@code locked} is empty once the offer
      * has been served.
      */
-    private record Offer(long since, List<ClusterNode> awaited, ByteString locked) {}
+    private record Offer(long since, List<ClusterNode> awaited, ByteString encrypted) {}
 
     /** Creates an empty store with a monotonic clock in nanoseconds. */
     public JoinOffers(LongSupplier nanoTime) {
@@ -65,17 +65,17 @@ public final class JoinOffers {
      *
      * @throws IllegalArgumentException naming the invalid field
      */
-    public synchronized void keep(OfferJoinRequest request) {
+    public synchronized void put(OfferJoinRequest request) {
         String name = request.getName();
-        ByteString locked = request.getLocked();
+        ByteString encrypted = request.getLocked();
         if (name.length() != NAME_LENGTH || !name.chars().allMatch(HexFormat::isHexDigit)) {
             throw new IllegalArgumentException("name '%s' is not %d hexadecimal digits".formatted(name, NAME_LENGTH));
         }
-        if (locked.isEmpty() || locked.size() > BYTES_MAX) {
+        if (encrypted.isEmpty() || encrypted.size() > BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "locked has %d bytes, expected 1..%d".formatted(locked.size(), BYTES_MAX));
+                    "locked has %d bytes, expected 1..%d".formatted(encrypted.size(), BYTES_MAX));
         }
-        var offer = new Offer(nanoTime.getAsLong(), awaited(request.getNode()), locked);
+        var offer = new Offer(nanoTime.getAsLong(), awaited(request.getNode()), encrypted);
         expire();
         // A retried call must not revive an offer that was served.
         offers.putIfAbsent(name, offer);
@@ -83,7 +83,7 @@ public final class JoinOffers {
             offers.pollFirstEntry();
         }
         AuditRecord.Builder record = record("OfferJoin", offer, Status.Code.OK);
-        AskedCall.author()
+        CallContext.author()
                 .ifPresent(author -> record.setCaller(author.caller().name())
                         .setRole(WireEnums.ROLE.toWire(author.caller().role()))
                         .setAddress(author.caller().address()));
@@ -115,7 +115,7 @@ public final class JoinOffers {
             return Optional.empty();
         }
         boolean current = nodes.get().values().containsAll(offer.awaited());
-        String error = offer.locked().isEmpty()
+        String error = offer.encrypted().isEmpty()
                 ? "the join token was already used"
                 : current ? "" : "the node has joined, or was removed or replaced";
         offers.put(name, new Offer(offer.since(), offer.awaited(), ByteString.EMPTY));
@@ -123,7 +123,7 @@ public final class JoinOffers {
                 .setAddress(address)
                 .setMessage(error)
                 .build());
-        return error.isEmpty() ? Optional.of(offer.locked().toByteArray()) : Optional.empty();
+        return error.isEmpty() ? Optional.of(offer.encrypted().toByteArray()) : Optional.empty();
     }
 
     private AuditRecord.Builder record(String method, Offer offer, Status.Code status) {
@@ -135,6 +135,6 @@ public final class JoinOffers {
     }
 
     private void expire() {
-        offers.values().removeIf(offer -> nanoTime.getAsLong() - offer.since() > KEPT.toNanos());
+        offers.values().removeIf(offer -> nanoTime.getAsLong() - offer.since() > LIFETIME.toNanos());
     }
 }

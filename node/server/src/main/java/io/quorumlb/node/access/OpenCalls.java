@@ -5,18 +5,18 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The calls in progress, tracked because a token or certificate may be revoked before a call ends. Thread-safe. */
 final class OpenCalls {
-    private final Set<GuardedCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
+    private final Set<AuthenticatedCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
 
-    void add(GuardedCall<?, ?> call) {
+    void add(AuthenticatedCall<?, ?> call) {
         calls.add(call);
     }
 
-    void remove(GuardedCall<?, ?> call) {
+    void remove(AuthenticatedCall<?, ?> call) {
         calls.remove(call);
     }
 
     /** Ends the calls whose callers are no longer authorised. */
-    void askAgain() {
-        calls.forEach(GuardedCall::askAgain);
+    void reauthorize() {
+        calls.forEach(AuthenticatedCall::reauthorize);
     }
 }

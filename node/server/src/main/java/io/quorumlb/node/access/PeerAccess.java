@@ -19,7 +19,7 @@ import io.grpc.TlsChannelCredentials;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.raft.RaftTls;
 import io.quorumlb.node.connection.TlsOrPlainText;
 import java.io.IOException;
@@ -53,16 +53,16 @@ public final class PeerAccess implements AutoCloseable {
     private static final Context.Key<X509Certificate> CERTIFICATE = Context.key("caller-certificate");
 
     private volatile Supplier<Map<NodeId, ClusterNode>> committed = Map::of;
-    private final Optional<PeerFiles> files;
-    private final Consumer<RefusedPeer> refused;
+    private final Optional<PeerCredentials> files;
+    private final Consumer<RejectedPeer> onRejected;
     private volatile SortedSet<NodeId> nodes;
     /** The nodes by Raft address. */
-    private volatile SortedMap<String, NodeId> logs = Collections.unmodifiableSortedMap(new TreeMap<>());
+    private volatile SortedMap<String, NodeId> raftAddresses = Collections.unmodifiableSortedMap(new TreeMap<>());
 
-    private PeerAccess(Optional<PeerFiles> files, SortedSet<NodeId> nodes, Consumer<RefusedPeer> refused) {
+    private PeerAccess(Optional<PeerCredentials> files, SortedSet<NodeId> nodes, Consumer<RejectedPeer> onRejected) {
         this.files = files;
         this.nodes = nodes;
-        this.refused = refused;
+        this.onRejected = onRejected;
     }
 
     /**
@@ -70,37 +70,37 @@ public final class PeerAccess implements AutoCloseable {
      *
      * @param settings empty for plain text
      * @param self this node, which the certificate must name
-     * @param nodes the cluster's nodes, until {@link #follow} replaces them
-     * @param ends periodically receives the certificate's expiry; never called without TLS
-     * @param refused receives peers with a missing or invalid certificate; called from many threads, must not block
+     * @param nodes the cluster's nodes, until {@link #setNodes} replaces them
+     * @param expiryListener periodically receives the certificate's expiry; never called without TLS
+     * @param onRejected receives peers with a missing or invalid certificate; called from many threads, must not block
      * @throws IOException if a file cannot be used; names the file and the reason
      */
     public static PeerAccess open(
             Optional<PeerSettings> settings,
             NodeId self,
             SortedSet<NodeId> nodes,
-            Consumer<Instant> ends,
-            Consumer<RefusedPeer> refused)
+            Consumer<Instant> expiryListener,
+            Consumer<RejectedPeer> onRejected)
             throws IOException {
-        Optional<PeerFiles> files = settings.isPresent()
-                ? Optional.of(PeerFiles.open(settings.get(), self, Instant::now, ends))
+        Optional<PeerCredentials> files = settings.isPresent()
+                ? Optional.of(PeerCredentials.open(settings.get(), self, Instant::now, expiryListener))
                 : Optional.empty();
         if (files.isEmpty()) {
             LOG.warn(
                     "traffic between nodes is plain text, and any client that reaches the raft and peer ports is trusted as a node: "
                             + "the configuration has no 'peers' section");
         }
-        return new PeerAccess(files, Collections.unmodifiableSortedSet(new TreeSet<>(nodes)), refused);
+        return new PeerAccess(files, Collections.unmodifiableSortedSet(new TreeSet<>(nodes)), onRejected);
     }
 
     /** Returns this node's stage in the migration to TLS. */
     public PeerTls tls() {
-        return files.map(PeerFiles::tls).orElse(PeerTls.OFF);
+        return files.map(PeerCredentials::tls).orElse(PeerTls.OFF);
     }
 
     /** Returns the secret files that are world-readable. */
     public List<Path> readableSecrets() {
-        return files.map(PeerFiles::openToAll).orElseGet(List::of);
+        return files.map(PeerCredentials::worldReadable).orElseGet(List::of);
     }
 
     /**
@@ -108,12 +108,12 @@ public final class PeerAccess implements AutoCloseable {
      *
      * @param addresses the nodes' Raft addresses, {@code host:port}
      */
-    public Optional<RaftTls> log(SortedMap<NodeId, String> addresses) {
-        follow(addresses);
-        return files.map(known -> new RaftTls(
-                known.tls(),
-                known.key(),
-                trust(known, engine -> Optional.ofNullable(logs.get(address(engine))), RAFT),
+    public Optional<RaftTls> raftTls(SortedMap<NodeId, String> addresses) {
+        setNodes(addresses);
+        return files.map(loaded -> new RaftTls(
+                loaded.tls(),
+                loaded.key(),
+                trust(loaded, engine -> Optional.ofNullable(raftAddresses.get(address(engine))), RAFT),
                 session -> certified(session).filter(node -> isCurrentHost(session, node))));
     }
 
@@ -127,7 +127,7 @@ public final class PeerAccess implements AutoCloseable {
 
     private boolean isCurrentHost(SSLSession session, NodeId node) {
         return certificate(session)
-                .flatMap(shown -> ReplacedHosts.objection(shown, node, committed.get()))
+                .flatMap(presented -> ReplacedHosts.rejectionReason(presented, node, committed.get()))
                 .isEmpty();
     }
 
@@ -147,22 +147,24 @@ public final class PeerAccess implements AutoCloseable {
     }
 
     /** Replaces the cluster's nodes and their Raft addresses, {@code host:port}. */
-    public void follow(SortedMap<NodeId, String> addresses) {
+    public void setNodes(SortedMap<NodeId, String> addresses) {
         SortedMap<String, NodeId> byAddress = new TreeMap<>();
         addresses.forEach((node, address) -> byAddress.put(address, node));
-        logs = Collections.unmodifiableSortedMap(byAddress);
+        raftAddresses = Collections.unmodifiableSortedMap(byAddress);
         nodes = Collections.unmodifiableSortedSet(new TreeSet<>(addresses.keySet()));
     }
 
-    private PeerTrust trust(PeerFiles known, Function<SSLEngine, Optional<NodeId>> called, String port) {
-        return new PeerTrust(known::current, known.connections(), stranger(port), called, port, refused);
+    private PeerTrustManager trust(
+            PeerCredentials loaded, Function<SSLEngine, Optional<NodeId>> expectedPeer, String port) {
+        return new PeerTrustManager(
+                loaded::current, loaded.connections(), membershipCheck(port), expectedPeer, port, onRejected);
     }
 
     /**
      * Returns the membership check of a port. The Raft port accepts members only, including this node. The peer port
      * also accepts a node that is not a member yet, which may only query the membership there.
      */
-    private Function<NodeId, String> stranger(String port) {
+    private Function<NodeId, String> membershipCheck(String port) {
         return port.equals(RAFT)
                 ? node -> nodes.contains(node) ? "" : "which is not among the nodes %s".formatted(nodes)
                 : _ -> "";
@@ -173,25 +175,25 @@ public final class PeerAccess implements AutoCloseable {
     }
 
     /** Returns the credentials for connecting to another node's peer port. */
-    public ChannelCredentials toward(NodeId peer) {
-        return files.filter(known -> known.tls().spoken())
-                .map(known -> TlsChannelCredentials.newBuilder()
-                        .keyManager(known.key())
-                        .trustManager(trust(known, _ -> Optional.of(peer), "peer"))
+    public ChannelCredentials channelCredentials(NodeId peer) {
+        return files.filter(loaded -> loaded.tls().connectsWithTls())
+                .map(loaded -> TlsChannelCredentials.newBuilder()
+                        .keyManager(loaded.key())
+                        .trustManager(trust(loaded, _ -> Optional.of(peer), "peer"))
                         .build())
                 .orElseGet(InsecureChannelCredentials::create);
     }
 
     /** Returns the server credentials of this node's peer port. */
-    public ServerCredentials port() {
-        return files.map(known -> TlsOrPlainText.credentials(
-                        known.tls(), known.key(), trust(known, _ -> Optional.empty(), "peer"), refused))
+    public ServerCredentials serverCredentials() {
+        return files.map(loaded -> TlsOrPlainText.credentials(
+                        loaded.tls(), loaded.key(), trust(loaded, _ -> Optional.empty(), "peer"), onRejected))
                 .orElseGet(InsecureServerCredentials::create);
     }
 
     /** Wraps the service so that {@link #certifiedCaller} and {@link #callerAddress} work during its calls. */
-    public static ServerServiceDefinition naming(BindableService service) {
-        return ServerInterceptors.intercept(service, new Naming());
+    public static ServerServiceDefinition withCallerIdentity(BindableService service) {
+        return ServerInterceptors.intercept(service, new CallerIdentityInterceptor());
     }
 
     /** Returns the node named in the current call's client certificate; empty in plain text. */
@@ -206,7 +208,7 @@ public final class PeerAccess implements AutoCloseable {
 
     private static Optional<NodeId> certified(SSLSession session) {
         try {
-            return certificate(session).map(CertifiedName::node);
+            return certificate(session).map(CertificateSubject::node);
         } catch (IllegalArgumentException _) {
             // The handshake has already rejected certificates that name no node.
             return Optional.empty();
@@ -216,10 +218,10 @@ public final class PeerAccess implements AutoCloseable {
     /** Stops polling the files. Open connections are not affected. */
     @Override
     public void close() {
-        files.ifPresent(PeerFiles::close);
+        files.ifPresent(PeerCredentials::close);
     }
 
-    private static final class Naming implements ServerInterceptor {
+    private static final class CallerIdentityInterceptor implements ServerInterceptor {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

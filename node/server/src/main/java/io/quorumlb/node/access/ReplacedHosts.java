@@ -23,7 +23,8 @@ public final class ReplacedHosts {
      *
      * @param nodes the committed nodes
      */
-    public static Optional<String> objection(X509Certificate certificate, NodeId id, Map<NodeId, ClusterNode> nodes) {
+    public static Optional<String> rejectionReason(
+            X509Certificate certificate, NodeId id, Map<NodeId, ClusterNode> nodes) {
         ClusterNode node = nodes.get(id);
         if (node == null || node.enrollment().isNone()) {
             return Optional.empty();

@@ -46,8 +46,8 @@ final class RequestSubject {
         for (String name : NAMES) {
             FieldDescriptor field = message.getDescriptorForType().findFieldByName(name);
             // A member's segment is its location, not part of its name.
-            boolean place = name.equals("segment") && !names.isEmpty();
-            if (field != null && field.getJavaType() == JavaType.STRING && !field.isRepeated() && !place) {
+            boolean isLocation = name.equals("segment") && !names.isEmpty();
+            if (field != null && field.getJavaType() == JavaType.STRING && !field.isRepeated() && !isLocation) {
                 String value = (String) message.getField(field);
                 if (!value.isEmpty()) {
                     names.add(value);

@@ -33,7 +33,7 @@ final class RequiredRole {
 
     /** Returns the role that a method requires for this request. */
     static Role of(MethodDescriptor method, Message request) {
-        Role needed = of(method);
+        Role required = of(method);
         for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {
             var options = field.getKey().getOptions();
             if (options.hasExtension(AccessProto.loweredRole)) {
@@ -41,10 +41,10 @@ final class RequiredRole {
             }
             if (options.hasExtension(AccessProto.raisedRole)) {
                 Role raised = role(options.getExtension(AccessProto.raisedRole));
-                needed = needed.covers(raised) ? needed : raised;
+                required = required.covers(raised) ? required : raised;
             }
         }
-        return needed;
+        return required;
     }
 
     private static Role role(io.quorumlb.proto.v1.Role role) {

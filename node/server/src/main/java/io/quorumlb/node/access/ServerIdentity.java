@@ -18,7 +18,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** A node's certificate, private key and trusted CAs, as loaded at one time. */
 final class ServerIdentity {
-    private static final int REMEMBERED_MAX = 256;
+    private static final int CACHE_MAX = 256;
 
     private final List<X509Certificate> chain;
     private final PrivateKey key;
@@ -66,15 +66,15 @@ final class ServerIdentity {
         }
     }
 
-    private static X509ExtendedTrustManager trust(List<X509Certificate> authorities) throws GeneralSecurityException {
+    private static X509ExtendedTrustManager trust(List<X509Certificate> cas) throws GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         try {
             store.load(null, null);
         } catch (IOException e) {
             throw new GeneralSecurityException("cannot create an empty key store", e);
         }
-        for (int i = 0; i < authorities.size(); i++) {
-            store.setCertificateEntry("ca-" + i, authorities.get(i));
+        for (int i = 0; i < cas.size(); i++) {
+            store.setCertificateEntry("ca-" + i, cas.get(i));
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(store);
@@ -120,7 +120,7 @@ final class ServerIdentity {
         }
         trust.checkClientTrusted(
                 Arrays.copyOf(client, client.length), client[0].getPublicKey().getAlgorithm());
-        if (trusted.size() >= REMEMBERED_MAX) {
+        if (trusted.size() >= CACHE_MAX) {
             trusted.clear();
         }
         trusted.add(client[0]);

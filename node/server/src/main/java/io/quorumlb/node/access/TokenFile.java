@@ -90,7 +90,7 @@ final class TokenFile {
 
     private static Role role(String word) {
         for (Role role : Role.values()) {
-            if (role.word().equals(word)) {
+            if (role.displayName().equals(word)) {
                 return role;
             }
         }

@@ -26,10 +26,11 @@ final class TrustedConnections {
      * Closes the connections whose CA is no longer trusted. A certificate that has merely expired keeps its connection,
      * so that an expiry does not break up a running cluster.
      */
-    synchronized void endUntrusted(X509TrustManager trust, Instant now) {
-        Iterator<Map.Entry<SSLEngine, X509Certificate[]>> left = open.entrySet().iterator();
-        while (left.hasNext()) {
-            Map.Entry<SSLEngine, X509Certificate[]> connection = left.next();
+    synchronized void closeUntrusted(X509TrustManager trust, Instant now) {
+        Iterator<Map.Entry<SSLEngine, X509Certificate[]>> iterator =
+                open.entrySet().iterator();
+        while (iterator.hasNext()) {
+            Map.Entry<SSLEngine, X509Certificate[]> connection = iterator.next();
             X509Certificate[] chain = connection.getValue();
             if (chain[0].getNotAfter().toInstant().isAfter(now) && !trusted(trust, chain)) {
                 LOG.warn(
@@ -37,7 +38,7 @@ final class TrustedConnections {
                         chain[0].getSubjectX500Principal());
                 // The next write closes the connection.
                 connection.getKey().closeOutbound();
-                left.remove();
+                iterator.remove();
             }
         }
     }

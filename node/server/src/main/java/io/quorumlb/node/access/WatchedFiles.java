@@ -48,11 +48,11 @@ final class WatchedFiles {
     }
 
     /** Returns the files that are world-readable. */
-    static List<Path> openToAll(List<Path> files) {
-        return files.stream().filter(WatchedFiles::openToAll).toList();
+    static List<Path> worldReadable(List<Path> files) {
+        return files.stream().filter(WatchedFiles::worldReadable).toList();
     }
 
-    private static boolean openToAll(Path file) {
+    private static boolean worldReadable(Path file) {
         try {
             return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
         } catch (IOException | UnsupportedOperationException _) {
@@ -73,7 +73,7 @@ final class WatchedFiles {
         try {
             return TextFile.bytes(file, BYTES_MAX);
         } catch (UnreadableFileException e) {
-            throw new IOException("%s: %s".formatted(file, e.why()), e);
+            throw new IOException("%s: %s".formatted(file, e.reason()), e);
         }
     }
 

@@ -58,7 +58,7 @@ public final class ApiServer implements AutoCloseable {
     private final EventLoops clientLoops = new EventLoops("client-io-", 2);
     private final EventLoops peerLoops = new EventLoops("peer-io-", 2);
     private final HealthStatusManager health = new HealthStatusManager();
-    private final HealthStatusManager alive = new HealthStatusManager();
+    private final HealthStatusManager liveness = new HealthStatusManager();
     private final List<Server> servers = new ArrayList<>();
     private final Thread readiness;
 
@@ -72,7 +72,7 @@ public final class ApiServer implements AutoCloseable {
     public record Addresses(InetAddress control, int api, int peer) {}
 
     /** The addresses on which the control service listens. */
-    public enum Reach {
+    public enum BindScope {
         /** The node's address on the control network, and loopback. */
         CONTROL_AND_LOOPBACK,
         /** Loopback only. */
@@ -84,9 +84,10 @@ public final class ApiServer implements AutoCloseable {
      *
      * @param services the control service and reflection, wrapped in access control if it is enabled
      * @param credentials TLS or plaintext
-     * @param reach the addresses to listen on
+     * @param bindScope the addresses to listen on
      */
-    public record Clients(List<ServerServiceDefinition> services, ServerCredentials credentials, Reach reach) {}
+    public record ClientConfig(
+            List<ServerServiceDefinition> services, ServerCredentials credentials, BindScope bindScope) {}
 
     /**
      * The configuration of the peer port.
@@ -94,10 +95,10 @@ public final class ApiServer implements AutoCloseable {
      * @param service the peer service
      * @param credentials TLS, plaintext or both
      */
-    public record Peers(PeerEndpoint service, ServerCredentials credentials) {}
+    public record PeerConfig(PeerEndpoint service, ServerCredentials credentials) {}
 
     private ApiServer(StateWatch watch, Predicate<NodeState> ready) {
-        readiness = Thread.ofVirtual().name("api-readiness").unstarted(() -> followReadiness(watch, ready));
+        readiness = Thread.ofVirtual().name("api-readiness").unstarted(() -> trackReadiness(watch, ready));
     }
 
     /**
@@ -108,7 +109,7 @@ public final class ApiServer implements AutoCloseable {
      * @throws IOException naming the address and port that could not be bound; all servers are closed in that case
      */
     public static ApiServer start(
-            Addresses addresses, Clients clients, Peers peers, StateWatch watch, Predicate<NodeState> ready)
+            Addresses addresses, ClientConfig clients, PeerConfig peers, StateWatch watch, Predicate<NodeState> ready)
             throws IOException {
         ApiServer server = new ApiServer(watch, ready);
         try {
@@ -131,24 +132,24 @@ public final class ApiServer implements AutoCloseable {
         return servers.get(1).getPort();
     }
 
-    private void listen(Addresses addresses, Clients clients, Peers peers) throws IOException {
+    private void listen(Addresses addresses, ClientConfig clients, PeerConfig peers) throws IOException {
         var peerRequests = new BoundedRequests();
         open(
                 addresses.control(),
                 addresses.peer(),
                 peers.credentials(),
                 builder -> peerLoops
-                        .serving(builder, PEERS, STREAM_BYTES_MAX)
+                        .bootstrap(builder, PEERS, STREAM_BYTES_MAX)
                         .executor(peerCalls)
                         .maxInboundMessageSize(PeerEndpoint.MESSAGE_BYTES_MAX)
                         // Keepalives clean up the streams of a partitioned peer.
                         .keepAliveTime(2, TimeUnit.SECONDS)
                         .keepAliveTimeout(2, TimeUnit.SECONDS)
-                        .addService(peerRequests.of(PeerAccess.naming(peers.service())))
+                        .addService(peerRequests.of(PeerAccess.withCallerIdentity(peers.service())))
                         // Peers use this health service as a liveness check, independent of readiness.
-                        .addService(peerRequests.of(alive.getHealthService().bindService())));
+                        .addService(peerRequests.of(liveness.getHealthService().bindService())));
         LinkedHashSet<InetAddress> apiAddresses = new LinkedHashSet<>(
-                switch (clients.reach()) {
+                switch (clients.bindScope()) {
                     case CONTROL_AND_LOOPBACK -> List.of(addresses.control(), LOOPBACK);
                     case LOOPBACK -> List.of(LOOPBACK);
                 });
@@ -159,7 +160,7 @@ public final class ApiServer implements AutoCloseable {
                     addresses.api(),
                     clients.credentials(),
                     builder -> clientLoops
-                            .serving(builder, CLIENTS, STREAM_BYTES_MAX)
+                            .bootstrap(builder, CLIENTS, STREAM_BYTES_MAX)
                             .executor(calls)
                             .flowControlWindow(UNREAD_BYTES_MAX)
                             .keepAliveTime(30, TimeUnit.SECONDS)
@@ -188,12 +189,12 @@ public final class ApiServer implements AutoCloseable {
         } catch (IOException e) {
             throw new IOException(
                     "cannot listen on %s:%d: %s; free the port or configure another"
-                            .formatted(address.getHostAddress(), port, reason(e)),
+                            .formatted(address.getHostAddress(), port, rootCauseMessage(e)),
                     e);
         }
     }
 
-    private static String reason(IOException e) {
+    private static String rootCauseMessage(IOException e) {
         String reason = String.valueOf(e.getMessage());
         for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
             reason = String.valueOf(cause.getMessage());
@@ -201,7 +202,7 @@ public final class ApiServer implements AutoCloseable {
         return reason;
     }
 
-    private void followReadiness(StateWatch watch, Predicate<NodeState> ready) {
+    private void trackReadiness(StateWatch watch, Predicate<NodeState> ready) {
         try {
             while (true) {
                 boolean serving = ready.test(watch.current());

@@ -41,13 +41,13 @@ final class AuditChanges {
             nodes.addAll(state.nodes().maintenance().keySet());
         }
         List<AuditChange> fields = new ArrayList<>();
-        fields.add(
-                new AuditChange("cluster", "slot_function", word(before.slotFunction()), word(after.slotFunction())));
+        fields.add(new AuditChange(
+                "cluster", "slot_function", lowerCaseName(before.slotFunction()), lowerCaseName(after.slotFunction())));
         for (NodeId node : nodes) {
-            fields.add(compared(
+            fields.add(nodeField(
                     before, after, node, "address", one -> one.address().toString()));
-            fields.add(compared(before, after, node, "role", one -> word(one.role())));
-            fields.add(compared(before, after, node, "disk", ClusterNode::disk));
+            fields.add(nodeField(before, after, node, "role", one -> lowerCaseName(one.role())));
+            fields.add(nodeField(before, after, node, "disk", ClusterNode::disk));
             if (after.nodes().members().containsKey(node)
                     || !before.nodes().members().containsKey(node)) {
                 fields.add(new AuditChange(
@@ -59,7 +59,7 @@ final class AuditChanges {
                 .toList();
     }
 
-    private static AuditChange compared(
+    private static AuditChange nodeField(
             ClusterState before, ClusterState after, NodeId node, String field, Function<ClusterNode, String> value) {
         Function<ClusterState, String> of =
                 state -> Optional.ofNullable(state.nodes().members().get(node))
@@ -75,7 +75,7 @@ final class AuditChanges {
                 .orElse("off");
     }
 
-    private static String word(Enum<?> value) {
+    private static String lowerCaseName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
@@ -109,6 +109,6 @@ final class AuditChanges {
     }
 
     private static String name(ObjectChange change) {
-        return WireEnums.OBJECT_KIND.fromWire("kind", change.getKind()).word() + " " + change.getName();
+        return WireEnums.OBJECT_KIND.fromWire("kind", change.getKind()).displayName() + " " + change.getName();
     }
 }

@@ -15,7 +15,7 @@ import io.quorumlb.consensus.wire.MonitorCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.node.access.AskedCall;
+import io.quorumlb.node.access.CallContext;
 import io.quorumlb.node.core.query.VipCheck;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.CompactPoolRequest;
@@ -58,67 +58,71 @@ final class Commands {
     static final int WEIGHT_DEFAULT = 100;
 
     /** By default a compaction may move a quarter of the slots. */
-    private static final int MOVED_PART = 4;
+    private static final int MOVED_MAX_DIVISOR = 4;
 
     private Commands() {}
 
     static Command of(CreateSegmentRequest request) {
-        present("segment", request.hasSegment());
+        requirePresent("segment", request.hasSegment());
         var message = request.getSegment().toBuilder().clearId().clearRevision().build();
-        return new Command.CreateSegment(valid("segment", () -> ModelCodec.fromWire(message)));
+        return new Command.CreateSegment(validated("segment", () -> ModelCodec.fromWire(message)));
     }
 
     static Command of(DeleteSegmentRequest request) {
-        return new Command.DeleteSegment(named("name", request.getName()));
+        return new Command.DeleteSegment(requireName("name", request.getName()));
     }
 
     static Command of(CreatePoolRequest request) {
-        present("pool", request.hasPool());
+        requirePresent("pool", request.hasPool());
         var message = request.getPool().toBuilder().clearId().clearRevision().clearOverride();
         if (message.getAlgorithm() == HashAlgorithm.HASH_ALGORITHM_UNSPECIFIED) {
             message.setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(ALGORITHM_DEFAULT));
         }
-        return new Command.CreatePool(valid("pool", () -> ModelCodec.fromWire(RequestDefaults.fill(message.build()))));
+        return new Command.CreatePool(
+                validated("pool", () -> ModelCodec.fromWire(RequestDefaults.fill(message.build()))));
     }
 
     static Command of(DeletePoolRequest request) {
-        return new Command.DeletePool(named("name", request.getName()));
+        return new Command.DeletePool(requireName("name", request.getName()));
     }
 
     static Command of(CreateMemberRequest request) {
-        present("member", request.hasMember());
+        requirePresent("member", request.hasMember());
         var message = request.getMember().toBuilder().clearId().clearRevision().clearCeiling();
         if (!message.hasWeight()) {
             message.setWeight(WEIGHT_DEFAULT);
         }
         if (message.getAdmin() == io.quorumlb.proto.v1.AdminState.ADMIN_STATE_RETIRED) {
-            throw Refusals.invalid(
+            throw ApiErrors.invalid(
                     "member.admin", "member.admin must be enabled or drained; to retire a member, delete it");
         }
         return new Command.CreateMember(
-                named("member.pool", message.getPool()),
-                named("member.segment", message.getSegment()),
-                valid("member", () -> ModelCodec.fromWire(message.build())));
+                requireName("member.pool", message.getPool()),
+                requireName("member.segment", message.getSegment()),
+                validated("member", () -> ModelCodec.fromWire(message.build())));
     }
 
     static Command of(DeleteMemberRequest request) {
-        return new Command.DeleteMember(named("pool", request.getPool()), named("member", request.getMember()));
+        return new Command.DeleteMember(
+                requireName("pool", request.getPool()), requireName("member", request.getMember()));
     }
 
     static Command of(SetMemberCeilingRequest request) {
         long ceiling = Integer.toUnsignedLong(request.getCeiling());
         if (ceiling > TableMember.WEIGHT_MAX) {
-            throw Refusals.outside("ceiling", Long.toString(ceiling), "0.." + TableMember.WEIGHT_MAX);
+            throw ApiErrors.outOfRange("ceiling", Long.toString(ceiling), "0.." + TableMember.WEIGHT_MAX);
         }
         return new Command.SetMemberCeiling(
-                named("pool", request.getPool()), named("member", request.getMember()), request.getCeiling());
+                requireName("pool", request.getPool()),
+                requireName("member", request.getMember()),
+                request.getCeiling());
     }
 
     static Command of(SetMemberMacRequest request) {
         return new Command.SetMemberMac(
-                named("pool", request.getPool()),
-                named("member", request.getMember()),
-                valid("mac", () -> ModelCodec.staticMac("mac", request.getMac())));
+                requireName("pool", request.getPool()),
+                requireName("member", request.getMember()),
+                validated("mac", () -> ModelCodec.staticMac("mac", request.getMac())));
     }
 
     /**
@@ -129,10 +133,10 @@ final class Commands {
     static Command of(CompactPoolRequest request, int slots) {
         long movedMax = Integer.toUnsignedLong(request.getMovedMax());
         if (movedMax > slots) {
-            throw Refusals.outside("moved_max", Long.toString(movedMax), "0.." + slots);
+            throw ApiErrors.outOfRange("moved_max", Long.toString(movedMax), "0.." + slots);
         }
         return new Command.CompactPool(
-                named("pool", request.getPool()), movedMax == 0 ? slots / MOVED_PART : (int) movedMax);
+                requireName("pool", request.getPool()), movedMax == 0 ? slots / MOVED_MAX_DIVISOR : (int) movedMax);
     }
 
     /**
@@ -142,8 +146,8 @@ final class Commands {
      */
     static Command.SetPoolGuards of(SetPoolGuardsRequest request, PoolGuards before) {
         return new Command.SetPoolGuards(
-                named("pool", request.getPool()),
-                valid("guards", () -> GuardCodec.fromWire(request.getGuards(), before)));
+                requireName("pool", request.getPool()),
+                validated("guards", () -> GuardCodec.fromWire(request.getGuards(), before)));
     }
 
     /**
@@ -152,11 +156,12 @@ final class Commands {
      * @param generation the current generation number
      */
     static Command.OverrideGuards of(OverrideGuardsRequest request, long generation) {
-        SortedSet<Guard> named = valid("guards", () -> GuardCodec.guards("guards", request.getGuardsList()));
-        SortedSet<Guard> guards = named.isEmpty() ? new TreeSet<>(List.of(Guard.values())) : named;
+        SortedSet<Guard> requested = validated("guards", () -> GuardCodec.guards("guards", request.getGuardsList()));
+        SortedSet<Guard> guards = requested.isEmpty() ? new TreeSet<>(List.of(Guard.values())) : requested;
         long base = request.getBaseGeneration() == 0 ? generation : request.getBaseGeneration();
         return new Command.OverrideGuards(
-                named("pool", request.getPool()), valid("base_generation", () -> new GuardOverride(guards, base)));
+                requireName("pool", request.getPool()),
+                validated("base_generation", () -> new GuardOverride(guards, base)));
     }
 
     /**
@@ -166,33 +171,33 @@ final class Commands {
      *     segments
      */
     static Command of(CreateListenerRequest request, NodeState state) {
-        present("listener", request.hasListener());
-        var message = LoadBalancerCalls.placed(
+        requirePresent("listener", request.hasListener());
+        var message = LoadBalancerCommands.withVip(
                 "listener",
                 request.getListener().toBuilder().clearId().clearRevision().build(),
-                LoadBalancerCalls.vips(state.cluster().model()));
-        Listener listener = valid("listener", () -> ModelCodec.fromWire(RequestDefaults.fill(message)));
-        VipCheck.objection(state, listener.vip()).ifPresent(objection -> {
-            throw Refusals.invalid("listener.vip", objection);
+                LoadBalancerCommands.vips(state.cluster().model()));
+        Listener listener = validated("listener", () -> ModelCodec.fromWire(RequestDefaults.fill(message)));
+        VipCheck.conflict(state, listener.vip()).ifPresent(reason -> {
+            throw ApiErrors.invalid("listener.vip", reason);
         });
-        return new Command.CreateListener(named("listener.pool", message.getPool()), listener);
+        return new Command.CreateListener(requireName("listener.pool", message.getPool()), listener);
     }
 
     static Command.SetSlotFunction of(SetSlotFunctionRequest request) {
         if (request.getSlotFunction() == io.quorumlb.proto.v1.SlotFunction.SLOT_FUNCTION_UNSPECIFIED) {
-            throw Refusals.invalid("slot_function", "slot_function is required");
+            throw ApiErrors.invalid("slot_function", "slot_function is required");
         }
-        return new Command.SetSlotFunction(valid(
+        return new Command.SetSlotFunction(validated(
                 "slot_function", () -> WireEnums.SLOT_FUNCTION.fromWire("slot_function", request.getSlotFunction())));
     }
 
     static Command of(SetListenerWhenEmptyRequest request) {
         if (request.getWhenEmpty() == EmptyPolicy.EMPTY_POLICY_UNSPECIFIED) {
-            throw Refusals.invalid("when_empty", "when_empty is required");
+            throw ApiErrors.invalid("when_empty", "when_empty is required");
         }
         return new Command.SetWhenEmpty(
-                named("listener", request.getListener()),
-                valid(
+                requireName("listener", request.getListener()),
+                validated(
                         "when_empty",
                         () -> EmptyPolicyCodec.fromWire(request.getWhenEmpty(), request.getFallbackPool())));
     }
@@ -200,29 +205,29 @@ final class Commands {
     static Command of(SetPoolMinEligibleRequest request) {
         long members = Integer.toUnsignedLong(request.getMinEligible());
         if (members < 1 || members > Pool.MIN_ELIGIBLE_MAX) {
-            throw Refusals.outside("min_eligible", Long.toString(members), "1.." + Pool.MIN_ELIGIBLE_MAX);
+            throw ApiErrors.outOfRange("min_eligible", Long.toString(members), "1.." + Pool.MIN_ELIGIBLE_MAX);
         }
-        return new Command.SetMinEligible(named("pool", request.getPool()), request.getMinEligible());
+        return new Command.SetMinEligible(requireName("pool", request.getPool()), request.getMinEligible());
     }
 
     static Command of(SetHealthMonitorRequest request) {
         if (!request.hasMonitor()) {
-            throw Refusals.invalid("monitor", "monitor is required: send the pool's complete health monitor");
+            throw ApiErrors.invalid("monitor", "monitor is required: send the pool's complete health monitor");
         }
         return new Command.SetPoolMonitor(
-                named("pool", request.getPool()),
-                valid("monitor", () -> MonitorCodec.fromWire(RequestDefaults.fill(request.getMonitor()))));
+                requireName("pool", request.getPool()),
+                validated("monitor", () -> MonitorCodec.fromWire(RequestDefaults.fill(request.getMonitor()))));
     }
 
     static Command of(SetLabelsRequest request) {
         return new Command.SetLabels(
-                valid("kind", () -> WireEnums.OBJECT_KIND.fromWire("kind", request.getKind())),
-                named("name", request.getName()),
-                valid("labels", () -> ModelCodec.labels("labels", request.getLabelsMap())));
+                validated("kind", () -> WireEnums.OBJECT_KIND.fromWire("kind", request.getKind())),
+                requireName("name", request.getName()),
+                validated("labels", () -> ModelCodec.labels("labels", request.getLabelsMap())));
     }
 
     static Command of(DeleteListenerRequest request) {
-        return new Command.DeleteListener(named("name", request.getName()));
+        return new Command.DeleteListener(requireName("name", request.getName()));
     }
 
     /**
@@ -233,7 +238,7 @@ final class Commands {
     static Origin origin(WriteOptions options, String content) {
         RequestId request = options.getRequestId().isEmpty()
                 ? new RequestId(UUID.randomUUID().toString())
-                : valid("options.request_id", () -> new RequestId(options.getRequestId()));
+                : validated("options.request_id", () -> new RequestId(options.getRequestId()));
         requireRevision("options.expected_revision", options.getExpectedRevision());
         requireRevision("options.expected_object_revision", options.getExpectedObjectRevision());
         OptionalLong expected =
@@ -241,27 +246,27 @@ final class Commands {
         OptionalLong ofObject = options.hasExpectedObjectRevision()
                 ? OptionalLong.of(options.getExpectedObjectRevision())
                 : OptionalLong.empty();
-        return new Origin(request, content, 0, expected, ofObject, AskedCall.author());
+        return new Origin(request, content, 0, expected, ofObject, CallContext.author());
     }
 
     /** Rejects a revision above {@code Long.MAX_VALUE}, which Java sees as negative in a uint64 field. */
     static void requireRevision(String field, long revision) {
         if (revision < 0) {
-            throw Refusals.outside(field, Long.toUnsignedString(revision), "0.." + Long.MAX_VALUE);
+            throw ApiErrors.outOfRange(field, Long.toUnsignedString(revision), "0.." + Long.MAX_VALUE);
         }
     }
 
     /** Returns the name, or rejects the request if it is empty. */
-    static String named(String field, String name) {
+    static String requireName(String field, String name) {
         if (name.isEmpty()) {
-            throw Refusals.invalid(field, "%s is empty: an object name is required".formatted(field));
+            throw ApiErrors.invalid(field, "%s is empty: an object name is required".formatted(field));
         }
         return name;
     }
 
-    private static void present(String field, boolean present) {
+    private static void requirePresent(String field, boolean present) {
         if (!present) {
-            throw Refusals.invalid(field, "%s is not set: the object to create is required".formatted(field));
+            throw ApiErrors.invalid(field, "%s is not set: the object to create is required".formatted(field));
         }
     }
 
@@ -271,19 +276,19 @@ final class Commands {
      * @param field the field to blame if the conversion's error names none
      * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT if the conversion fails
      */
-    static <T> T valid(String field, Supplier<T> conversion) {
+    static <T> T validated(String field, Supplier<T> conversion) {
         try {
             return conversion.get();
         } catch (IllegalArgumentException e) {
             String message = String.valueOf(e.getMessage());
-            throw Refusals.invalid(precise(field, message), message);
+            throw ApiErrors.invalid(fieldOf(field, message), message);
         }
     }
 
     /**
      * Returns the field path that starts a codec's error message, or {@code field} for a model error, which has none.
      */
-    static String precise(String field, String message) {
+    static String fieldOf(String field, String message) {
         String first = message.split("[ :]", 2)[0];
         return first.matches("[a-z_]+(\\.[a-z_]+)+") ? first : field;
     }

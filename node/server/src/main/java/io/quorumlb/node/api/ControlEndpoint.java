@@ -6,7 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.log.GenerationLog;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.AuditChange;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
@@ -18,12 +18,12 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.node.access.JoinOffers;
-import io.quorumlb.node.access.RoleTurns;
-import io.quorumlb.node.backup.StateParts;
+import io.quorumlb.node.access.RolePermits;
+import io.quorumlb.node.backup.BackupPager;
 import io.quorumlb.node.core.install.HashFingerprint;
-import io.quorumlb.node.core.query.TroubledMembers;
+import io.quorumlb.node.core.query.UnhealthyMemberFilter;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.gossip.LeaderRoutes;
@@ -31,7 +31,7 @@ import io.quorumlb.node.gossip.PeerLinks;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.wire.NeighbourListing;
-import io.quorumlb.node.wire.ServiceAnswers;
+import io.quorumlb.node.wire.ServiceListing;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
@@ -64,28 +64,29 @@ import org.slf4j.LoggerFactory;
 public final class ControlEndpoint implements BindableService {
     private static final Logger LOG = LoggerFactory.getLogger(ControlEndpoint.class);
 
-    private final ServiceCalls calls = new ServiceCalls(ControlServiceGrpc.getServiceDescriptor(), this::naming);
+    private final MethodRegistry calls =
+            new MethodRegistry(ControlServiceGrpc.getServiceDescriptor(), this::withNameHints);
     private final StateWatch watch;
     private final LongSupplier nanoTime;
     private final PeerLinks links;
     private final ReadConsistency reads;
     private final WriteExecutor writes;
-    private final GenerationWait waits;
-    private final Applying applying;
-    private final RollingBack rollingBack;
-    private final TakingBack takingBack;
-    private final LeadershipTransfer transferring;
+    private final GenerationWaitHandler waits;
+    private final ApplyHandler applyHandler;
+    private final RollbackHandler rollbackHandler;
+    private final UndoHandler undoHandler;
+    private final LeadershipTransferHandler leadershipTransfer;
     private final JoinOffers offers;
-    private final NodeMaintenanceCalls maintenance;
-    private final Upgrading upgrading;
+    private final MaintenanceHandler maintenance;
+    private final UpgradeHandler upgradeHandler;
     private final Function<TracedPacket, NodeTrace> tracer;
-    private final Supplier<Examination> examiner;
-    private final Watching watching;
-    private final Supplier<List<AuditRecord>> refusals;
-    private final ChangePages pages;
-    private final StateParts backups;
-    private final RoleThreads computing = new RoleThreads("tables-");
-    private final RoleTurns reading = new RoleTurns(Runtime.getRuntime().availableProcessors());
+    private final Supplier<Examination> diagnostics;
+    private final WatchHandler watchHandler;
+    private final Supplier<List<AuditRecord>> rejections;
+    private final ListChangesHandler pages;
+    private final BackupPager backups;
+    private final RoleThreads computeThreads = new RoleThreads("tables-");
+    private final RolePermits readPermits = new RolePermits(Runtime.getRuntime().availableProcessors());
 
     /**
      * Creates the endpoint. Its handlers block, so the server must run each call on its own thread.
@@ -95,43 +96,43 @@ public final class ControlEndpoint implements BindableService {
      * @param links connections to the other nodes
      * @param journal the committed changes
      * @param tracer traces a packet on this node; throws IllegalArgumentException for an invalid packet
-     * @param refusals supplies the client requests that this node has rejected
-     * @param examiner runs this node's diagnostics; may take a second
+     * @param rejections supplies the client requests that this node has rejected
+     * @param diagnostics runs this node's diagnostics; may take a second
      * @param nanoTime the monotonic clock of the node's state, in nanoseconds
      */
     public ControlEndpoint(
             StateWatch watch,
-            GenerationLog log,
+            ReplicatedLog log,
             PeerLinks links,
             ChangeJournal journal,
             Function<TracedPacket, NodeTrace> tracer,
-            Supplier<List<AuditRecord>> refusals,
-            Supplier<Examination> examiner,
+            Supplier<List<AuditRecord>> rejections,
+            Supplier<Examination> diagnostics,
             LongSupplier nanoTime) {
         this.watch = watch;
         this.nanoTime = nanoTime;
         this.links = links;
         var routes = new LeaderRoutes(log, links, () -> watch.current().leadership(), nanoTime);
         this.reads = new ReadConsistency(watch, journal::index, nanoTime);
-        this.writes = new WriteExecutor(watch, new Writes(watch, routes, reads, nanoTime));
-        this.waits = new GenerationWait(watch, nanoTime);
-        this.applying = new Applying(watch, nanoTime);
-        this.rollingBack = new RollingBack(watch, computing, nanoTime);
-        this.takingBack = new TakingBack(watch, computing, nanoTime);
+        this.writes = new WriteExecutor(watch, new WriteProposer(watch, routes, reads, nanoTime));
+        this.waits = new GenerationWaitHandler(watch, nanoTime);
+        this.applyHandler = new ApplyHandler(watch, nanoTime);
+        this.rollbackHandler = new RollbackHandler(watch, computeThreads, nanoTime);
+        this.undoHandler = new UndoHandler(watch, computeThreads, nanoTime);
         this.offers = new JoinOffers(nanoTime);
-        this.transferring = new LeadershipTransfer(watch, log, routes);
-        this.maintenance = new NodeMaintenanceCalls(watch, links, nanoTime);
-        this.upgrading = new Upgrading(watch, computing, nanoTime);
+        this.leadershipTransfer = new LeadershipTransferHandler(watch, log, routes);
+        this.maintenance = new MaintenanceHandler(watch, links, nanoTime);
+        this.upgradeHandler = new UpgradeHandler(watch, computeThreads, nanoTime);
         this.tracer = tracer;
-        this.examiner = examiner;
-        this.watching = new Watching(journal);
-        this.refusals = refusals;
-        this.pages = new ChangePages(journal);
-        this.backups = new StateParts(nanoTime);
-        objects();
-        members();
-        tables();
-        cluster();
+        this.diagnostics = diagnostics;
+        this.watchHandler = new WatchHandler(journal);
+        this.rejections = rejections;
+        this.pages = new ListChangesHandler(journal);
+        this.backups = new BackupPager(nanoTime);
+        registerObjects();
+        registerMembers();
+        registerTables();
+        registerCluster();
     }
 
     /** Returns the join offers stored for new nodes. */
@@ -145,7 +146,7 @@ public final class ControlEndpoint implements BindableService {
         return ServerInterceptors.intercept(calls.bind(), new DivergenceFence(watch));
     }
 
-    private void objects() {
+    private void registerObjects() {
         write(ControlServiceGrpc.getCreateSegmentMethod(), Commands::of);
         read(
                 ControlServiceGrpc.getListSegmentsMethod(),
@@ -167,7 +168,7 @@ public final class ControlEndpoint implements BindableService {
         write(ControlServiceGrpc.getSetLabelsMethod(), Commands::of);
         write(
                 ControlServiceGrpc.getCreateLoadBalancerMethod(),
-                request -> LoadBalancerCalls.create(request, applied()));
+                request -> LoadBalancerCommands.create(request, applied()));
         read(
                 ControlServiceGrpc.getListLoadBalancersMethod(),
                 request -> Listings.loadBalancers(watch.current(), ListQuery.of(ObjectKind.LOAD_BALANCER, request)));
@@ -176,10 +177,10 @@ public final class ControlEndpoint implements BindableService {
                 (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
         write(
                 ControlServiceGrpc.getDeleteLoadBalancerMethod(),
-                request -> new Command.DeleteLoadBalancer(Commands.named("name", request.getName())));
+                request -> new Command.DeleteLoadBalancer(Commands.requireName("name", request.getName())));
     }
 
-    private void members() {
+    private void registerMembers() {
         write(ControlServiceGrpc.getCreateMemberMethod(), Commands::of);
         compute(ControlServiceGrpc.getListMembersMethod(), request -> {
             NodeState state = watch.current();
@@ -187,12 +188,12 @@ public final class ControlEndpoint implements BindableService {
             return Listings.members(
                     state,
                     ListQuery.of(request),
-                    request.getTroubled() ? new TroubledMembers(state, now) : _ -> true,
+                    request.getTroubled() ? new UnhealthyMemberFilter(state, now) : _ -> true,
                     now);
         });
         write(ControlServiceGrpc.getDeleteMemberMethod(), Commands::of);
-        write(ControlServiceGrpc.getDrainMemberMethod(), Timings::of);
-        write(ControlServiceGrpc.getEnableMemberMethod(), Timings::of);
+        write(ControlServiceGrpc.getDrainMemberMethod(), MemberCommands::of);
+        write(ControlServiceGrpc.getEnableMemberMethod(), MemberCommands::of);
         plan(
                 ControlServiceGrpc.getSetMemberWeightMethod(),
                 (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
@@ -202,35 +203,37 @@ public final class ControlEndpoint implements BindableService {
         write(ControlServiceGrpc.getSetMemberMacMethod(), Commands::of);
         fromApplied(
                 ControlServiceGrpc.getExplainMemberMethod(),
-                request -> Explaining.of(watch.current(), links, request, now()));
-        write(ControlServiceGrpc.getHoldMemberMethod(), Timings::of);
-        write(ControlServiceGrpc.getReleaseMemberMethod(), Timings::of);
+                request -> ExplainHandler.of(watch.current(), links, request, now()));
+        write(ControlServiceGrpc.getHoldMemberMethod(), MemberCommands::of);
+        write(ControlServiceGrpc.getReleaseMemberMethod(), MemberCommands::of);
     }
 
-    private void tables() {
+    private void registerTables() {
         compute(
                 ControlServiceGrpc.getGetPoolSlotsMethod(),
-                request -> Listings.slots(watch.current(), Commands.named("pool", request.getPool())));
+                request -> Listings.slots(watch.current(), Commands.requireName("pool", request.getPool())));
         read(
                 ControlServiceGrpc.getListGenerationsMethod(),
-                request -> GuardAnswers.generations(watch.current(), request, now()));
-        answer(ControlServiceGrpc.getListGuardHoldsMethod(), new GuardHolds(watch, computing, this::now)::list);
+                request -> GuardHandler.generations(watch.current(), request, now()));
+        unary(
+                ControlServiceGrpc.getListGuardHoldsMethod(),
+                new GuardHoldsHandler(watch, computeThreads, this::now)::list);
         compute(
                 ControlServiceGrpc.getGetPoolPlanMethod(),
-                request -> GuardAnswers.plan(watch.current(), Commands.named("pool", request.getPool()), now()));
-        plan(ControlServiceGrpc.getSetPoolGuardsMethod(), (request, _) -> GuardAnswers.set(request, applied()));
-        plan(ControlServiceGrpc.getOverrideGuardsMethod(), (request, _) -> GuardAnswers.override(request, applied()));
+                request -> GuardHandler.plan(watch.current(), Commands.requireName("pool", request.getPool()), now()));
+        plan(ControlServiceGrpc.getSetPoolGuardsMethod(), (request, _) -> GuardHandler.set(request, applied()));
+        plan(ControlServiceGrpc.getOverrideGuardsMethod(), (request, _) -> GuardHandler.override(request, applied()));
         planOrDryRun(ControlServiceGrpc.getCompactPoolMethod(), (request, _) -> compact(request), (request, _) ->
                 (CompactPoolResponse) compact(request).response().orElseThrow());
         write(ControlServiceGrpc.getSetPoolMinEligibleMethod(), Commands::of);
         write(ControlServiceGrpc.getSetSlotFunctionMethod(), this::slotFunction);
-        answer(ControlServiceGrpc.getWaitForGenerationMethod(), waits::answer);
+        unary(ControlServiceGrpc.getWaitForGenerationMethod(), waits::respond);
         compute(ControlServiceGrpc.getDiffGenerationsMethod(), request -> GenerationDiff.of(watch.current(), request));
-        planOrDryRun(ControlServiceGrpc.getRollbackPoolMethod(), rollingBack::plan, rollingBack::dryRun);
+        planOrDryRun(ControlServiceGrpc.getRollbackPoolMethod(), rollbackHandler::plan, rollbackHandler::dryRun);
         planOrDryRun(
                 ControlServiceGrpc.getUpgradePoolMethod(),
-                (request, _) -> upgrading.plan(request),
-                (request, _) -> upgrading.dryRun(request));
+                (request, _) -> upgradeHandler.plan(request),
+                (request, _) -> upgradeHandler.dryRun(request));
         // Each pool has one monitor, so the two lists share their page tokens.
         read(
                 ControlServiceGrpc.getListHealthMonitorsMethod(),
@@ -238,81 +241,83 @@ public final class ControlEndpoint implements BindableService {
         plan(ControlServiceGrpc.getSetHealthMonitorMethod(), (request, _) -> setMonitor(request));
     }
 
-    private void cluster() {
+    private void registerCluster() {
         status(ControlServiceGrpc.getListNeighboursMethod(), _ -> NeighbourListing.of(watch.current(), now()));
-        answer(
+        unary(
                 ControlServiceGrpc.getGetCountersMethod(),
-                request -> CounterAnswers.of(watch.current(), links, request, now()));
-        planOrDryRun(ControlServiceGrpc.getApplyMethod(), applying::plan, applying::dryRun);
+                request -> CountersHandler.of(watch.current(), links, request, now()));
+        planOrDryRun(ControlServiceGrpc.getApplyMethod(), applyHandler::plan, applyHandler::dryRun);
         compute(
                 ControlServiceGrpc.getExportMethod(),
-                request -> Sites.export(watch.current().cluster(), request));
-        status(ControlServiceGrpc.getGetClusterStatusMethod(), _ -> ClusterStatus.of(watch.current(), now()));
-        answer(
+                request -> ManifestCodec.export(watch.current().cluster(), request));
+        status(ControlServiceGrpc.getGetClusterStatusMethod(), _ -> ClusterStatusHandler.of(watch.current(), now()));
+        unary(
                 ControlServiceGrpc.getTracePacketMethod(),
-                request -> Tracing.of(watch.current().settings(), links, tracer, request));
+                request -> TraceHandler.of(watch.current().settings(), links, tracer, request));
         compute(
                 ControlServiceGrpc.getListRevisionsMethod(),
-                request -> RevisionAnswers.of(watch.current().cluster(), request));
+                request -> RevisionsHandler.of(watch.current().cluster(), request));
         compute(
                 ControlServiceGrpc.getDiffRevisionsMethod(),
-                request -> RevisionAnswers.of(watch.current().cluster(), request));
-        planOrDryRun(ControlServiceGrpc.getUndoMethod(), takingBack::plan, takingBack::dryRun);
+                request -> RevisionsHandler.of(watch.current().cluster(), request));
+        planOrDryRun(ControlServiceGrpc.getUndoMethod(), undoHandler::plan, undoHandler::dryRun);
         plan(ControlServiceGrpc.getSetNodeMaintenanceMethod(), maintenance::set);
-        answer(ControlServiceGrpc.getGetNodeMaintenanceMethod(), maintenance::get);
-        calls.stream(ControlServiceGrpc.getWatchMethod(), watching::start);
+        unary(ControlServiceGrpc.getGetNodeMaintenanceMethod(), maintenance::get);
+        calls.stream(ControlServiceGrpc.getWatchMethod(), watchHandler::start);
         fromApplied(
                 ControlServiceGrpc.getListAuditRecordsMethod(),
-                request -> AuditAnswers.of(watch.current(), links, refusals.get(), request));
-        answer(ControlServiceGrpc.getDiagnoseMethod(), _ -> {
+                request -> AuditHandler.list(watch.current(), links, rejections.get(), request));
+        unary(ControlServiceGrpc.getDiagnoseMethod(), _ -> {
             NodeState state = watch.current();
-            DiagnoseResponse found = Diagnosing.of(
+            DiagnoseResponse found = DiagnoseHandler.of(
                     state.settings().self(),
                     state.settings().nodes(),
                     links,
-                    examiner,
+                    diagnostics,
                     () -> ClusterViews.of(watch.current(), now()),
-                    () -> ServiceStandings.of(watch.current(), now()));
-            return Diagnosing.expecting(found, watch.current().cluster().nodes());
+                    () -> ServiceHealthEvaluator.of(watch.current(), now()));
+            return DiagnoseHandler.withMaintenance(
+                    found, watch.current().cluster().nodes());
         });
-        answer(ControlServiceGrpc.getListChangesMethod(), pages::answer);
+        unary(ControlServiceGrpc.getListChangesMethod(), pages::respond);
         compute(ControlServiceGrpc.getBackupMethod(), this::backup);
-        answer(ControlServiceGrpc.getListServicesMethod(), _ -> {
+        unary(ControlServiceGrpc.getListServicesMethod(), _ -> {
             NodeState state = watch.current();
-            return ServiceRates.added(computing.compute(() -> ServiceAnswers.of(state, now())), state, links, now());
+            return ServiceRates.addTo(
+                    computeThreads.compute(() -> ServiceListing.of(state, now())), state, links, now());
         });
-        read(ControlServiceGrpc.getListNodesMethod(), _ -> NodeCalls.list(watch.current()));
-        write(ControlServiceGrpc.getAddNodeMethod(), request -> NodeCalls.of(request, applied()));
-        write(ControlServiceGrpc.getSetNodeRoleMethod(), request -> NodeCalls.of(request, applied(), now()));
-        write(ControlServiceGrpc.getReplaceNodeMethod(), request -> NodeCalls.of(request, applied(), now()));
-        write(ControlServiceGrpc.getRemoveNodeMethod(), request -> NodeCalls.of(request, applied(), now()));
-        answer(ControlServiceGrpc.getTransferLeadershipMethod(), this::transferLeadership);
-        answer(ControlServiceGrpc.getOfferJoinMethod(), request -> {
-            Commands.valid("offer", () -> {
-                offers.keep(request);
+        read(ControlServiceGrpc.getListNodesMethod(), _ -> MembershipHandler.list(watch.current()));
+        write(ControlServiceGrpc.getAddNodeMethod(), request -> MembershipHandler.of(request, applied()));
+        write(ControlServiceGrpc.getSetNodeRoleMethod(), request -> MembershipHandler.of(request, applied(), now()));
+        write(ControlServiceGrpc.getReplaceNodeMethod(), request -> MembershipHandler.of(request, applied(), now()));
+        write(ControlServiceGrpc.getRemoveNodeMethod(), request -> MembershipHandler.of(request, applied(), now()));
+        unary(ControlServiceGrpc.getTransferLeadershipMethod(), this::transferLeadership);
+        unary(ControlServiceGrpc.getOfferJoinMethod(), request -> {
+            Commands.validated("offer", () -> {
+                offers.put(request);
                 return true;
             });
             return OfferJoinResponse.newBuilder()
                     .setNode(watch.current().settings().self().value())
-                    .setSeconds((int) JoinOffers.KEPT.toSeconds())
+                    .setSeconds((int) JoinOffers.LIFETIME.toSeconds())
                     .setPort(offers.port())
                     .build();
         });
         status(
                 ControlServiceGrpc.getGetNodeStatusMethod(),
-                request -> ClusterStatus.of(watch.current(), request, now()));
+                request -> ClusterStatusHandler.of(watch.current(), request, now()));
     }
 
     /** Serves the last applied state even without a leader, which is when a backup may be needed most. */
     private BackupResponse backup(BackupRequest request) {
         if (!request.getPageToken().isEmpty()) {
-            return backups.next(request.getPageToken()).orElseThrow(Refusals::backupGone);
+            return backups.next(request.getPageToken()).orElseThrow(ApiErrors::backupExpired);
         }
         NodeState state = watch.current();
-        if (!state.log().caughtUp() && !state.log().searches()) {
-            throw Refusals.behind();
+        if (!state.log().caughtUp() && !state.log().isLeaderless()) {
+            throw ApiErrors.notCaughtUp();
         }
-        String caveat = state.log().searches()
+        String caveat = state.log().isLeaderless()
                 ? "node %s has no leader: the backup lacks anything that other nodes committed after entry %d"
                         .formatted(state.settings().self(), state.appliedIndex())
                 : "";
@@ -321,7 +326,7 @@ public final class ControlEndpoint implements BindableService {
 
     private Command createPool(CreatePoolRequest request) {
         // A new pool has no stored secrets for masks to refer to.
-        var _ = ProbeSecrets.resolved(
+        var _ = ProbeSecrets.resolveMasks(
                 "pool.monitor",
                 request.getPool().getMonitor(),
                 request.getPool().getName(),
@@ -333,23 +338,25 @@ public final class ControlEndpoint implements BindableService {
         if (request.getMonitor().getHeadersMap().values().stream().noneMatch(SecretHeaders::isMask)) {
             return WritePlan.of(Commands.of(request));
         }
-        ClusterState cluster = applied().cluster();
-        var monitor = ProbeSecrets.resolved("monitor", request.getMonitor(), request.getPool(), cluster.model());
+        ClusterState registerCluster = applied().cluster();
+        var monitor =
+                ProbeSecrets.resolveMasks("monitor", request.getMonitor(), request.getPool(), registerCluster.model());
         return WritePlan.of(Commands.of(request.toBuilder().setMonitor(monitor).build()))
-                .validAt(cluster.revision());
+                .validAt(registerCluster.revision());
     }
 
     private WritePlan compact(CompactPoolRequest request) throws InterruptedException {
         NodeState state = applied();
-        Pool pool = Listings.pool(state, "pool", Commands.named("pool", request.getPool()));
+        Pool pool = Listings.pool(state, "pool", Commands.requireName("pool", request.getPool()));
         return WritePlan.of(
-                Commands.of(request, pool.slots()), computing.compute(() -> Listings.compaction(state, pool.name())));
+                Commands.of(request, pool.slots()),
+                computeThreads.compute(() -> Listings.compaction(state, pool.name())));
     }
 
     private TransferLeadershipResponse transferLeadership(TransferLeadershipRequest request)
             throws InterruptedException {
         String before = watch.current().leader().map(NodeId::value).orElse("");
-        TransferLeadershipResponse response = transferring.answer(request);
+        TransferLeadershipResponse response = leadershipTransfer.respond(request);
         if (!response.getLeader().equals(before)) {
             try {
                 writes.audit(new AuditChange("cluster", "leader", before, response.getLeader()));
@@ -362,21 +369,23 @@ public final class ControlEndpoint implements BindableService {
 
     private Command slotFunction(SetSlotFunctionRequest request) {
         Command.SetSlotFunction command = Commands.of(request);
-        HashFingerprint.obstacle(watch.current(), command.function(), now()).ifPresent(reason -> {
-            throw Refusals.refused(new Outcome.Refused(Outcome.Cause.LIMIT, "slot_function", reason));
-        });
+        HashFingerprint.changeBlocker(watch.current(), command.function(), now())
+                .ifPresent(reason -> {
+                    throw ApiErrors.rejected(new Outcome.Rejected(Outcome.Cause.LIMIT, "slot_function", reason));
+                });
         return command;
     }
 
     /** Registers a write whose response has only the revision, and the id of what it created. */
-    private <Q extends Message, A> void write(MethodDescriptor<Q, A> method, ServiceCalls.Answer<Q, Command> command) {
-        plan(method, (request, _) -> WritePlan.of(command.of(request)));
+    private <Q extends Message, A> void write(
+            MethodDescriptor<Q, A> method, MethodRegistry.UnaryHandler<Q, Command> command) {
+        plan(method, (request, _) -> WritePlan.of(command.handle(request)));
     }
 
     /** Registers a write. */
     private <Q extends Message, A> void plan(MethodDescriptor<Q, A> method, WriteExecutor.Planner<Q> planner) {
-        var writing = new WriteMethod<>(method);
-        calls.answer(method, request -> writes.execute(writing, request, planner));
+        var writeMethod = new WriteMethod<>(method);
+        calls.unary(method, request -> writes.execute(writeMethod, request, planner));
     }
 
     /** Predicts the response to a write. */
@@ -387,25 +396,25 @@ public final class ControlEndpoint implements BindableService {
     /** Registers a write that is planned from the applied state and has a field {@code dry_run}. */
     private <Q extends Message, A> void planOrDryRun(
             MethodDescriptor<Q, A> method, WriteExecutor.Planner<Q> planner, DryRun<Q, A> dryRun) {
-        var writing = new WriteMethod<>(method);
-        calls.answer(method, request -> {
-            if (writing.isDryRun(request)) {
+        var writeMethod = new WriteMethod<>(method);
+        calls.unary(method, request -> {
+            if (writeMethod.isDryRun(request)) {
                 reads.awaitCurrent();
                 // A dry run is never a retry, whatever request ID it has.
-                Origin origin = Commands.origin(writing.options(request), "");
+                Origin origin = Commands.origin(writeMethod.options(request), "");
                 return dryRun.of(
                         request,
                         origin.withRequest(new RequestId(UUID.randomUUID().toString())));
             }
-            return writes.execute(writing, request, (same, origin) -> {
+            return writes.execute(writeMethod, request, (sameRequest, origin) -> {
                 reads.awaitCurrent();
-                return planner.plan(same, origin);
+                return planner.plan(sameRequest, origin);
             });
         });
     }
 
-    private <Q, A> void answer(MethodDescriptor<Q, A> method, ServiceCalls.Answer<Q, A> answer) {
-        calls.answer(method, answer);
+    private <Q, A> void unary(MethodDescriptor<Q, A> method, MethodRegistry.UnaryHandler<Q, A> handler) {
+        calls.unary(method, handler);
     }
 
     private NodeState applied() throws InterruptedException {
@@ -414,41 +423,41 @@ public final class ControlEndpoint implements BindableService {
     }
 
     /** Registers a read that sees every write made through this node. */
-    private <Q, A> void fromApplied(MethodDescriptor<Q, A> method, ServiceCalls.Answer<Q, A> answer) {
-        calls.answer(method, request -> {
+    private <Q, A> void fromApplied(MethodDescriptor<Q, A> method, MethodRegistry.UnaryHandler<Q, A> handler) {
+        calls.unary(method, request -> {
             reads.awaitCurrent();
-            return answer.of(request);
+            return handler.handle(request);
         });
     }
 
     /** Registers such a read with a concurrency limit, which leaves CPU for the node's own threads. */
     private <Q, A> void read(MethodDescriptor<Q, A> method, Function<Q, A> view) {
-        fromApplied(method, taking(view));
+        fromApplied(method, withReadPermit(view));
     }
 
     /** Registers a read of the current state, however stale; the response reports the lag. */
     private <Q, A> void status(MethodDescriptor<Q, A> method, Function<Q, A> view) {
-        calls.answer(method, taking(view));
+        calls.unary(method, withReadPermit(view));
     }
 
-    private <Q, A> ServiceCalls.Answer<Q, A> taking(Function<Q, A> view) {
+    private <Q, A> MethodRegistry.UnaryHandler<Q, A> withReadPermit(Function<Q, A> view) {
         return request -> {
-            Semaphore turn = reading.acquire();
+            Semaphore permit = readPermits.acquire();
             try {
                 return view.apply(request);
             } finally {
-                turn.release();
+                permit.release();
             }
         };
     }
 
     /** Registers an expensive read, such as one of slot tables or of all objects. */
     private <Q, A> void compute(MethodDescriptor<Q, A> method, Function<Q, A> work) {
-        fromApplied(method, request -> computing.compute(() -> work.apply(request)));
+        fromApplied(method, request -> computeThreads.compute(() -> work.apply(request)));
     }
 
-    private StatusRuntimeException naming(StatusRuntimeException refusal) {
-        return NamedObjects.explained(refusal, watch.current().cluster().model());
+    private StatusRuntimeException withNameHints(StatusRuntimeException error) {
+        return ErrorHints.addTo(error, watch.current().cluster().model());
     }
 
     private MonotonicTime now() {

@@ -30,7 +30,7 @@ final class DivergenceFence implements ServerInterceptor {
                 || ALLOWED.contains(String.valueOf(call.getMethodDescriptor().getBareMethodName()))) {
             return next.startCall(call, headers);
         }
-        StatusRuntimeException error = Refusals.diverged(state.committed().trouble());
+        StatusRuntimeException error = ApiErrors.diverged(state.committed().mismatch());
         call.close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
         return new ServerCall.Listener<>() {};
     }

@@ -1,8 +1,8 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.state.NodeState;
@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** A Raft log that rejects proposals while this node leads with a state that differs from the majority's, until it has stepped down. */
-public record FencedLog(GenerationLog log, Supplier<NodeState> state) implements GenerationLog {
+public record FencedLog(ReplicatedLog log, Supplier<NodeState> state) implements ReplicatedLog {
     @Override
     public CompletableFuture<ProposeOutcome> propose(Command command) {
         NodeState current = state.get();
@@ -26,8 +26,8 @@ public record FencedLog(GenerationLog log, Supplier<NodeState> state) implements
     }
 
     @Override
-    public CompletableFuture<Boolean> handOver(Optional<NodeId> to) {
-        return log.handOver(to);
+    public CompletableFuture<Boolean> transferLeadership(Optional<NodeId> to) {
+        return log.transferLeadership(to);
     }
 
     @Override

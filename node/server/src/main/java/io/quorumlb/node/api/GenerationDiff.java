@@ -26,10 +26,10 @@ final class GenerationDiff {
      * @throws io.grpc.StatusRuntimeException with NOT_FOUND if the pool does not exist or a generation is not retained
      */
     static DiffGenerationsResponse of(NodeState state, DiffGenerationsRequest request) {
-        Pool pool = Listings.pool(state, "pool", Commands.named("pool", request.getPool()));
-        List<PoolGeneration> kept = state.cluster().history().getOrDefault(pool.id(), List.of());
-        PoolGeneration before = generation(kept, pool, "from", request.getFrom());
-        PoolGeneration after = generation(kept, pool, "to", request.getTo());
+        Pool pool = Listings.pool(state, "pool", Commands.requireName("pool", request.getPool()));
+        List<PoolGeneration> retained = state.cluster().history().getOrDefault(pool.id(), List.of());
+        PoolGeneration before = generation(retained, pool, "from", request.getFrom());
+        PoolGeneration after = generation(retained, pool, "to", request.getTo());
         SlotTable first = before.build();
         SlotTable second = after.build();
         var response = DiffGenerationsResponse.newBuilder()
@@ -61,18 +61,18 @@ final class GenerationDiff {
                             .or(() -> before.member(id))
                             .map(member -> member.key().toString())
                             .orElse(""))
-                    .setWeightBefore(number(before, id, TableMember::weight))
-                    .setWeightAfter(number(after, id, TableMember::weight))
-                    .setEffectiveBefore(number(before, id, TableMember::effectiveWeight))
-                    .setEffectiveAfter(number(after, id, TableMember::effectiveWeight))
+                    .setWeightBefore(memberValue(before, id, TableMember::weight))
+                    .setWeightAfter(memberValue(after, id, TableMember::weight))
+                    .setEffectiveBefore(memberValue(before, id, TableMember::effectiveWeight))
+                    .setEffectiveAfter(memberValue(after, id, TableMember::effectiveWeight))
                     .setMemberSlotsBefore(slotsBefore.getOrDefault(id, 0))
                     .setMemberSlotsAfter(slotsAfter.getOrDefault(id, 0)));
         }
         return response.build();
     }
 
-    private static int number(PoolGeneration generation, int id, ToIntFunction<TableMember> of) {
-        return generation.member(id).stream().mapToInt(of).findFirst().orElse(0);
+    private static int memberValue(PoolGeneration generation, int id, ToIntFunction<TableMember> getter) {
+        return generation.member(id).stream().mapToInt(getter).findFirst().orElse(0);
     }
 
     /**
@@ -80,21 +80,21 @@ final class GenerationDiff {
      *
      * @throws io.grpc.StatusRuntimeException with NOT_FOUND, giving the retained range
      */
-    static PoolGeneration generation(List<PoolGeneration> kept, Pool pool, String field, long number) {
-        if (kept.isEmpty()) {
-            throw Refusals.notFound(field, "pool '%s' has no generation yet".formatted(pool.name()));
+    static PoolGeneration generation(List<PoolGeneration> retained, Pool pool, String field, long number) {
+        if (retained.isEmpty()) {
+            throw ApiErrors.notFound(field, "pool '%s' has no generation yet".formatted(pool.name()));
         }
-        return kept.stream()
+        return retained.stream()
                 .filter(generation ->
-                        generation.number() == (number == 0 ? kept.getLast().number() : number))
+                        generation.number() == (number == 0 ? retained.getLast().number() : number))
                 .findFirst()
-                .orElseThrow(() -> Refusals.notFound(
+                .orElseThrow(() -> ApiErrors.notFound(
                         field,
                         "generation %s of pool '%s' is not retained: the available generations are %d to %d"
                                 .formatted(
                                         Long.toUnsignedString(number),
                                         pool.name(),
-                                        kept.getFirst().number(),
-                                        kept.getLast().number())));
+                                        retained.getFirst().number(),
+                                        retained.getLast().number())));
     }
 }

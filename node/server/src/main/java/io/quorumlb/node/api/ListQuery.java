@@ -1,7 +1,7 @@
 package io.quorumlb.node.api;
 
 import com.google.protobuf.Message;
-import io.quorumlb.consensus.model.Configured;
+import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.proto.v1.ListMembersRequest;
@@ -42,7 +42,7 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
      * @param objects sorted by ID
      * @param next token of the next page; empty on the last page
      */
-    record Listed<T>(List<T> objects, String next) {}
+    record Page<T>(List<T> objects, String next) {}
 
     /** Parses a list request. The requests of all kinds have the same fields. */
     static ListQuery of(ObjectKind kind, Message request) {
@@ -51,7 +51,7 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
 
     static ListQuery of(ListMembersRequest request) {
         if (!request.getName().isEmpty()) {
-            Commands.named("pool", request.getPool());
+            Commands.requireName("pool", request.getPool());
         }
         return of(ObjectKind.MEMBER, request.getPool(), request);
     }
@@ -60,13 +60,13 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
         LabelSelector selector = selector((String) field(request, "label_selector"));
         long size = Integer.toUnsignedLong((int) field(request, "page_size"));
         if (size > SIZE_MAX) {
-            throw Refusals.outside(
+            throw ApiErrors.outOfRange(
                     "page_size", Long.toString(size), "0.." + SIZE_MAX, "; 0 means %d".formatted(SIZE_DEFAULT));
         }
         String name = (String) field(request, "name");
         String token = (String) field(request, "page_token");
-        var begin = new ListQuery(kind, scope, selector, name, size == 0 ? SIZE_DEFAULT : (int) size, 0);
-        return token.isEmpty() ? begin : begin.after(token);
+        var firstPage = new ListQuery(kind, scope, selector, name, size == 0 ? SIZE_DEFAULT : (int) size, 0);
+        return token.isEmpty() ? firstPage : firstPage.after(token);
     }
 
     private static Object field(Message request, String name) {
@@ -82,7 +82,7 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
         try {
             return LabelSelector.parse(text);
         } catch (IllegalArgumentException e) {
-            throw Refusals.invalid("label_selector", "label_selector: " + e.getMessage());
+            throw ApiErrors.invalid("label_selector", "label_selector: " + e.getMessage());
         }
     }
 
@@ -91,14 +91,14 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
             try {
                 Matcher parts =
                         TOKEN.matcher(new String(Base64.getUrlDecoder().decode(token), StandardCharsets.US_ASCII));
-                if (parts.matches() && parts.group(2).equals(check(Integer.parseInt(parts.group(1))))) {
+                if (parts.matches() && parts.group(2).equals(checksum(Integer.parseInt(parts.group(1))))) {
                     return new ListQuery(kind, scope, selector, name, size, Integer.parseInt(parts.group(1)));
                 }
             } catch (IllegalArgumentException _) {
                 // Reported below.
             }
         }
-        throw Refusals.invalid(
+        throw ApiErrors.invalid(
                 "page_token",
                 "page_token '%s' is invalid: pass next_page_token from the same list with the same selector, or no token for the first page"
                         .formatted(token.substring(0, Math.min(token.length(), TOKEN_LENGTH_MAX))
@@ -106,17 +106,17 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
     }
 
     private String token(int last) {
-        String text = last + "." + check(last);
+        String text = last + "." + checksum(last);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Binds a token to its query. A token from another list would silently skip objects. */
-    private String check(int last) {
-        var check = new CRC32();
-        check.update("%s|%s|%s|%s|%d"
+    private String checksum(int last) {
+        var crc = new CRC32();
+        crc.update("%s|%s|%s|%s|%d"
                 .formatted(kind.plural(), scope, name, selector, last)
                 .getBytes(StandardCharsets.UTF_8));
-        return "%08x".formatted(check.getValue());
+        return "%08x".formatted(crc.getValue());
     }
 
     /**
@@ -125,29 +125,29 @@ record ListQuery(ObjectKind kind, String scope, LabelSelector selector, String n
      * @param objects all objects of the kind and scope, sorted by ID
      * @throws io.grpc.StatusRuntimeException with NOT_FOUND if the query names an object that does not exist
      */
-    <T extends Configured> Listed<T> page(List<T> objects) {
+    <T extends ConfigObject> Page<T> page(List<T> objects) {
         return page(objects, _ -> true);
     }
 
     /** Returns the requested page of the objects that pass the filter. */
-    <T extends Configured> Listed<T> page(List<T> objects, Predicate<T> wanted) {
+    <T extends ConfigObject> Page<T> page(List<T> objects, Predicate<T> filter) {
         if (!name.isEmpty()
                 && objects.stream().noneMatch(object -> object.name().equals(name))) {
-            String word = kind.plural().substring(0, kind.plural().length() - 1).replace('_', ' ');
-            throw Refusals.notFound(
+            String noun = kind.plural().substring(0, kind.plural().length() - 1).replace('_', ' ');
+            throw ApiErrors.notFound(
                     "name",
                     "%s '%s'%s does not exist"
-                            .formatted(word, name, scope.isEmpty() ? "" : " of pool '%s'".formatted(scope)));
+                            .formatted(noun, name, scope.isEmpty() ? "" : " of pool '%s'".formatted(scope)));
         }
-        Stream<T> left = objects.stream()
+        Stream<T> matching = objects.stream()
                 .filter(object -> object.id() > after)
                 .filter(object -> name.isEmpty() || object.name().equals(name))
-                .filter(object -> selector.chooses(object.meta().labels()))
-                .filter(wanted);
+                .filter(object -> selector.matches(object.meta().labels()))
+                .filter(filter);
         // Fetching one extra object shows whether there is another page.
-        List<T> found = left.limit(size + 1L).toList();
+        List<T> found = matching.limit(size + 1L).toList();
         return found.size() <= size
-                ? new Listed<>(found, "")
-                : new Listed<>(found.subList(0, size), token(found.get(size - 1).id()));
+                ? new Page<>(found, "")
+                : new Page<>(found.subList(0, size), token(found.get(size - 1).id()));
     }
 }

@@ -17,8 +17,8 @@ import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.node.wire.RecordCodec;
-import io.quorumlb.node.wire.SlotSuccession;
+import io.quorumlb.node.wire.ObservationCodec;
+import io.quorumlb.node.wire.SlotHistory;
 import io.quorumlb.proto.v1.CompactPoolResponse;
 import io.quorumlb.proto.v1.GetPoolSlotsResponse;
 import io.quorumlb.proto.v1.ListHealthMonitorsResponse;
@@ -49,8 +49,8 @@ final class Listings {
                 .setRevision(cluster.revision())
                 .setNextPageToken(page.next());
         page.objects()
-                .forEach(segment -> response.addSegments(
-                        ModelCodec.toWire(segment, home -> cluster.ownerOf(new GatewayId(segment.id(), home)))));
+                .forEach(segment -> response.addSegments(ModelCodec.toWire(
+                        segment, preferredOwner -> cluster.ownerOf(new GatewayId(segment.id(), preferredOwner)))));
         return response.build();
     }
 
@@ -108,9 +108,9 @@ final class Listings {
     /**
      * Lists the members of the query's pool, or of all pools.
      *
-     * @param wanted an additional filter
+     * @param filter an additional filter
      */
-    static ListMembersResponse members(NodeState state, ListQuery query, Predicate<Member> wanted, MonotonicTime now) {
+    static ListMembersResponse members(NodeState state, ListQuery query, Predicate<Member> filter, MonotonicTime now) {
         ClusterState cluster = state.cluster();
         var page = query.page(
                 query.scope().isEmpty()
@@ -120,7 +120,7 @@ final class Listings {
                         : cluster.model()
                                 .presentMembersOf(
                                         pool(state, "pool", query.scope()).id()),
-                wanted);
+                filter);
         Collection<Member> members = page.objects();
         SortedMap<Integer, Integer> slots = new TreeMap<>();
         SortedMap<Integer, Integer> weights = new TreeMap<>();
@@ -133,19 +133,19 @@ final class Listings {
                 }));
         var response =
                 ListMembersResponse.newBuilder().setRevision(cluster.revision()).setNextPageToken(page.next());
-        members.forEach(member -> response.addMembers(timed(state, member, now)
+        members.forEach(member -> response.addMembers(statusWithTimers(state, member, now)
                 .setMember(ModelCodec.toWire(member, cluster.model()))
                 .setEffectiveWeight(weights.getOrDefault(member.id(), 0))
                 .setSlots(slots.getOrDefault(member.id(), 0))
                 .setHeldDown(weights.getOrDefault(member.id(), 0) == 0 ? heldDown(state, member, now) : "")
-                .addAllObservations(observed(state, new Observations(state, now).of(member.id())))));
+                .addAllObservations(observationsByNode(state, new Observations(state, now).of(member.id())))));
         return response.build();
     }
 
-    private static MemberStatus.Builder timed(NodeState state, Member member, MonotonicTime now) {
+    private static MemberStatus.Builder statusWithTimers(NodeState state, Member member, MonotonicTime now) {
         var status = MemberStatus.newBuilder();
         if (!state.cluster().timers().of(state.cluster().model(), member).isEmpty()) {
-            status.setTimers(Timings.left(state, member, now));
+            status.setTimers(MemberCommands.remainingTimers(state, member, now));
         }
         return status;
     }
@@ -157,7 +157,7 @@ final class Listings {
                 .setPoolId(pool.id())
                 .setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(pool.algorithm()));
         state.cluster().generation(pool.id()).ifPresent(generation -> fill(response, generation, state));
-        SlotSuccession.add(response, state.cluster().history().getOrDefault(pool.id(), List.of()));
+        SlotHistory.add(response, state.cluster().history().getOrDefault(pool.id(), List.of()));
         return response.build();
     }
 
@@ -168,7 +168,8 @@ final class Listings {
      */
     static Pool pool(NodeState state, String field, String name) {
         Model model = state.cluster().model();
-        return model.pool(name).orElseThrow(() -> Refusals.notFound(field, "pool '%s' does not exist".formatted(name)));
+        return model.pool(name)
+                .orElseThrow(() -> ApiErrors.notFound(field, "pool '%s' does not exist".formatted(name)));
     }
 
     private static void fill(GetPoolSlotsResponse.Builder response, PoolGeneration generation, NodeState state) {
@@ -219,10 +220,10 @@ final class Listings {
     }
 
     /** Returns one entry per node, including nodes that have no observation of the member yet. */
-    private static List<MemberObservation> observed(NodeState state, List<Observation> observations) {
+    private static List<MemberObservation> observationsByNode(NodeState state, List<Observation> observations) {
         return state.settings().nodes().stream()
                 .map(node -> observations.stream()
-                        .filter(seen -> seen.observer().equals(node))
+                        .filter(observation -> observation.observer().equals(node))
                         .findFirst()
                         .map(Listings::toWire)
                         .orElseGet(() -> MemberObservation.newBuilder()
@@ -236,9 +237,9 @@ final class Listings {
         return MemberObservation.newBuilder()
                 .setObserver(observation.observer().value())
                 .setHealth(WireEnums.HEALTH.toWire(observation.health()))
-                .setAgeMillis(RecordCodec.millis(observation.age()))
+                .setAgeMillis(ObservationCodec.millis(observation.age()))
                 .setDetail(observation.detail())
-                .setSuspicion(RecordCodec.SUSPICION.toWire(observation.suspicion()))
+                .setSuspicion(ObservationCodec.SUSPICION.toWire(observation.suspicion()))
                 .build();
     }
 }

@@ -17,11 +17,11 @@ final class NodeNames {
      * @throws io.grpc.StatusRuntimeException with NOT_FOUND, listing the known nodes
      */
     static NodeId find(String field, String name, SortedSet<NodeId> nodes) {
-        String meant = typed(name);
+        String normalized = normalize(name);
         return nodes.stream()
-                .filter(node -> node.value().equals(meant))
+                .filter(node -> node.value().equals(normalized))
                 .findFirst()
-                .orElseThrow(() -> Refusals.notFound(
+                .orElseThrow(() -> ApiErrors.notFound(
                         field,
                         nodes.stream()
                                 .map(NodeId::value)
@@ -30,12 +30,12 @@ final class NodeNames {
     }
 
     /** Returns the ID for a new node; throws INVALID_ARGUMENT if the name is not a valid ID. */
-    static NodeId future(String field, String name) {
-        return Commands.valid(field, () -> new NodeId(typed(name)));
+    static NodeId parseNew(String field, String name) {
+        return Commands.validated(field, () -> new NodeId(normalize(name)));
     }
 
     /** Node IDs contain no upper-case letters or spaces. */
-    private static String typed(String name) {
+    private static String normalize(String name) {
         return name.strip().toLowerCase(Locale.ROOT);
     }
 }

@@ -1,8 +1,8 @@
 package io.quorumlb.node.api;
 
 import com.google.protobuf.Message;
-import io.quorumlb.consensus.manifest.SiteChange;
-import io.quorumlb.consensus.manifest.SitePlan;
+import io.quorumlb.consensus.manifest.ManifestPlan;
+import io.quorumlb.consensus.manifest.PlannedChange;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.wire.WireEnums;
@@ -22,12 +22,12 @@ final class ObjectChanges {
     private final SortedMap<String, Message> after;
 
     private ObjectChanges(Model before, Model after) {
-        this.before = objects(Sites.message(before));
-        this.after = objects(Sites.message(after));
+        this.before = objects(ManifestCodec.toWire(before));
+        this.after = objects(ManifestCodec.toWire(after));
     }
 
     /** Returns the changes in the order of application. */
-    static List<ObjectChange> of(SitePlan.Changes plan, Model before, Model after) {
+    static List<ObjectChange> of(ManifestPlan.Changes plan, Model before, Model after) {
         if (plan.changes().isEmpty()) {
             return List.of();
         }
@@ -52,7 +52,7 @@ final class ObjectChanges {
         return kind + " " + name;
     }
 
-    private ObjectChange toWire(SiteChange change) {
+    private ObjectChange toWire(PlannedChange change) {
         var message = ObjectChange.newBuilder()
                 .setKind(WireEnums.OBJECT_KIND.toWire(change.kind()))
                 .setName(change.name());
@@ -73,17 +73,17 @@ final class ObjectChanges {
     }
 
     /** Returns true if the field is part of the object's qualified name. */
-    private static boolean inName(ObjectKind kind, String field) {
+    private static boolean isPartOfName(ObjectKind kind, String field) {
         return field.equals("name") || (kind == ObjectKind.MEMBER && field.equals("pool"));
     }
 
-    private List<FieldChange> fields(SiteChange change) {
+    private List<FieldChange> fields(PlannedChange change) {
         String key = key(change.kind(), change.name());
         return Optional.ofNullable(after.get(key)).stream()
                 .flatMap(object ->
                         FieldChanges.between(before.getOrDefault(key, object.getDefaultInstanceForType()), object)
                                 .stream())
-                .filter(field -> !inName(change.kind(), field.getField()))
+                .filter(field -> !isPartOfName(change.kind(), field.getField()))
                 .toList();
     }
 }

@@ -22,46 +22,46 @@ import java.util.TreeSet;
 /** Predicts the effect of a configuration change on the pools' slot tables. */
 final class PoolChanges {
     /** Limit on the total slots that one dry run computes: 256 pools of the maximum size. */
-    private static final long FORETOLD_SLOTS_MAX = 1 << 24;
+    private static final long PREDICTED_SLOTS_MAX = 1 << 24;
 
     private final ClusterState before;
     private final ClusterState after;
-    private final DryRunPlan foresight;
+    private final DryRunPlan planner;
 
     PoolChanges(NodeState state, ClusterState after, MonotonicTime now) {
         this.before = state.cluster();
         this.after = after;
-        this.foresight = new DryRunPlan(state, after, now);
+        this.planner = new DryRunPlan(state, after, now);
     }
 
     /** Returns the effect on the named pools and on their linked pools, which share their members. */
     static List<PoolChange> all(SortedSet<String> names, NodeState state, ClusterState after, MonotonicTime now) {
         SortedSet<String> pools = new TreeSet<>(names);
         for (String name : names) {
-            FollowedPool.followers(after.model(), name).forEach(follower -> pools.add(follower.name()));
+            FollowedPool.linkedPools(after.model(), name).forEach(linked -> pools.add(linked.name()));
         }
-        requireFew(pools, after);
-        var foreseen = new PoolChanges(state, after, now);
+        requireWithinLimit(pools, after);
+        var predictor = new PoolChanges(state, after, now);
         List<PoolChange> changes = new ArrayList<>();
         for (String pool : pools) {
-            RoleThreads.requireCaller();
-            changes.add(foreseen.of(pool));
+            RoleThreads.throwIfCancelled();
+            changes.add(predictor.of(pool));
         }
         return changes;
     }
 
     /** Rejects a dry run that would compute too many slots. */
-    private static void requireFew(SortedSet<String> pools, ClusterState after) {
+    private static void requireWithinLimit(SortedSet<String> pools, ClusterState after) {
         long slots = pools.stream()
                 .flatMap(pool -> after.model().pool(pool).stream())
                 .mapToLong(Pool::slots)
                 .sum();
-        if (slots > FORETOLD_SLOTS_MAX) {
-            throw Refusals.refused(new Outcome.Refused(
+        if (slots > PREDICTED_SLOTS_MAX) {
+            throw ApiErrors.rejected(new Outcome.Rejected(
                     Outcome.Cause.LIMIT,
                     "site",
                     "the changed pools have %d slots, but a dry run computes at most %d: preview a part of the manifest"
-                            .formatted(slots, FORETOLD_SLOTS_MAX)));
+                            .formatted(slots, PREDICTED_SLOTS_MAX)));
         }
     }
 
@@ -71,25 +71,25 @@ final class PoolChanges {
         Optional<Pool> old = before.model().pool(name);
         Optional<Pool> next = after.model().pool(name);
         old.ifPresent(pool -> change.setGeneration(before.generationNumber(pool.id())));
-        Optional<PoolGeneration> present = old.flatMap(pool -> before.generation(pool.id()));
+        Optional<PoolGeneration> current = old.flatMap(pool -> before.generation(pool.id()));
         if (next.isPresent()) {
-            Plan plan = foresight.plan(next.get());
+            Plan plan = planner.plan(next.get());
             change.addAllHolds(plan.holds().stream().map(ReportCodec::toWire).toList());
             if (plan instanceof Plan.Commit commit) {
-                change.setNext(GuardAnswers.toWire(commit));
+                change.setNext(GuardHandler.toWire(commit));
             }
-            Plan unguarded = foresight.unguarded(next.get());
+            Plan unguarded = planner.unguarded(next.get());
             if (unguarded instanceof Plan.Commit commit) {
-                change.setUnguarded(GuardAnswers.toWire(commit));
+                change.setUnguarded(GuardHandler.toWire(commit));
             }
-            change.addAllMembers(PlannedSlots.of(present, after, unguarded, this::name));
+            change.addAllMembers(PlannedSlots.of(current, after, unguarded, this::memberName));
         } else {
-            change.addAllMembers(PlannedSlots.gone(present, this::name));
+            change.addAllMembers(PlannedSlots.ofDeletedPool(current, this::memberName));
         }
         return change.addAllListeners(listeners(old, next)).build();
     }
 
-    private String name(int id) {
+    private String memberName(int id) {
         return after.model()
                 .members()
                 .find(id)

@@ -7,7 +7,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.net.SecretHeaders;
-import io.quorumlb.node.access.AskedCall;
+import io.quorumlb.node.access.CallContext;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
@@ -27,7 +27,7 @@ final class ProbeSecrets {
     /** Returns a response as the current caller may see it: masked for a viewer. */
     @SuppressWarnings("unchecked") // Masking keeps the type of a message.
     static <A> A forCaller(A response) {
-        boolean viewer = AskedCall.author()
+        boolean viewer = CallContext.author()
                 .filter(author -> !author.caller().role().covers(Role.OPERATOR))
                 .isPresent();
         return viewer && response instanceof Message message ? (A) masked(message) : response;
@@ -74,11 +74,11 @@ final class ProbeSecrets {
     }
 
     /** Returns a manifest with the masks of all its pools resolved. */
-    static Site resolved(Site site, Model model) {
+    static Site resolveMasks(Site site, Model model) {
         var resolved = site.toBuilder();
         for (Pool.Builder pool : resolved.getPoolsBuilderList()) {
             if (pool.hasMonitor()) {
-                pool.setMonitor(resolved(
+                pool.setMonitor(resolveMasks(
                         "pools[%s].monitor".formatted(pool.getName()), pool.getMonitor(), pool.getName(), model));
             }
         }
@@ -91,17 +91,17 @@ final class ProbeSecrets {
      * @param field path of the monitor in the request
      * @throws io.grpc.StatusRuntimeException INVALID_ARGUMENT if there is no such value
      */
-    static HealthMonitor resolved(String field, HealthMonitor monitor, String pool, Model model) {
+    static HealthMonitor resolveMasks(String field, HealthMonitor monitor, String pool, Model model) {
         var resolved = monitor.toBuilder();
         monitor.getHeadersMap().forEach((name, value) -> {
             if (SecretHeaders.isMask(value)) {
                 resolved.putHeaders(
                         name,
                         model.pool(pool)
-                                .flatMap(known -> known.monitor().check() instanceof MonitorCheck.Http http
-                                        ? http.question().headers().of(name)
+                                .flatMap(existing -> existing.monitor().check() instanceof MonitorCheck.Http http
+                                        ? http.request().headers().get(name)
                                         : Optional.empty())
-                                .orElseThrow(() -> Refusals.invalid(
+                                .orElseThrow(() -> ApiErrors.invalid(
                                         field + ".headers",
                                         "%s.headers: the value of %s is masked, and pool '%s' has no such header to keep: give the real value, or export as an operator"
                                                 .formatted(field, name, pool))));

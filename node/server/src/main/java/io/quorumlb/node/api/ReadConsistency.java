@@ -22,7 +22,7 @@ final class ReadConsistency {
     private static final Duration SLOW_MAX = Duration.ofSeconds(4);
 
     /** After this time the replicated state may have forgotten a request ID. */
-    private static final Duration REQUEST_KEPT = Duration.ofMinutes(10);
+    private static final Duration REQUEST_RETENTION = Duration.ofMinutes(10);
 
     private final StateWatch watch;
     private final LongSupplier logIndex;
@@ -75,7 +75,9 @@ final class ReadConsistency {
                 && (watch.current().leadership() instanceof Leadership.Searching || !watch.await(current, SLOW_MAX))) {
             ClusterState cluster = watch.current().cluster();
             long written = revision();
-            throw cluster.revision() < written ? Refusals.behind(cluster.revision(), written) : Refusals.behind();
+            throw cluster.revision() < written
+                    ? ApiErrors.notCaughtUp(cluster.revision(), written)
+                    : ApiErrors.notCaughtUp();
         }
     }
 
@@ -85,19 +87,19 @@ final class ReadConsistency {
 
     private synchronized Predicate<ClusterState> hasAcknowledged() {
         ClusterState now = watch.current().cluster();
-        long least = revision;
+        long minRevision = revision;
         long time = nanoTime.getAsLong();
         pending.entrySet()
-                .removeIf(write ->
-                        contains(now, write.getKey(), least) || time - write.getValue() > REQUEST_KEPT.toNanos());
+                .removeIf(write -> contains(now, write.getKey(), minRevision)
+                        || time - write.getValue() > REQUEST_RETENTION.toNanos());
         var requests = Map.copyOf(pending).keySet();
-        return cluster ->
-                cluster.revision() >= least && requests.stream().allMatch(request -> contains(cluster, request, least));
+        return cluster -> cluster.revision() >= minRevision
+                && requests.stream().allMatch(request -> contains(cluster, request, minRevision));
     }
 
     private static boolean contains(ClusterState cluster, RequestId request, long revision) {
         return cluster.revision() > revision
                 || (cluster.revision() == revision
-                        && cluster.requests().answer(request).isPresent());
+                        && cluster.requests().lookup(request).isPresent());
     }
 }

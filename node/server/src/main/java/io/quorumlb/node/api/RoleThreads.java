@@ -1,10 +1,10 @@
 package io.quorumlb.node.api;
 
 import io.grpc.Context;
-import io.quorumlb.consensus.machine.Authorship;
+import io.quorumlb.consensus.machine.AuditInfo;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Role;
-import io.quorumlb.node.access.AskedCall;
+import io.quorumlb.node.access.CallContext;
 import io.quorumlb.node.connection.CallThreads;
 import java.util.EnumMap;
 import java.util.List;
@@ -23,11 +23,11 @@ import java.util.stream.Stream;
  * caller has at most one task queued, so a caller with many requests delays mainly itself.
  */
 final class RoleThreads {
-    private static final int TURNS = 64;
+    private static final int LOCK_STRIPES = 64;
 
     private final Map<Role, ExecutorService> threads = new EnumMap<>(Role.class);
-    private final List<Semaphore> turns =
-            Stream.generate(() -> new Semaphore(1, true)).limit(TURNS).toList();
+    private final List<Semaphore> callerLocks =
+            Stream.generate(() -> new Semaphore(1, true)).limit(LOCK_STRIPES).toList();
 
     /**
      * Creates the executors. Their threads start on demand.
@@ -36,7 +36,7 @@ final class RoleThreads {
      */
     RoleThreads(String name) {
         for (Role role : Role.values()) {
-            threads.put(role, CallThreads.yielding(name + role.word()));
+            threads.put(role, CallThreads.lowPriority(name + role.displayName()));
         }
     }
 
@@ -45,17 +45,17 @@ final class RoleThreads {
      * cancelled first.
      */
     <T> T compute(Callable<T> work) throws InterruptedException {
-        return compute(AskedCall.author().map(Authorship::caller), work);
+        return compute(CallContext.author().map(AuditInfo::caller), work);
     }
 
     /** Runs the work for the given caller. An unknown caller uses the administrators' thread. */
     <T> T compute(Optional<Caller> caller, Callable<T> work) throws InterruptedException {
-        Semaphore turn =
-                turns.get(Math.floorMod(caller.map(Caller::name).orElse("").hashCode(), TURNS));
-        turn.acquire();
+        Semaphore lock = callerLocks.get(
+                Math.floorMod(caller.map(Caller::name).orElse("").hashCode(), LOCK_STRIPES));
+        lock.acquire();
         try {
             Future<T> result = thread(caller).submit(Context.current().wrap(() -> {
-                requireCaller();
+                throwIfCancelled();
                 return work.call();
             }));
             return result.get();
@@ -65,7 +65,7 @@ final class RoleThreads {
             }
             throw new IllegalStateException("computation failed", e.getCause());
         } finally {
-            turn.release();
+            lock.release();
         }
     }
 
@@ -77,9 +77,9 @@ final class RoleThreads {
     /**
      * Throws if the current call was cancelled or its deadline has passed. Long computations call this between steps.
      */
-    static void requireCaller() {
+    static void throwIfCancelled() {
         if (Context.current().isCancelled()) {
-            throw Refusals.cancelled();
+            throw ApiErrors.cancelled();
         }
     }
 }

@@ -6,7 +6,7 @@ import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.gossip.PeerLinks;
-import io.quorumlb.node.gossip.PeerQuestion;
+import io.quorumlb.node.gossip.PeerRequest;
 import io.quorumlb.node.wire.CountersCodec;
 import io.quorumlb.proto.v1.GetCountersRequest;
 import io.quorumlb.proto.v1.ListServicesResponse;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 /** Adds the client packet rates, summed over all switches, to a ListServices response. */
 final class ServiceRates {
     /** Short, because this is an on-call operator's first command and must be fast even if a node has just frozen. */
-    private static final Duration LIMIT = Duration.ofMillis(250);
+    private static final Duration PEER_TIMEOUT = Duration.ofMillis(250);
 
     private static final GetCountersRequest LISTENERS =
             GetCountersRequest.newBuilder().setListenersOnly(true).build();
@@ -30,19 +30,19 @@ final class ServiceRates {
     private ServiceRates() {}
 
     /** Returns the services with their packet rates. */
-    static ListServicesResponse added(
+    static ListServicesResponse addTo(
             ListServicesResponse services, NodeState state, PeerLinks links, MonotonicTime now) {
         NodeId self = state.settings().self();
-        List<CompletableFuture<NodeCounters>> asked = new ArrayList<>();
-        asked.add(CompletableFuture.completedFuture(CountersCodec.toWire(state, LISTENERS, now)));
+        List<CompletableFuture<NodeCounters>> pending = new ArrayList<>();
+        pending.add(CompletableFuture.completedFuture(CountersCodec.toWire(state, LISTENERS, now)));
         ClusterViews.of(state, now).nodes().stream()
                 .filter(NodeView::reachable)
                 .map(NodeView::node)
                 .filter(node -> !node.equals(self))
-                .forEach(node -> asked.add(links.ask(node, PeerQuestion.counters(LISTENERS), LIMIT)));
+                .forEach(node -> pending.add(links.call(node, PeerRequest.counters(LISTENERS), PEER_TIMEOUT)));
         SortedMap<Integer, Double> rates = new TreeMap<>();
         // Each future completes by its deadline.
-        asked.stream()
+        pending.stream()
                 .flatMap(counters -> counters.join().getListenersList().stream())
                 .forEach(listener -> rates.merge(
                         listener.getListenerId(), listener.getReceived().getPacketsPerSecond(), Double::sum));

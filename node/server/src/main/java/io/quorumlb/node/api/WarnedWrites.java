@@ -26,7 +26,7 @@ final class WarnedWrites {
     }
 
     static WritePlan of(SetLoadBalancerRequest request, ClusterState cluster) {
-        Command command = LoadBalancerCalls.set(request);
+        Command command = LoadBalancerCommands.set(request);
         return WritePlan.of(
                 command,
                 SetLoadBalancerResponse.newBuilder()
@@ -35,7 +35,7 @@ final class WarnedWrites {
     }
 
     static WritePlan of(SetMemberWeightRequest request, ClusterState cluster) {
-        Command command = Timings.of(request);
+        Command command = MemberCommands.of(request);
         var warnings = Warnings.zeroed(
                 cluster.model(),
                 request.getPool() + "/" + request.getMember(),

@@ -37,13 +37,13 @@ final class Warnings {
 
     /** Returns a message for each serving listener whose address is not served in the later model. */
     static List<String> lostServices(ClusterState before, Model after) {
-        Set<Frontend> kept = after.listeners().values().stream()
+        Set<Frontend> remaining = after.listeners().values().stream()
                 .filter(listener -> isEnabled(after, listener))
                 .map(Frontend::of)
                 .collect(Collectors.toSet());
-        Set<IpAddress> vips = kept.stream().map(Frontend::vip).collect(Collectors.toSet());
+        Set<IpAddress> vips = remaining.stream().map(Frontend::vip).collect(Collectors.toSet());
         List<Listener> lost = before.model().listeners().values().stream()
-                .filter(listener -> !kept.contains(Frontend.of(listener)) && isServing(before, listener))
+                .filter(listener -> !remaining.contains(Frontend.of(listener)) && isServing(before, listener))
                 .toList();
         if (lost.size() > LISTED_MAX) {
             return List.of(
@@ -63,7 +63,7 @@ final class Warnings {
     private static boolean isEnabled(Model model, Listener listener) {
         return listener.loadBalancer()
                 .flatMap(model::loadBalancer)
-                .filter(owner -> owner.service() == LoadBalancer.Service.DISABLED)
+                .filter(loadBalancer -> loadBalancer.state() == LoadBalancer.State.DISABLED)
                 .isEmpty();
     }
 

@@ -41,26 +41,26 @@ final class WatchCodec {
     private static ClusterEvent toWire(ClusterChange change) {
         var event = ClusterEvent.newBuilder();
         var filled = switch (change) {
-            case ClusterChange.OfSegment(var kind, var segment) ->
+            case ClusterChange.SegmentChanged(var kind, var segment) ->
                 event.setSegment(
                         SegmentEvent.newBuilder().setKind(KIND.toWire(kind)).setSegment(ModelCodec.toWire(segment)));
-            case ClusterChange.OfPool(var kind, var pool) ->
+            case ClusterChange.PoolChanged(var kind, var pool) ->
                 event.setPool(PoolEvent.newBuilder()
                         .setKind(KIND.toWire(kind))
                         .setPool(ProbeSecrets.masked(ModelCodec.toWire(pool))));
-            case ClusterChange.OfMember(var kind, var member, String pool, String segment) ->
+            case ClusterChange.MemberChanged(var kind, var member, String pool, String segment) ->
                 event.setMember(MemberEvent.newBuilder()
                         .setKind(KIND.toWire(kind))
                         .setMember(ModelCodec.toWire(member, pool, segment)));
-            case ClusterChange.OfListener(var kind, var listener, String pool) ->
+            case ClusterChange.ListenerChanged(var kind, var listener, String pool) ->
                 event.setListener(ListenerEvent.newBuilder()
                         .setKind(KIND.toWire(kind))
                         .setListener(ModelCodec.toWire(listener, pool)));
-            case ClusterChange.OfLoadBalancer(var kind, var owner) ->
+            case ClusterChange.LoadBalancerChanged(var kind, var owner) ->
                 event.setLoadBalancer(LoadBalancerEvent.newBuilder()
                         .setKind(KIND.toWire(kind))
                         .setLoadBalancer(LoadBalancerCodec.toWire(owner)));
-            case ClusterChange.OfGeneration(var generation, String pool) ->
+            case ClusterChange.GenerationChanged(var generation, String pool) ->
                 event.setGeneration(GenerationEvent.newBuilder()
                         .setPool(pool)
                         .setNumber(generation.number())
@@ -68,32 +68,32 @@ final class WatchCodec {
                         .setReason(generation.reason())
                         .setExpectedDigest(generation.expected().hex())
                         .setEligible(generation.eligible().size())
-                        .setMembers(generation.present())
+                        .setMembers(generation.memberCount())
                         .setCommittedMillis(generation.committedMillis()));
-            case ClusterChange.OfEmptiness(String pool, boolean empty) ->
+            case ClusterChange.EmptinessChanged(String pool, boolean empty) ->
                 event.setEmptiness(EmptinessEvent.newBuilder().setPool(pool).setEmpty(empty));
-            case ClusterChange.OfService(var node, Service service, String reason) ->
+            case ClusterChange.ServiceChanged(var node, Service service, String reason) ->
                 event.setService(ServiceEvent.newBuilder()
                         .setNode(node.value())
                         .setInService(service == Service.IN)
                         .setReason(reason));
-            case ClusterChange.OfNode(var kind, var node) ->
+            case ClusterChange.NodeChanged(var kind, var node) ->
                 event.setNode(
                         ClusterNodeEvent.newBuilder().setKind(KIND.toWire(kind)).setNode(NodesCodec.toWire(node)));
-            case ClusterChange.OfMaintenance(var node, var maintenance) -> {
-                var told = MaintenanceEvent.newBuilder().setNode(node.value());
-                maintenance.ifPresent(word -> told.setMaintenance(NodesCodec.toWire(node, word)));
-                yield event.setMaintenance(told);
+            case ClusterChange.MaintenanceChanged(var node, var maintenance) -> {
+                var maintenanceEvent = MaintenanceEvent.newBuilder().setNode(node.value());
+                maintenance.ifPresent(details -> maintenanceEvent.setMaintenance(NodesCodec.toWire(node, details)));
+                yield event.setMaintenance(maintenanceEvent);
             }
-            case ClusterChange.OfGateway(var gateway, var owner) ->
+            case ClusterChange.GatewayChanged(var gateway, var owner) ->
                 event.setGateway(GatewayEvent.newBuilder()
                         .setSegmentId(gateway.segmentId())
                         .setHome(gateway.home().value())
                         .setOwner(owner.value()));
-            case ClusterChange.OfSlotFunction(var function) ->
+            case ClusterChange.SlotFunctionChanged(var function) ->
                 event.setSlotFunction(WireEnums.SLOT_FUNCTION.toWire(function));
-            case ClusterChange.OfFeatureLevel(int level) -> event.setFeatureLevel(level);
-            case ClusterChange.OfTimers(String pool, String member, var timers) ->
+            case ClusterChange.FeatureLevelChanged(int level) -> event.setFeatureLevel(level);
+            case ClusterChange.TimersChanged(String pool, String member, var timers) ->
                 event.setTimers(
                         TimedMember.newBuilder().setPool(pool).setMember(member).setTimers(TimersCodec.toWire(timers)));
         };

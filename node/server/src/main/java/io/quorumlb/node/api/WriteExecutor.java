@@ -4,12 +4,12 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.AuditChange;
-import io.quorumlb.consensus.machine.Authorship;
+import io.quorumlb.consensus.machine.AuditInfo;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Requests;
+import io.quorumlb.consensus.machine.RequestCache;
 import io.quorumlb.consensus.machine.StoredResponse;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.wire.OriginCodec;
@@ -33,12 +33,12 @@ final class WriteExecutor {
     /** The feature level from which entries identify writes by their request, and carry responses and audit details. */
     private static final int REQUESTS_SINCE = 2;
 
-    private static final Command NOTHING = new Command.Batch(List.of());
+    private static final Command EMPTY_BATCH = new Command.Batch(List.of());
 
     private final StateWatch watch;
-    private final Writes writes;
+    private final WriteProposer writes;
 
-    WriteExecutor(StateWatch watch, Writes writes) {
+    WriteExecutor(StateWatch watch, WriteProposer writes) {
         this.watch = watch;
         this.writes = writes;
     }
@@ -73,20 +73,20 @@ final class WriteExecutor {
             }
             String levelOne = levelOneDigest.orElseGet(() -> OriginCodec.content(plan.command()));
             Command.Requested entry = entry(plan, origin, levelOne);
-            switch (writes.outcome(entry)) {
+            switch (writes.propose(entry)) {
                 case Outcome.Done done -> {
                     return response(method, origin, done, Optional.of(plan));
                 }
-                case Outcome.Refused refused
-                when refused.field().equals("options.request_id") && refused.cause() == Outcome.Cause.INVALID -> {
+                case Outcome.Rejected rejection
+                when rejection.field().equals("options.request_id") && rejection.cause() == Outcome.Cause.INVALID -> {
                     // The first attempt may have been made at another feature level.
                     String other = entry.origin().content().equals(levelOne) ? origin.content() : levelOne;
-                    Outcome.Done done = committed(origin, other).orElseThrow(() -> Refusals.refused(refused));
+                    Outcome.Done done = committed(origin, other).orElseThrow(() -> ApiErrors.rejected(rejection));
                     return response(method, origin, done, Optional.of(plan));
                 }
-                case Outcome.Refused refused ->
-                    writes.awaitNews(
-                            refused, origin, plan.basis().orElseThrow(() -> Refusals.refused(refused)), attempt);
+                case Outcome.Rejected rejection ->
+                    writes.awaitNewerRevision(
+                            rejection, origin, plan.basis().orElseThrow(() -> ApiErrors.rejected(rejection)), attempt);
             }
         }
     }
@@ -97,13 +97,13 @@ final class WriteExecutor {
      * @throws StatusRuntimeException if the record could not be committed
      */
     void audit(AuditChange change) throws InterruptedException {
-        Origin origin = Commands.origin(WriteOptions.getDefaultInstance(), OriginCodec.content(NOTHING));
+        Origin origin = Commands.origin(WriteOptions.getDefaultInstance(), OriginCodec.content(EMPTY_BATCH));
         if (origin.author().isPresent()) {
             List<AuditChange> changes =
                     watch.current().cluster().featureLevel() < REQUESTS_SINCE ? List.of() : List.of(change);
-            if (writes.outcome(new Command.Requested(described(origin, "", changes), NOTHING))
-                    instanceof Outcome.Refused refused) {
-                throw Refusals.refused(refused);
+            if (writes.propose(new Command.Requested(withAuditDetails(origin, "", changes), EMPTY_BATCH))
+                    instanceof Outcome.Rejected rejection) {
+                throw ApiErrors.rejected(rejection);
             }
         }
     }
@@ -114,20 +114,20 @@ final class WriteExecutor {
         if (cluster.featureLevel() < REQUESTS_SINCE) {
             // A retry may reach a node of the earlier release, which must compute the same digest.
             return new Command.Requested(
-                    described(expecting, plan.object(), List.of()).withContent(levelOneDigest), plan.command());
+                    withAuditDetails(expecting, plan.object(), List.of()).withContent(levelOneDigest), plan.command());
         }
         Optional<StoredResponse> response = plan.response()
                 .filter(message -> message.getSerializedSize() <= StoredResponse.BYTES_MAX)
                 .map(message -> new StoredResponse(message.toByteArray()));
         return new Command.Requested(
-                described(expecting, plan.object(), AuditChanges.outsideConfiguration(cluster, plan.command()))
+                withAuditDetails(expecting, plan.object(), AuditChanges.outsideConfiguration(cluster, plan.command()))
                         .withResponse(response),
                 plan.command());
     }
 
-    private static Origin described(Origin origin, String object, List<AuditChange> changes) {
+    private static Origin withAuditDetails(Origin origin, String object, List<AuditChange> changes) {
         return origin.withAuthor(origin.author()
-                .map(author -> new Authorship(
+                .map(author -> new AuditInfo(
                         author.caller(),
                         author.method(),
                         object.isEmpty() ? author.object() : object,
@@ -139,9 +139,9 @@ final class WriteExecutor {
         return watch.current()
                 .cluster()
                 .requests()
-                .answer(request)
-                .filter(answer -> digests.contains(answer.content()))
-                .map(Requests.Answer::done);
+                .lookup(request)
+                .filter(stored -> digests.contains(stored.content()))
+                .map(RequestCache.CachedResult::done);
     }
 
     /** Returns the first outcome of a write that this node rejects now, or throws the rejection if there was none. */
@@ -160,7 +160,7 @@ final class WriteExecutor {
                     done = committed(origin, possible.get(i));
                 }
             } catch (StatusRuntimeException unreachable) {
-                throw malformed ? rejection : Refusals.unconfirmed(rejection);
+                throw malformed ? rejection : ApiErrors.unconfirmed(rejection);
             }
         }
         return done.orElseThrow(() -> rejection);
@@ -170,7 +170,7 @@ final class WriteExecutor {
     private Optional<Outcome.Done> committed(Origin origin, String digest) throws InterruptedException {
         var lookup = new Origin(
                 origin.request(), digest, 0, OptionalLong.of(Long.MAX_VALUE), OptionalLong.empty(), Optional.empty());
-        return writes.outcome(new Command.Requested(lookup, NOTHING)) instanceof Outcome.Done done
+        return writes.propose(new Command.Requested(lookup, EMPTY_BATCH)) instanceof Outcome.Done done
                 ? Optional.of(done)
                 : Optional.empty();
     }
@@ -179,8 +179,8 @@ final class WriteExecutor {
     private <A> A response(WriteMethod<?, A> method, Origin origin, Outcome.Done done, Optional<WritePlan> plan) {
         ClusterState cluster = watch.current().cluster();
         Message body = cluster.requests()
-                .answer(origin.request())
-                .flatMap(Requests.Answer::response)
+                .lookup(origin.request())
+                .flatMap(RequestCache.CachedResult::response)
                 .map(method::parse)
                 .or(() -> plan.flatMap(WritePlan::response))
                 .orElseGet(() -> method.withChanges(() -> changes(cluster, origin.request(), done.revision())));
@@ -190,7 +190,7 @@ final class WriteExecutor {
     private static List<ObjectChange> changes(ClusterState cluster, RequestId request, long revision) {
         return cluster.revisions()
                 .revision(revision)
-                .flatMap(made -> cluster.requests().audit().record(made.write()))
+                .flatMap(created -> cluster.requests().audit().record(created.write()))
                 .filter(record -> record.request().equals(request))
                 .map(_ -> AuditChanges.ofRevision(
                         cluster.revisions().configurations(cluster.configuration(), revision - 1), revision))

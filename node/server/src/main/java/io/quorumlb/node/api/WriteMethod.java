@@ -36,7 +36,7 @@ final class WriteMethod<Q extends Message, A> {
 
     private final String name;
     private final FieldDescriptor options;
-    private final Message answer;
+    private final Message responsePrototype;
     private final FieldDescriptor revision;
     private final Optional<FieldDescriptor> id;
 
@@ -44,9 +44,9 @@ final class WriteMethod<Q extends Message, A> {
         this.name = String.valueOf(method.getBareMethodName());
         this.options =
                 field(prototype(method.getRequestMarshaller()), "options").orElseThrow();
-        this.answer = prototype(method.getResponseMarshaller());
-        this.revision = field(answer, "revision").orElseThrow();
-        this.id = field(answer, "id");
+        this.responsePrototype = prototype(method.getResponseMarshaller());
+        this.revision = field(responsePrototype, "revision").orElseThrow();
+        this.id = field(responsePrototype, "id");
     }
 
     private static Message prototype(MethodDescriptor.Marshaller<?> marshaller) {
@@ -87,7 +87,7 @@ final class WriteMethod<Q extends Message, A> {
 
     Message parse(StoredResponse stored) {
         try {
-            return answer.getParserForType().parseFrom(stored.bytes());
+            return responsePrototype.getParserForType().parseFrom(stored.bytes());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("the stored response of %s is unreadable".formatted(name), e);
         }
@@ -95,15 +95,18 @@ final class WriteMethod<Q extends Message, A> {
 
     /** Returns an empty response, with the changed objects if the method reports them. */
     Message withChanges(Supplier<List<ObjectChange>> changes) {
-        return field(answer, "changes")
-                .map(field -> answer.toBuilder().setField(field, changes.get()).build())
-                .orElse(answer);
+        return field(responsePrototype, "changes")
+                .map(field -> responsePrototype.toBuilder()
+                        .setField(field, changes.get())
+                        .build())
+                .orElse(responsePrototype);
     }
 
     /** Completes a response with the revision and the id. */
     @SuppressWarnings("unchecked") // The prototype is the method's.
     A response(Message body, Outcome.Done done) {
-        Message.Builder message = answer.newBuilderForType().mergeFrom(body).setField(revision, done.revision());
+        Message.Builder message =
+                responsePrototype.newBuilderForType().mergeFrom(body).setField(revision, done.revision());
         id.ifPresent(field -> message.setField(field, done.id()));
         return (A) message.build();
     }

@@ -27,7 +27,7 @@ record WritePlan(Command command, Optional<Message> response, OptionalLong basis
         return new WritePlan(command, response, OptionalLong.of(revision), object);
     }
 
-    WritePlan about(String objects) {
+    WritePlan withObjects(String objects) {
         return new WritePlan(command, response, basis, objects);
     }
 }

@@ -40,7 +40,7 @@ public final class BoundedRequests {
     /**
      * Large requests are parsed one at a time, so that each is checked against the quotas before the next takes memory.
      */
-    private final Semaphore turns = new Semaphore(1, true);
+    private final Semaphore largeRequestPermit = new Semaphore(1, true);
 
     /** Creates the limits of one port. */
     public BoundedRequests() {}
@@ -60,16 +60,16 @@ public final class BoundedRequests {
     /**
      * Counts a message's parts without parsing them into objects.
      *
-     * @param like a message or builder of the same type
+     * @param prototype a message or builder of the same type
      * @throws InvalidProtocolBufferException if it has more than {@value #PARTS_MAX} parts or is malformed
      */
-    public static void check(byte[] message, MessageOrBuilder like) throws InvalidProtocolBufferException {
+    public static void check(byte[] message, MessageOrBuilder prototype) throws InvalidProtocolBufferException {
         if (message.length <= SMALL) {
             // This also avoids loading the descriptor, which is slow on the first call.
             return;
         }
         try {
-            int _ = count(CodedInputStream.newInstance(message), like.getDescriptorForType(), 0, 0);
+            int _ = count(CodedInputStream.newInstance(message), prototype.getDescriptorForType(), 0, 0);
         } catch (InvalidProtocolBufferException e) {
             throw e;
         } catch (IOException e) {
@@ -106,7 +106,8 @@ public final class BoundedRequests {
         return ServerMethodDefinition.create(
                 parsed.toBuilder(new Bytes(), parsed.getResponseMarshaller()).build(), (call, headers) -> {
                     var typed = new ParsedCall<>(call, parsed);
-                    return new Reading<>(typed, method.getServerCallHandler().startCall(typed, headers));
+                    return new ParsingListener<>(
+                            typed, method.getServerCallHandler().startCall(typed, headers));
                 });
     }
 
@@ -165,30 +166,30 @@ public final class BoundedRequests {
     }
 
     /** Parses requests and passes them to the handler. */
-    private final class Reading<Q> extends ServerCall.Listener<byte[]> {
+    private final class ParsingListener<Q> extends ServerCall.Listener<byte[]> {
         private final ParsedCall<Q, ?> call;
         private final ServerCall.Listener<Q> handler;
-        private boolean refused;
+        private boolean rejected;
 
-        Reading(ParsedCall<Q, ?> call, ServerCall.Listener<Q> handler) {
+        ParsingListener(ParsedCall<Q, ?> call, ServerCall.Listener<Q> handler) {
             this.call = call;
             this.handler = handler;
         }
 
         @Override
         public void onMessage(byte[] request) {
-            if (refused) {
+            if (rejected) {
                 return;
             }
             if (request.length <= SMALL) {
                 read(request);
                 return;
             }
-            turns.acquireUninterruptibly();
+            largeRequestPermit.acquireUninterruptibly();
             try {
                 read(request);
             } finally {
-                turns.release();
+                largeRequestPermit.release();
             }
         }
 
@@ -197,7 +198,7 @@ public final class BoundedRequests {
             try {
                 message = call.read(request);
             } catch (StatusRuntimeException e) {
-                refused = true;
+                rejected = true;
                 call.close(e.getStatus(), new Metadata());
                 return;
             }
@@ -206,7 +207,7 @@ public final class BoundedRequests {
 
         @Override
         public void onHalfClose() {
-            if (!refused) {
+            if (!rejected) {
                 handler.onHalfClose();
             }
         }

@@ -38,7 +38,7 @@ public final class CallThreads {
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
                 Thread.ofPlatform().daemon().name(name, 0).factory(),
-                CallThreads::beyond);
+                CallThreads::runOnOverflow);
     }
 
     /**
@@ -47,22 +47,22 @@ public final class CallThreads {
      *
      * @param name the thread name
      */
-    public static ExecutorService yielding(String name) {
-        var one = new ThreadPoolExecutor(
+    public static ExecutorService lowPriority(String name) {
+        var executor = new ThreadPoolExecutor(
                 1,
                 1,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 task -> Thread.ofPlatform().daemon().name(name).unstarted(() -> {
-                    giveWay();
+                    lowerPriority();
                     task.run();
                 }));
-        one.allowCoreThreadTimeOut(true);
-        return one;
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
     }
 
-    private static void giveWay() {
+    private static void lowerPriority() {
         try {
             ThreadPriority.lower();
         } catch (LinuxException e) {
@@ -71,7 +71,7 @@ public final class CallThreads {
     }
 
     /** Runs the task on a virtual thread, because dropping it would leave its caller without a response. */
-    private static void beyond(Runnable task, ThreadPoolExecutor threads) {
+    private static void runOnOverflow(Runnable task, ThreadPoolExecutor threads) {
         if (threads.isShutdown()) {
             throw new RejectedExecutionException("the node is stopping");
         }

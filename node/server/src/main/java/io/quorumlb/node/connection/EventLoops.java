@@ -30,7 +30,7 @@ public final class EventLoops implements AutoCloseable {
      *
      * @param streamBytes the memory limit for incomplete requests, see {@link OpenStreams}
      */
-    public NettyServerBuilder serving(NettyServerBuilder port, ConnectionLimits limits, long streamBytes) {
+    public NettyServerBuilder bootstrap(NettyServerBuilder port, ConnectionLimits limits, long streamBytes) {
         var connections = new OpenConnections(limits);
         return port.bossEventLoopGroup(group)
                 .workerEventLoopGroup(group)
@@ -40,13 +40,13 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** Returns a bootstrap for a TCP port on these threads, with its own limits. */
-    public ServerBootstrap serving(ConnectionLimits limits) {
+    public ServerBootstrap bootstrap(ConnectionLimits limits) {
         var connections = new OpenConnections(limits);
         return new ServerBootstrap().group(group).channelFactory(() -> new CountedServerChannel(connections));
     }
 
     /** Returns a bootstrap for a unix socket on these threads. */
-    public ServerBootstrap servingLocally() {
+    public ServerBootstrap unixSocketBootstrap() {
         return new ServerBootstrap().group(group).channelFactory(NioServerDomainSocketChannel::new);
     }
 

@@ -23,7 +23,7 @@ public record LocalUser(String name, long uid) {
     }
 
     /** Returns a connection's peer user; empty if it is not a unix socket. */
-    public static Optional<LocalUser> behind(Channel connection) {
+    public static Optional<LocalUser> ofPeer(Channel connection) {
         UnixDomainPrincipal principal =
                 connection.config().getOption(NioChannelOption.of(ExtendedSocketOptions.SO_PEERCRED));
         return Optional.ofNullable(principal)

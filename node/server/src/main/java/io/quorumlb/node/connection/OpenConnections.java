@@ -41,12 +41,12 @@ final class OpenConnections extends ServerTransportFilter {
             if (count >= limits.total() && displaced.isEmpty()) {
                 return false;
             }
-            displaced.ifPresent(oldest -> forget(oldest.getValue(), oldest.getKey()));
+            displaced.ifPresent(oldest -> remove(oldest.getValue(), oldest.getKey()));
             open.computeIfAbsent(from.getAddress(), _ -> new LinkedHashMap<>()).put(from, connection);
             count++;
         }
-        displaced.ifPresent(oldest -> Connection.end(oldest.getValue()));
-        connection.closeFuture().addListener(_ -> forget(connection, from));
+        displaced.ifPresent(oldest -> GrpcConnection.close(oldest.getValue()));
+        connection.closeFuture().addListener(_ -> remove(connection, from));
         return true;
     }
 
@@ -61,7 +61,7 @@ final class OpenConnections extends ServerTransportFilter {
                 .map(most -> most.entrySet().iterator().next());
     }
 
-    private synchronized void forget(Channel connection, InetSocketAddress from) {
+    private synchronized void remove(Channel connection, InetSocketAddress from) {
         Map<InetSocketAddress, Channel> same = open.get(from.getAddress());
         // Another connection may have reused the client port of a displaced one.
         if (same != null && same.remove(from, connection)) {
@@ -83,7 +83,7 @@ final class OpenConnections extends ServerTransportFilter {
         return attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress from
                 ? find(from)
                         .map(channel -> attributes.toBuilder()
-                                .set(Connection.KEY, new Connection(channel, from.getAddress()))
+                                .set(GrpcConnection.KEY, new GrpcConnection(channel, from.getAddress()))
                                 .build())
                         .orElse(attributes)
                 : attributes;

@@ -19,7 +19,7 @@ final class OpenStreams extends ServerStreamTracer.Factory {
     private static final int STREAM_BYTES = 16 << 10;
 
     private final long bytesMax;
-    private final Map<InetAddress, Map<Connection, Long>> held = new HashMap<>();
+    private final Map<InetAddress, Map<GrpcConnection, Long>> held = new HashMap<>();
     private long bytes;
 
     /**
@@ -36,8 +36,8 @@ final class OpenStreams extends ServerStreamTracer.Factory {
         return new Stream();
     }
 
-    private synchronized void add(Connection connection, long more) {
-        Map<Connection, Long> same = held.computeIfAbsent(connection.address(), _ -> new LinkedHashMap<>());
+    private synchronized void add(GrpcConnection connection, long more) {
+        Map<GrpcConnection, Long> same = held.computeIfAbsent(connection.address(), _ -> new LinkedHashMap<>());
         same.merge(connection, more, Long::sum);
         bytes += more;
         if (same.getOrDefault(connection, 0L) == 0) {
@@ -47,31 +47,31 @@ final class OpenStreams extends ServerStreamTracer.Factory {
             }
         }
         if (more > 0 && bytes > bytesMax) {
-            heaviest().ifPresent(Connection::end);
+            heaviest().ifPresent(GrpcConnection::close);
         }
     }
 
-    private Optional<Connection> heaviest() {
+    private Optional<GrpcConnection> heaviest() {
         return held.values().stream()
                 .max((one, other) -> Long.compare(sum(one), sum(other)))
                 .flatMap(same -> same.entrySet().stream().max(Map.Entry.comparingByValue()))
                 .map(Map.Entry::getKey);
     }
 
-    private static long sum(Map<Connection, Long> connections) {
+    private static long sum(Map<GrpcConnection, Long> connections) {
         return connections.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** One call. */
     private final class Stream extends ServerStreamTracer {
-        private Optional<Connection> connection = Optional.empty();
+        private Optional<GrpcConnection> connection = Optional.empty();
         private long arriving;
         private boolean closed;
 
         @Override
         public synchronized void serverCallStarted(ServerCallInfo<?, ?> call) {
             if (!closed) {
-                connection = Connection.of(call.getAttributes());
+                connection = GrpcConnection.of(call.getAttributes());
                 // On a busy node, much of the request arrives before its call starts.
                 connection.ifPresent(by -> add(by, STREAM_BYTES + arriving));
             }

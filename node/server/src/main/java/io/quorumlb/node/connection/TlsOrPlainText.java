@@ -21,7 +21,7 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.AsciiString;
 import io.quorumlb.consensus.model.PeerTls;
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.RejectedPeer;
 import java.util.List;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
@@ -39,13 +39,13 @@ public final class TlsOrPlainText implements InternalProtocolNegotiator.Protocol
     private static final String PORT = "peer";
 
     private final PeerTls stage;
-    private final Consumer<RefusedPeer> refused;
+    private final Consumer<RejectedPeer> onRejected;
     private final InternalProtocolNegotiator.ProtocolNegotiator secured;
     private final InternalProtocolNegotiator.ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
 
-    private TlsOrPlainText(PeerTls stage, KeyManager key, TrustManager trust, Consumer<RefusedPeer> refused) {
+    private TlsOrPlainText(PeerTls stage, KeyManager key, TrustManager trust, Consumer<RejectedPeer> onRejected) {
         this.stage = stage;
-        this.refused = refused;
+        this.onRejected = onRejected;
         try {
             secured = InternalProtocolNegotiators.serverTls(GrpcSslContexts.configure(
                             SslContextBuilder.forServer(key).trustManager(trust).clientAuth(ClientAuth.REQUIRE),
@@ -62,11 +62,11 @@ public final class TlsOrPlainText implements InternalProtocolNegotiator.Protocol
      * @param stage whether plain text is accepted too
      * @param key supplies this node's certificate
      * @param trust verifies the other nodes' certificates
-     * @param refused receives rejected peers; called from many threads, must not block
+     * @param onRejected receives rejected peers; called from many threads, must not block
      */
     public static ServerCredentials credentials(
-            PeerTls stage, KeyManager key, TrustManager trust, Consumer<RefusedPeer> refused) {
-        return InternalNettyServerCredentials.create(new TlsOrPlainText(stage, key, trust, refused));
+            PeerTls stage, KeyManager key, TrustManager trust, Consumer<RejectedPeer> onRejected) {
+        return InternalNettyServerCredentials.create(new TlsOrPlainText(stage, key, trust, onRejected));
     }
 
     @Override
@@ -92,7 +92,7 @@ public final class TlsOrPlainText implements InternalProtocolNegotiator.Protocol
     /** Inspects the first byte, then replaces itself with the TLS or plain-text handler. */
     private final class FirstByte extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler http;
-        private ProtocolNegotiationEvent begun = InternalProtocolNegotiationEvent.getDefault();
+        private ProtocolNegotiationEvent negotiationEvent = InternalProtocolNegotiationEvent.getDefault();
 
         FirstByte(GrpcHttp2ConnectionHandler http) {
             this.http = http;
@@ -101,7 +101,7 @@ public final class TlsOrPlainText implements InternalProtocolNegotiator.Protocol
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
             if (event instanceof ProtocolNegotiationEvent negotiation) {
-                begun = negotiation;
+                negotiationEvent = negotiation;
             } else {
                 super.userEventTriggered(context, event);
             }
@@ -110,15 +110,15 @@ public final class TlsOrPlainText implements InternalProtocolNegotiator.Protocol
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             boolean handshake = in.getByte(in.readerIndex()) == HANDSHAKE;
-            if (!handshake && !stage.plainTextTaken()) {
+            if (!handshake && !stage.acceptsPlaintext()) {
                 in.skipBytes(in.readableBytes());
-                refused.accept(RefusedPeer.ofPlainText(PORT, address(context)));
+                onRejected.accept(RejectedPeer.ofPlainText(PORT, address(context)));
                 var _ = context.close();
                 return;
             }
             ChannelHandler next = (handshake ? secured : plain).newHandler(http);
             context.pipeline().addAfter(context.name(), null, next);
-            context.fireUserEventTriggered(begun);
+            context.fireUserEventTriggered(negotiationEvent);
             if (handshake) {
                 // The negotiation event has added the SslHandler.
                 String tls = context.pipeline().context(SslHandler.class).name();
@@ -135,7 +135,7 @@ public final class TlsOrPlainText implements InternalProtocolNegotiator.Protocol
             if (event instanceof SslHandshakeCompletionEvent end) {
                 // A disconnect or a timeout is not a rejection.
                 if (end.cause() instanceof SSLException && !(end.cause() instanceof SslHandshakeTimeoutException)) {
-                    RefusedPeer.of(PORT, address(context), end.cause()).ifPresent(refused);
+                    RejectedPeer.of(PORT, address(context), end.cause()).ifPresent(onRejected);
                 }
                 context.pipeline().remove(this);
             }

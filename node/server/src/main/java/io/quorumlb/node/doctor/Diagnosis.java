@@ -7,7 +7,7 @@ import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.report.ClusterView;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.report.ServiceStanding;
+import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.state.record.NodeRecord;
 import io.quorumlb.node.core.state.record.NodeReport;
 import io.quorumlb.node.core.state.record.SwitchReport;
@@ -31,19 +31,19 @@ import java.util.stream.Collectors;
 
 /** Merges the findings of all nodes and adds those that need a comparison between nodes. Reads no clock. */
 public final class Diagnosis {
-    static final Duration CLOCKS_APART_MAX = Duration.ofSeconds(1);
+    static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(1);
     /** Nodes send a heartbeat every 500 ms. */
-    static final Duration HEARD = Duration.ofSeconds(5);
+    static final Duration PEER_FRESH_MAX = Duration.ofSeconds(5);
 
     private final NodeId self;
     private final ClusterView view;
-    private final List<Answer> answers;
+    private final List<NodeResponse> responses;
     private final List<Finding> found = new ArrayList<>();
 
-    private Diagnosis(NodeId self, ClusterView view, List<Answer> answers) {
+    private Diagnosis(NodeId self, ClusterView view, List<NodeResponse> responses) {
         this.self = self;
         this.view = view;
-        this.answers = answers;
+        this.responses = responses;
     }
 
     /**
@@ -51,10 +51,10 @@ public final class Diagnosis {
      *
      * @param node the examined node
      * @param examination its response
-     * @param askedMillis the requesting node's wall clock before the request, in milliseconds since the epoch
-     * @param answeredMillis the same clock after the response
+     * @param requestedMillis the requesting node's wall clock before the request, in milliseconds since the epoch
+     * @param receivedMillis the same clock after the response
      */
-    public record Answer(NodeId node, Examination examination, long askedMillis, long answeredMillis) {}
+    public record NodeResponse(NodeId node, Examination examination, long requestedMillis, long receivedMillis) {}
 
     /**
      * Returns the findings of the whole cluster.
@@ -62,48 +62,49 @@ public final class Diagnosis {
      * @param self the requesting node
      * @param view its view of the cluster
      * @param services the status of each listener
-     * @param answers one response for every node
+     * @param responses one response for every node
      */
     public static DiagnoseResponse of(
-            NodeId self, ClusterView view, List<ServiceStanding> services, List<Answer> answers) {
-        var diagnosis = new Diagnosis(self, view, answers);
-        answers.forEach(answer -> answer.examination().getFindingsList().forEach(diagnosis::take));
-        ServiceJudge.of(services).stream().map(FindingCodec::toWire).forEach(diagnosis::take);
-        diagnosis.lastWords();
-        diagnosis.clocks();
-        diagnosis.deafLeaders();
-        diagnosis.versions();
-        diagnosis.peerTls();
+            NodeId self, ClusterView view, List<ServiceHealth> services, List<NodeResponse> responses) {
+        var diagnosis = new Diagnosis(self, view, responses);
+        responses.forEach(
+                nodeResponse -> nodeResponse.examination().getFindingsList().forEach(diagnosis::merge));
+        ServiceFindings.of(services).stream().map(FindingCodec::toWire).forEach(diagnosis::merge);
+        diagnosis.checkExitedNodes();
+        diagnosis.checkClocks();
+        diagnosis.checkLeaderGossip();
+        diagnosis.checkVersions();
+        diagnosis.checkPeerTls();
         var response = DiagnoseResponse.newBuilder().setAnsweredBy(self.value());
         diagnosis.sorted().forEach(response::addFindings);
-        answers.stream()
-                .filter(answer -> !answer.examination().getAnswered())
-                .forEach(answer -> response.addUnexamined(UnexaminedNode.newBuilder()
-                        .setNode(answer.node().value())
-                        .setReason(answer.examination().getReason())));
+        responses.stream()
+                .filter(nodeResponse -> !nodeResponse.examination().getAnswered())
+                .forEach(nodeResponse -> response.addUnexamined(UnexaminedNode.newBuilder()
+                        .setNode(nodeResponse.node().value())
+                        .setReason(nodeResponse.examination().getReason())));
         return response.build();
     }
 
     /** Drops duplicates: the leader reports some conditions that the affected node reports too. */
-    private void take(Finding finding) {
+    private void merge(Finding finding) {
         if (finding.getCode().equals(FindingCode.NO_QUORUM.code())) {
-            takeNoQuorum(finding);
+            mergeNoQuorum(finding);
             return;
         }
-        boolean told = found.stream()
+        boolean duplicate = found.stream()
                 .anyMatch(other -> other.getNode().equals(finding.getNode())
                         && other.getCode().equals(finding.getCode())
                         && (other.getProblem().equals(finding.getProblem())
                                 || other.getCode().equals(FindingCode.JOIN_INCOMPLETE.code())
                                 || other.getCode().equals(FindingCode.BLIND_NODE.code())
                                 || other.getCode().equals(FindingCode.DEAF_LEADER.code())));
-        if (!told) {
+        if (!duplicate) {
             found.add(finding);
         }
     }
 
     /** Lists a lost quorum once and first, because it explains most other findings. A known leader overrides it. */
-    private void takeNoQuorum(Finding finding) {
+    private void mergeNoQuorum(Finding finding) {
         if (QuorumFindings.leader(view).isEmpty()
                 && found.stream().noneMatch(other -> other.getCode().equals(finding.getCode()))) {
             found.addFirst(finding);
@@ -111,30 +112,30 @@ public final class Diagnosis {
     }
 
     private void add(String node, FindingCode code, String problem) {
-        take(FindingCodec.toWire(new Judgement(node, code, problem)));
+        merge(FindingCodec.toWire(new DoctorFinding(node, code, problem)));
     }
 
-    private List<Answer> examined() {
-        return answers.stream()
-                .filter(answer -> answer.examination().getAnswered())
+    private List<NodeResponse> examined() {
+        return responses.stream()
+                .filter(nodeResponse -> nodeResponse.examination().getAnswered())
                 .toList();
     }
 
-    private void lastWords() {
+    private void checkExitedNodes() {
         for (NodeView node : view.nodes()) {
-            ClusterViews.lastWord(node)
-                    .ifPresent(word -> add(node.node().value(), FindingCode.LOG_FAILED, "the node " + word));
+            ClusterViews.exitReason(node)
+                    .ifPresent(reason -> add(node.node().value(), FindingCode.LOG_FAILED, "the node " + reason));
         }
     }
 
-    private void clocks() {
-        for (Answer answer : examined()) {
-            long wall = answer.examination().getWallMillis();
-            long ahead = wall - answer.answeredMillis();
-            long behind = answer.askedMillis() - wall;
-            if (ahead > CLOCKS_APART_MAX.toMillis() || behind > CLOCKS_APART_MAX.toMillis()) {
+    private void checkClocks() {
+        for (NodeResponse nodeResponse : examined()) {
+            long wall = nodeResponse.examination().getWallMillis();
+            long ahead = wall - nodeResponse.receivedMillis();
+            long behind = nodeResponse.requestedMillis() - wall;
+            if (ahead > CLOCK_SKEW_MAX.toMillis() || behind > CLOCK_SKEW_MAX.toMillis()) {
                 add(
-                        answer.node().value(),
+                        nodeResponse.node().value(),
                         FindingCode.CLOCK_DIFFERS,
                         String.format(
                                 Locale.ROOT,
@@ -147,7 +148,7 @@ public final class Diagnosis {
     }
 
     /** Uses gossip, which may still arrive from a leader that did not respond to the request. */
-    private void deafLeaders() {
+    private void checkLeaderGossip() {
         int voters = view.nodes().size();
         for (NodeView node : view.nodes()) {
             Optional<NodeReport> leader = node.record()
@@ -155,52 +156,54 @@ public final class Diagnosis {
                     .map(record -> record.report())
                     .filter(report -> report.leadership() instanceof Leadership.Leading);
             leader.ifPresent(report -> {
-                long heard = 1
+                long freshVoters = 1
                         + report.peers().values().stream()
-                                .filter(age -> age.compareTo(HEARD) <= 0)
+                                .filter(age -> age.compareTo(PEER_FRESH_MAX) <= 0)
                                 .count();
-                if (heard * 2 <= voters) {
+                if (freshVoters * 2 <= voters) {
                     add(
                             node.node().value(),
                             FindingCode.DEAF_LEADER,
                             "the leader receives gossip from %d of %d voters (%d required)"
-                                    .formatted(heard, voters, voters / 2 + 1));
+                                    .formatted(freshVoters, voters, voters / 2 + 1));
                 }
             });
         }
     }
 
-    private void versions() {
+    private void checkVersions() {
         SortedMap<String, SortedSet<NodeId>> programs = new TreeMap<>();
-        examined().forEach(answer -> note(programs, answer.examination().getProgramVersion(), answer.node()));
-        mixed(FindingCode.MIXED_VERSIONS, "nodes run different quorumlb versions", programs);
+        examined()
+                .forEach(nodeResponse ->
+                        group(programs, nodeResponse.examination().getProgramVersion(), nodeResponse.node()));
+        addIfMixed(FindingCode.MIXED_VERSIONS, "nodes run different quorumlb versions", programs);
         SortedMap<String, SortedSet<NodeId>> levels = new TreeMap<>();
         SortedMap<String, SortedSet<NodeId>> switches = new TreeMap<>();
         SortedMap<String, SortedSet<NodeId>> tables = new TreeMap<>();
         SortedMap<String, SortedSet<NodeId>> datapaths = new TreeMap<>();
         for (NodeView node : view.nodes()) {
-            Optional<NodeReport> said =
+            Optional<NodeReport> fresh =
                     node.record().filter(_ -> node.reachable()).map(NodeRecord::report);
-            said.ifPresent(report -> note(levels, Integer.toString(report.featureLevel()), node.node()));
-            Optional<SwitchReport> report = said.map(NodeReport::datapath);
-            report.ifPresent(datapath -> note(switches, datapath.version(), node.node()));
+            fresh.ifPresent(report -> group(levels, Integer.toString(report.featureLevel()), node.node()));
+            Optional<SwitchReport> report = fresh.map(NodeReport::datapath);
+            report.ifPresent(datapath -> group(switches, datapath.version(), node.node()));
             Optional<Fingerprint> fingerprint = report.flatMap(SwitchReport::fingerprint);
             fingerprint.ifPresent(hashes -> {
-                note(tables, hashes.table().hex(), node.node());
-                note(datapaths, hashes.datapath().map(Digest::hex).orElse(""), node.node());
+                group(tables, hashes.table().hex(), node.node());
+                group(datapaths, hashes.datapath().map(Digest::hex).orElse(""), node.node());
             });
         }
-        mixed(
+        addIfMixed(
                 FindingCode.MIXED_VERSIONS,
                 "nodes support different feature levels, so features above the lowest level are rejected",
                 levels);
-        mixed(FindingCode.MIXED_SWITCHES, "nodes run different Open vSwitch versions", switches);
-        mixed(FindingCode.MIXED_SLOTS, "the nodes' switches have different flow table hash fingerprints", tables);
-        mixed(FindingCode.MIXED_SLOTS, "the nodes' switches have different datapath hash fingerprints", datapaths);
+        addIfMixed(FindingCode.MIXED_SWITCHES, "nodes run different Open vSwitch versions", switches);
+        addIfMixed(FindingCode.MIXED_SLOTS, "the nodes' switches have different flow table hash fingerprints", tables);
+        addIfMixed(FindingCode.MIXED_SLOTS, "the nodes' switches have different datapath hash fingerprints", datapaths);
     }
 
     /** Reports the next step of a migration to peer TLS. A cluster that has not started one gets no finding. */
-    private void peerTls() {
+    private void checkPeerTls() {
         SortedMap<PeerTls, SortedSet<NodeId>> steps = new TreeMap<>();
         for (NodeView node : view.nodes()) {
             node.record()
@@ -212,7 +215,7 @@ public final class Diagnosis {
             return;
         }
         String all = steps.entrySet().stream()
-                .map(entry -> "%s on %s".formatted(word(entry.getKey()), names(entry.getValue())))
+                .map(entry -> "%s on %s".formatted(configValue(entry.getKey()), names(entry.getValue())))
                 .collect(Collectors.joining(", "));
         PeerTls least = steps.firstKey();
         String behind = names(steps.firstEntry().getValue());
@@ -221,7 +224,7 @@ public final class Diagnosis {
             case ACCEPT -> "set peers.tls to speak on %s".formatted(behind);
             case SPEAK, REQUIRE -> "set peers.tls to require on %s".formatted(behind);
         };
-        boolean apart = !least.fits(steps.lastKey());
+        boolean apart = !least.isCompatibleWith(steps.lastKey());
         add(
                 "",
                 FindingCode.PEER_TLS,
@@ -229,20 +232,20 @@ public final class Diagnosis {
                         .formatted(all, apart ? "nodes more than one step apart cannot communicate; " : "", next));
     }
 
-    private static String word(PeerTls tls) {
+    private static String configValue(PeerTls tls) {
         return tls.name().toLowerCase(Locale.ROOT);
     }
 
     /** Unknown values are not compared. */
-    private static void note(SortedMap<String, SortedSet<NodeId>> who, String what, NodeId node) {
+    private static void group(SortedMap<String, SortedSet<NodeId>> nodesByValue, String what, NodeId node) {
         if (!what.isEmpty()) {
-            who.computeIfAbsent(what, _ -> new TreeSet<>()).add(node);
+            nodesByValue.computeIfAbsent(what, _ -> new TreeSet<>()).add(node);
         }
     }
 
-    private void mixed(FindingCode code, String what, SortedMap<String, SortedSet<NodeId>> who) {
-        if (who.size() > 1) {
-            String all = who.entrySet().stream()
+    private void addIfMixed(FindingCode code, String what, SortedMap<String, SortedSet<NodeId>> nodesByValue) {
+        if (nodesByValue.size() > 1) {
+            String all = nodesByValue.entrySet().stream()
                     .map(entry -> "%s on %s".formatted(shortened(entry.getKey()), names(entry.getValue())))
                     .collect(Collectors.joining(", "));
             add("", code, what + ": " + all);

@@ -27,15 +27,15 @@ import java.util.function.Supplier;
 /** Examines one node and its host on request, and monitors the wall clock in between. Thread-safe. */
 public final class Doctor implements AutoCloseable {
     private final Supplier<NodeState> state;
-    private final Places places;
-    private final SurroundingsReader reader;
+    private final Sources sources;
+    private final HostEnvironmentReader reader;
     private final InstantSource wall;
     private final LongSupplier nanoTime;
-    private final ClockWatch clock;
+    private final ClockMonitor clock;
     private final ReentrantLock examining = new ReentrantLock(true);
 
     /** The number of examinations started. */
-    private final AtomicLong looks = new AtomicLong();
+    private final AtomicLong runs = new AtomicLong();
 
     private Optional<Examination> last = Optional.empty();
 
@@ -50,17 +50,17 @@ public final class Doctor implements AutoCloseable {
      * @param lease the route lease file that the watchdog monitors
      * @param sysctl the sysctl root, {@code /proc/sys}
      * @param conntrackSysctls the sysctls that the datapath depends on; none for the userspace datapath
-     * @param unheard returns true if the kernel datapath has no upcall handler for new packets
+     * @param missingUpcallHandler returns true if the kernel datapath has no upcall handler for new packets
      * @param differences lists the differences between the bridge and its configuration; throws if the switch does not
      *     respond
      * @param zoneConflicts lists the other bridges that use conntrack zones of this node; throws if OVSDB is
      *     unreachable
      * @param certificates supplies the expiry of the node's certificates
-     * @param strangers supplies the rejected connections to the peer and Raft ports, unordered
+     * @param rejectedPeers supplies the rejected connections to the peer and Raft ports, unordered
      * @param readableSecrets supplies the world-readable files that contain secrets
      * @param programVersion the quorumlb version; empty if unknown
      */
-    public record Places(
+    public record Sources(
             SortedSet<String> interfaces,
             SortedSet<String> ports,
             SortedSet<String> packetPorts,
@@ -69,14 +69,14 @@ public final class Doctor implements AutoCloseable {
             Path lease,
             Path sysctl,
             List<ConntrackSysctl> conntrackSysctls,
-            Callable<Boolean> unheard,
+            Callable<Boolean> missingUpcallHandler,
             Callable<List<String>> differences,
             Callable<List<String>> zoneConflicts,
             Supplier<CertificateReport> certificates,
-            Supplier<List<AuditRecord>> strangers,
+            Supplier<List<AuditRecord>> rejectedPeers,
             Supplier<List<Path>> readableSecrets,
             String programVersion) {
-        public Places {
+        public Sources {
             interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
             conntrackSysctls = List.copyOf(conntrackSysctls);
             ports = Collections.unmodifiableSortedSet(new TreeSet<>(ports));
@@ -84,25 +84,25 @@ public final class Doctor implements AutoCloseable {
         }
     }
 
-    private Doctor(Supplier<NodeState> state, Places places, InstantSource wall, LongSupplier nanoTime) {
+    private Doctor(Supplier<NodeState> state, Sources sources, InstantSource wall, LongSupplier nanoTime) {
         this.state = state;
-        this.places = places;
-        this.reader = new SurroundingsReader(places);
+        this.sources = sources;
+        this.reader = new HostEnvironmentReader(sources);
         this.wall = wall;
         this.nanoTime = nanoTime;
-        this.clock = ClockWatch.start(wall, nanoTime);
+        this.clock = ClockMonitor.start(wall, nanoTime);
     }
 
     /**
      * Creates a doctor and starts monitoring the clock.
      *
      * @param state supplies the node's current state
-     * @param places the parts of the host to examine
+     * @param sources the parts of the host to examine
      * @param wall the wall clock
      * @param nanoTime the monotonic clock of the state's timestamps, in nanoseconds
      */
-    public static Doctor start(Supplier<NodeState> state, Places places, InstantSource wall, LongSupplier nanoTime) {
-        return new Doctor(state, places, wall, nanoTime);
+    public static Doctor start(Supplier<NodeState> state, Sources sources, InstantSource wall, LongSupplier nanoTime) {
+        return new Doctor(state, sources, wall, nanoTime);
     }
 
     /**
@@ -110,54 +110,54 @@ public final class Doctor implements AutoCloseable {
      * that arrive during a run share the result of the next run.
      */
     public Examination examine() {
-        long before = looks.get();
+        long before = runs.get();
         examining.lock();
         try {
-            if (looks.get() > before && last.isPresent()) {
+            if (runs.get() > before && last.isPresent()) {
                 return last.get();
             }
-            looks.incrementAndGet();
-            Examination made = look();
-            last = Optional.of(made);
-            return made;
+            runs.incrementAndGet();
+            Examination result = run();
+            last = Optional.of(result);
+            return result;
         } finally {
             examining.unlock();
         }
     }
 
-    private Examination look() {
+    private Examination run() {
         NodeState now = state.get();
         String self = now.settings().self().value();
-        List<Judgement> found = new ArrayList<>(ofState(now, new MonotonicTime(nanoTime.getAsLong())));
-        found.addAll(LocalJudge.of(self, reader.read(clock.step(), wall.instant())));
-        return examination(self, places.programVersion(), found, wall);
+        List<DoctorFinding> found = new ArrayList<>(ofState(now, new MonotonicTime(nanoTime.getAsLong())));
+        found.addAll(HostChecks.of(self, reader.read(clock.step(), wall.instant())));
+        return examination(self, sources.programVersion(), found, wall);
     }
 
-    private static List<Judgement> ofState(NodeState now, MonotonicTime time) {
-        List<Judgement> found = new ArrayList<>(LocalJudge.of(Symptoms.of(now, time)));
+    private static List<DoctorFinding> ofState(NodeState now, MonotonicTime time) {
+        List<DoctorFinding> found = new ArrayList<>(HostChecks.of(Symptoms.of(now, time)));
         QuorumFindings.of(now, time).ifPresent(found::add);
         found.addAll(RouteFindings.of(
                 now.settings().self().value(), now.announcement().report()));
-        found.addAll(LocalJudge.ofService(UnservedListeners.of(now.cluster())));
+        found.addAll(HostChecks.ofService(UnservedListeners.of(now.cluster())));
         Defects.describeAll(now)
-                .forEach(problem ->
-                        found.add(new Judgement(now.settings().self().value(), FindingCode.DEFECT_CONTAINED, problem)));
+                .forEach(problem -> found.add(
+                        new DoctorFinding(now.settings().self().value(), FindingCode.DEFECT_CONTAINED, problem)));
         new UnobservedMembers(now, time)
                 .describeAll()
-                .forEach(problem -> found.add(new Judgement("", FindingCode.MEMBERS_UNOBSERVED, problem)));
+                .forEach(problem -> found.add(new DoctorFinding("", FindingCode.MEMBERS_UNOBSERVED, problem)));
         return found;
     }
 
     private static Examination examination(
-            String self, String programVersion, List<Judgement> found, InstantSource wall) {
+            String self, String programVersion, List<DoctorFinding> found, InstantSource wall) {
         var examination =
                 Examination.newBuilder().setNode(self).setAnswered(true).setProgramVersion(programVersion);
-        found.forEach(judgement -> examination.addFindings(FindingCodec.toWire(judgement)));
+        found.forEach(finding -> examination.addFindings(FindingCodec.toWire(finding)));
         return examination.setWallMillis(wall.millis()).build();
     }
 
     /** Examines only the node's state, for a node that has no host of its own. */
-    public static Examination withoutSurroundings(NodeState state, MonotonicTime now) {
+    public static Examination examineStateOnly(NodeState state, MonotonicTime now) {
         return examination(state.settings().self().value(), "", ofState(state, now), InstantSource.system());
     }
 

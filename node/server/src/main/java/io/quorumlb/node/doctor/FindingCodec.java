@@ -7,17 +7,17 @@ import io.quorumlb.proto.v1.FindingSeverity;
 final class FindingCodec {
     private FindingCodec() {}
 
-    static Finding toWire(Judgement judgement) {
+    static Finding toWire(DoctorFinding finding) {
         return Finding.newBuilder()
-                .setNode(judgement.node())
+                .setNode(finding.node())
                 .setSeverity(
-                        switch (judgement.code().severity()) {
+                        switch (finding.code().severity()) {
                             case ERROR -> FindingSeverity.FINDING_SEVERITY_ERROR;
                             case WARNING -> FindingSeverity.FINDING_SEVERITY_WARNING;
                         })
-                .setCode(judgement.code().code())
-                .setProblem(judgement.problem())
-                .setRemedy(judgement.code().remedy())
+                .setCode(finding.code().code())
+                .setProblem(finding.problem())
+                .setRemedy(finding.code().remedy())
                 .build();
     }
 }

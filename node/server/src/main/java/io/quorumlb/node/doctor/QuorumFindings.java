@@ -19,7 +19,7 @@ final class QuorumFindings {
      * Returns the finding for a node that has had no leader for longer than an election takes. It concerns the cluster
      * if no reachable node leads, and otherwise only this node.
      */
-    static Optional<Judgement> of(NodeState state, MonotonicTime now) {
+    static Optional<DoctorFinding> of(NodeState state, MonotonicTime now) {
         Duration leaderless = LastCommit.leaderless(state, now);
         if (leaderless.isZero()) {
             return Optional.empty();
@@ -27,7 +27,7 @@ final class QuorumFindings {
         ClusterView view = ClusterViews.of(state, now);
         Optional<NodeView> leader = leader(view);
         if (leader.isPresent()) {
-            return Optional.of(new Judgement(
+            return Optional.of(new DoctorFinding(
                     state.settings().self().value(),
                     FindingCode.NO_LEADER,
                     "the node has had no Raft leader for %d s, although %s is the leader"
@@ -35,9 +35,9 @@ final class QuorumFindings {
         }
         String silent = view.nodes().stream()
                 .filter(node -> !node.reachable())
-                .map(node -> "; %s %s".formatted(node.node(), ClusterViews.unreachable(node)))
+                .map(node -> "; %s %s".formatted(node.node(), ClusterViews.describeUnreachable(node)))
                 .collect(Collectors.joining());
-        return Optional.of(new Judgement(
+        return Optional.of(new DoctorFinding(
                 "",
                 FindingCode.NO_QUORUM,
                 "no Raft leader for %d s as seen from %s; an election needs %d of %d voters. Writes fail and failed members keep receiving traffic%s"

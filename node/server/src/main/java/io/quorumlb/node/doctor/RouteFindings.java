@@ -8,13 +8,13 @@ import java.util.List;
 final class RouteFindings {
     private RouteFindings() {}
 
-    static List<Judgement> of(String node, RouteReport routes) {
-        List<Judgement> found = new ArrayList<>();
+    static List<DoctorFinding> of(String node, RouteReport routes) {
+        List<DoctorFinding> found = new ArrayList<>();
         routes.exportProblems()
-                .forEach(problem -> found.add(new Judgement(node, FindingCode.VIP_NOT_EXPORTED, problem)));
+                .forEach(problem -> found.add(new DoctorFinding(node, FindingCode.VIP_NOT_EXPORTED, problem)));
         routes.sessions().stream()
                 .filter(session -> !session.established())
-                .forEach(session -> found.add(new Judgement(
+                .forEach(session -> found.add(new DoctorFinding(
                         node,
                         FindingCode.BGP_SESSION_DOWN,
                         "BGP session %s is not Established: %s".formatted(session.name(), session.state()))));

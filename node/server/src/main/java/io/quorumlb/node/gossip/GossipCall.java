@@ -14,15 +14,15 @@ import java.util.concurrent.TimeoutException;
 
 /** Observes one outgoing gossip stream: its readiness for messages and its final status. */
 final class GossipCall implements ClientResponseObserver<GossipRequest, GossipResponse> {
-    private final Runnable whenReady;
+    private final Runnable onReady;
     private final CompletableFuture<Status> ended = new CompletableFuture<>();
 
-    GossipCall(Runnable whenReady) {
-        this.whenReady = whenReady;
+    GossipCall(Runnable onReady) {
+        this.onReady = onReady;
     }
 
     /** Waits for the stream to end and returns its status; empty if it is still open after the limit. */
-    Optional<Status> endsWithin(Duration limit) throws InterruptedException {
+    Optional<Status> awaitEnd(Duration limit) throws InterruptedException {
         try {
             return Optional.of(ended.get(limit.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException _) {
@@ -34,7 +34,7 @@ final class GossipCall implements ClientResponseObserver<GossipRequest, GossipRe
 
     @Override
     public void beforeStart(ClientCallStreamObserver<GossipRequest> requests) {
-        requests.setOnReadyHandler(whenReady);
+        requests.setOnReadyHandler(onReady);
     }
 
     @Override

@@ -11,8 +11,8 @@ import java.util.function.BiFunction;
  * The calls that a node relays to the leader for a peer that cannot reach it. The futures never complete exceptionally.
  *
  * @param propose proposes a command at the given leader
- * @param handOver requests the given leader to transfer leadership to a specific node, or to any other node
+ * @param transferLeadership requests the given leader to transfer leadership to a specific node, or to any other node
  */
 public record LeaderCalls(
         BiFunction<NodeId, Command, CompletableFuture<ProposeOutcome>> propose,
-        BiFunction<NodeId, Optional<NodeId>, CompletableFuture<HandOver>> handOver) {}
+        BiFunction<NodeId, Optional<NodeId>, CompletableFuture<LeadershipTransferResult>> transferLeadership) {}

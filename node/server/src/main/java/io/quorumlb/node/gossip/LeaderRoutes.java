@@ -1,8 +1,8 @@
 package io.quorumlb.node.gossip;
 
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import java.time.Duration;
@@ -28,9 +28,9 @@ import java.util.function.Supplier;
  * outcome ends the search; the request ID ensures that the write is applied once.
  */
 public final class LeaderRoutes {
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private final GenerationLog log;
+    private final ReplicatedLog log;
     private final PeerLinks links;
     private final Supplier<Leadership> leadership;
     private final LongSupplier nanoTime;
@@ -43,7 +43,7 @@ public final class LeaderRoutes {
      * @param leadership supplies this node's view of the leadership
      * @param nanoTime the clock for deadlines, in nanoseconds
      */
-    public LeaderRoutes(GenerationLog log, PeerLinks links, Supplier<Leadership> leadership, LongSupplier nanoTime) {
+    public LeaderRoutes(ReplicatedLog log, PeerLinks links, Supplier<Leadership> leadership, LongSupplier nanoTime) {
         this.log = log;
         this.links = links;
         this.leadership = leadership;
@@ -54,10 +54,10 @@ public final class LeaderRoutes {
      * Tries each route once. Returns {@link ProposeOutcome.NotLeader} if no node wrote anything, and {@link
      * ProposeOutcome.Unknown} if one may have.
      *
-     * @param end the deadline, on the clock given to the constructor
+     * @param deadlineNanos the deadline, on the clock given to the constructor
      */
-    public ProposeOutcome propose(Command.Requested write, long end) throws InterruptedException {
-        return new Search(write, end).run();
+    public ProposeOutcome propose(Command.Requested write, long deadlineNanos) throws InterruptedException {
+        return new RouteSearch(write, deadlineNanos).run();
     }
 
     /**
@@ -67,95 +67,98 @@ public final class LeaderRoutes {
      * @param limit the timeout of each request
      * @return why the node is still leading, for operators; empty if another node now leads
      */
-    public String handOver(NodeId from, Optional<NodeId> to, Duration limit) throws InterruptedException {
+    public String transferLeadership(NodeId from, Optional<NodeId> to, Duration limit) throws InterruptedException {
         try {
-            HandOver direct = links.silent(from)
-                    ? new HandOver(false, "leader %s is not responding to this node".formatted(from))
-                    : links.ask(from, PeerQuestion.handOver(from, from, to), limit)
+            LeadershipTransferResult direct = links.isSilent(from)
+                    ? new LeadershipTransferResult(false, "leader %s is not responding to this node".formatted(from))
+                    : links.call(from, PeerRequest.transferLeadership(from, from, to), limit)
                             .get();
             if (direct.reached()) {
-                return direct.trouble();
+                return direct.error();
             }
             for (NodeId other : links.peers()) {
-                if (!other.equals(from) && !links.silent(other)) {
-                    HandOver passedOn = links.ask(other, PeerQuestion.handOver(other, from, to), limit)
+                if (!other.equals(from) && !links.isSilent(other)) {
+                    LeadershipTransferResult relayed = links.call(
+                                    other, PeerRequest.transferLeadership(other, from, to), limit)
                             .get();
-                    if (passedOn.reached()) {
-                        return passedOn.trouble();
+                    if (relayed.reached()) {
+                        return relayed.error();
                     }
                 }
             }
-            return direct.trouble() + ", and no other node could relay the request";
+            return direct.error() + ", and no other node could relay the request";
         } catch (ExecutionException e) {
             throw new IllegalStateException("a transfer must not fail exceptionally", e);
         }
     }
 
     /** The search for a working route for one write. */
-    private final class Search {
+    private final class RouteSearch {
         private final Command.Requested write;
-        private final long end;
+        private final long deadlineNanos;
         private final Leadership before = leadership.get();
-        private final List<CompletableFuture<ProposeOutcome>> asked = new ArrayList<>();
+        private final List<CompletableFuture<ProposeOutcome>> attempts = new ArrayList<>();
         private final Deque<NodeId> others = new ArrayDeque<>(links.peers());
         private Optional<NodeId> leader = Optional.empty();
-        private Optional<NodeId> askedLast = Optional.empty();
+        private Optional<NodeId> lastContacted = Optional.empty();
 
-        Search(Command.Requested write, long end) {
+        RouteSearch(Command.Requested write, long deadlineNanos) {
             this.write = write;
-            this.end = end;
+            this.deadlineNanos = deadlineNanos;
         }
 
         ProposeOutcome run() throws InterruptedException {
-            asked.add(log.propose(write.stamped(System.currentTimeMillis())));
+            attempts.add(log.propose(write.withStampMillis(System.currentTimeMillis())));
             while (true) {
-                Optional<ProposeOutcome> known = ended(Search::isKnown);
+                Optional<ProposeOutcome> known = firstCompleted(RouteSearch::isDefinite);
                 if (known.isPresent()) {
                     return known.get();
                 }
-                if ((asked.getLast().isDone() || askedLast.filter(links::silent).isPresent()) && askNext()) {
+                if ((attempts.getLast().isDone()
+                                || lastContacted.filter(links::isSilent).isPresent())
+                        && tryNextRoute()) {
                     continue;
                 }
-                if (asked.stream().allMatch(CompletableFuture::isDone)) {
-                    return ended(ProposeOutcome.Unknown.class::isInstance)
-                            .orElseGet(() -> asked.getLast().join());
+                if (attempts.stream().allMatch(CompletableFuture::isDone)) {
+                    return firstCompleted(ProposeOutcome.Unknown.class::isInstance)
+                            .orElseGet(() -> attempts.getLast().join());
                 }
-                if (isReplaced()) {
+                if (leaderChanged()) {
                     return new ProposeOutcome.Unknown(
                             "node %s lost leadership before it responded".formatted(leader.orElseThrow()));
                 }
-                long left = end - nanoTime.getAsLong();
+                long left = deadlineNanos - nanoTime.getAsLong();
                 if (left <= 0) {
                     return new ProposeOutcome.Unknown(leader.map("leader %s did not respond in time"::formatted)
                             .orElse("no quorum responded in time"));
                 }
-                await(Math.min(left, LOOK_AGAIN.toNanos()));
+                await(Math.min(left, POLL_INTERVAL.toNanos()));
             }
         }
 
-        private void ask(NodeId node, CompletableFuture<ProposeOutcome> answer) {
-            asked.add(answer);
-            askedLast = Optional.of(node);
+        private void addAttempt(NodeId node, CompletableFuture<ProposeOutcome> response) {
+            attempts.add(response);
+            lastContacted = Optional.of(node);
         }
 
         /** Starts the next route. Returns false if all routes have been tried. */
-        private boolean askNext() {
-            if (asked.size() == 1) {
-                leader = named().filter(others::contains);
+        private boolean tryNextRoute() {
+            if (attempts.size() == 1) {
+                leader = knownLeader().filter(others::contains);
                 if (leader.isPresent()) {
                     others.remove(leader.get());
-                    ask(leader.get(), links.propose(leader.get(), write));
+                    addAttempt(leader.get(), links.propose(leader.get(), write));
                     return true;
                 }
             }
             Optional<NodeId> next = Optional.ofNullable(others.poll());
-            next.ifPresent(node -> ask(node, links.proposeThrough(node, write)));
+            next.ifPresent(node -> addAttempt(node, links.proposeThrough(node, write)));
             return next.isPresent();
         }
 
         /** Returns the leader named by the local replica, or else the last leader known to this node. */
-        private Optional<NodeId> named() {
-            Optional<NodeId> byLog = asked.getFirst().getNow(new ProposeOutcome.NotLeader(Optional.empty()))
+        private Optional<NodeId> knownLeader() {
+            Optional<NodeId> byLog = attempts.getFirst().getNow(new ProposeOutcome.NotLeader(Optional.empty()))
                             instanceof ProposeOutcome.NotLeader(Optional<NodeId> node)
                     ? node
                     : Optional.empty();
@@ -166,7 +169,7 @@ public final class LeaderRoutes {
          * Returns true once another node leads, because a frozen leader will never respond. Only a change since the
          * start of the search counts: the replica may have named a newer leader than this node's state did.
          */
-        private boolean isReplaced() {
+        private boolean leaderChanged() {
             Leadership now = leadership.get();
             return leader.isPresent()
                     && !now.equals(before)
@@ -182,22 +185,22 @@ public final class LeaderRoutes {
                     : Optional.empty();
         }
 
-        private static boolean isKnown(ProposeOutcome outcome) {
+        private static boolean isDefinite(ProposeOutcome outcome) {
             return outcome instanceof ProposeOutcome.Committed || outcome instanceof ProposeOutcome.TooNew;
         }
 
-        private Optional<ProposeOutcome> ended(Predicate<ProposeOutcome> wanted) {
-            return asked.stream()
+        private Optional<ProposeOutcome> firstCompleted(Predicate<ProposeOutcome> filter) {
+            return attempts.stream()
                     .filter(CompletableFuture::isDone)
                     .map(CompletableFuture::join)
-                    .filter(wanted)
+                    .filter(filter)
                     .findFirst();
         }
 
         /** Waits until a pending attempt completes or the time has passed. */
         private void await(long nanos) throws InterruptedException {
             CompletableFuture<?>[] open =
-                    asked.stream().filter(answer -> !answer.isDone()).toArray(CompletableFuture[]::new);
+                    attempts.stream().filter(response -> !response.isDone()).toArray(CompletableFuture[]::new);
             try {
                 var _ = CompletableFuture.anyOf(open).get(nanos, TimeUnit.NANOSECONDS);
             } catch (TimeoutException _) {

@@ -12,13 +12,13 @@ sealed interface LinkState {
     record Lost(String reason) implements LinkState {}
 
     /** The peer responds but rejects this node. */
-    record Refused(String reason) implements LinkState {}
+    record Rejected(String reason) implements LinkState {}
 
     /** Returns true if the change is not worth logging. The reasons of failed attempts vary, so they are ignored. */
     default boolean sameAs(LinkState other) {
         return switch (this) {
             case Lost _ -> other instanceof Lost;
-            case Unknown _, Connected _, Refused _ -> equals(other);
+            case Unknown _, Connected _, Rejected _ -> equals(other);
         };
     }
 }

@@ -21,7 +21,7 @@ final class Outbox {
     private record Waiting(GossipMessage message, long sinceNanos) {}
 
     private final Caller caller;
-    private final PeerTally tally;
+    private final PeerStatistics statistics;
     private final LongSupplier nanoTime;
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<GossipParts.Part> parts = new ArrayDeque<>();
@@ -34,9 +34,9 @@ final class Outbox {
      *
      * @param nanoTime the clock for message ages, in nanoseconds
      */
-    Outbox(Caller caller, PeerTally tally, LongSupplier nanoTime) {
+    Outbox(Caller caller, PeerStatistics statistics, LongSupplier nanoTime) {
         this.caller = caller;
-        this.tally = tally;
+        this.statistics = statistics;
         this.nanoTime = nanoTime;
     }
 
@@ -45,7 +45,7 @@ final class Outbox {
         lock.lock();
         try {
             if (next.isPresent()) {
-                tally.dropped();
+                statistics.recordDropped();
             }
             next = Optional.of(new Waiting(message, nanoTime.getAsLong()));
             send();
@@ -104,7 +104,7 @@ final class Outbox {
             }
             Duration waited = Duration.ofNanos(nanoTime.getAsLong() - partsSinceNanos);
             GossipRequest request = parts.remove().toWire(caller, waited);
-            tally.sent(request.getSerializedSize());
+            statistics.recordSent(request.getSerializedSize());
             stream.get().onNext(request);
         }
     }

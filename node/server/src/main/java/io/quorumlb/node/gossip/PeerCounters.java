@@ -1,6 +1,6 @@
 package io.quorumlb.node.gossip;
 
-import io.quorumlb.consensus.model.PeerRefusal;
+import io.quorumlb.consensus.model.PeerRejectionReason;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -9,23 +9,23 @@ import java.util.TreeMap;
 /**
  * Peer counters since the node started.
  *
- * @param refused rejected peer calls, by reason; every reason is present
+ * @param rejected rejected peer calls, by reason; every reason is present
  * @param dropped gossip messages replaced by a newer one before they were sent
  * @param sent non-empty gossip messages sent
  * @param sentBytes the size of those messages, excluding gRPC and TCP overhead
  * @param received non-empty gossip messages received
  */
 public record PeerCounters(
-        SortedMap<PeerRefusal, Long> refused, long dropped, long sent, long sentBytes, long received) {
+        SortedMap<PeerRejectionReason, Long> rejected, long dropped, long sent, long sentBytes, long received) {
     /** Copies the map. */
     public PeerCounters {
-        refused = Collections.unmodifiableSortedMap(new TreeMap<>(refused));
+        rejected = Collections.unmodifiableSortedMap(new TreeMap<>(rejected));
     }
 
     /** Returns the rejected calls by the lower-case name of the reason. */
-    public SortedMap<String, Long> refusedByWord() {
-        SortedMap<String, Long> byWord = new TreeMap<>();
-        refused.forEach((reason, count) -> byWord.put(reason.name().toLowerCase(Locale.ROOT), count));
-        return byWord;
+    public SortedMap<String, Long> rejectedByReasonName() {
+        SortedMap<String, Long> byName = new TreeMap<>();
+        rejected.forEach((reason, count) -> byName.put(reason.name().toLowerCase(Locale.ROOT), count));
+        return byName;
     }
 }

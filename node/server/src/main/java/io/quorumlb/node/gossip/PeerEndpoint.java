@@ -5,8 +5,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.EntryCodec;
@@ -61,15 +61,15 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
     private static final int GOSSIP_BYTES_MAX = 2 * GossipParts.BYTES_MAX;
 
-    private final Doorkeeper doorkeeper;
+    private final PeerAuthenticator authenticator;
     private final BiConsumer<NodeId, GossipMessage> messages;
-    private final GenerationLog log;
+    private final ReplicatedLog log;
     private final LeaderCalls leader;
     private final Function<GetCountersRequest, NodeCounters> counters;
-    private final PeerTally tally;
+    private final PeerStatistics statistics;
     private final Function<TracedPacket, NodeTrace> tracer;
     private final IntFunction<NodeProbes> probes;
-    private final Supplier<List<AuditRecord>> refusals;
+    private final Supplier<List<AuditRecord>> rejectedCalls;
     private final Supplier<Examination> examiner;
     private final Supplier<GetMembershipResponse> membership;
 
@@ -83,32 +83,32 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
      * @param counters returns this node's switch counters
      * @param tracer traces a packet through this node; throws IllegalArgumentException for an invalid packet
      * @param probes returns this node's probe results for a member ID
-     * @param refusals returns the client calls that this node has rejected
+     * @param rejectedCalls returns the client calls that this node has rejected
      * @param examiner runs this node's doctor checks; may take a second
      * @param membership returns the committed membership
-     * @param tally counts inbound traffic
+     * @param statistics counts inbound traffic
      */
     public PeerEndpoint(
             Supplier<NodeSettings> settings,
             BiConsumer<NodeId, GossipMessage> messages,
-            GenerationLog log,
+            ReplicatedLog log,
             LeaderCalls leader,
             Function<GetCountersRequest, NodeCounters> counters,
             Function<TracedPacket, NodeTrace> tracer,
             IntFunction<NodeProbes> probes,
-            Supplier<List<AuditRecord>> refusals,
+            Supplier<List<AuditRecord>> rejectedCalls,
             Supplier<Examination> examiner,
             Supplier<GetMembershipResponse> membership,
-            PeerTally tally) {
-        this.doorkeeper = new Doorkeeper(settings, tally);
+            PeerStatistics statistics) {
+        this.authenticator = new PeerAuthenticator(settings, statistics);
         this.messages = messages;
         this.log = log;
         this.leader = leader;
         this.counters = counters;
-        this.tally = tally;
+        this.statistics = statistics;
         this.tracer = tracer;
         this.probes = probes;
-        this.refusals = refusals;
+        this.rejectedCalls = rejectedCalls;
         this.examiner = examiner;
         this.membership = membership;
     }
@@ -120,14 +120,15 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
     @Override
     public void propose(ProposeRequest request, StreamObserver<ProposeResponse> response) {
-        admitted(response, () -> admit(request.getCaller()), () -> {
-            Command command = stamped(readable(request.getCaller(), () -> EntryCodec.fromWire(request.getEntry())));
+        runAuthenticated(response, () -> authenticate(request.getCaller()), () -> {
+            Command command =
+                    stamped(decodeOrReject(request.getCaller(), () -> EntryCodec.fromWire(request.getEntry())));
             // The caller's deadline also applies to the relayed request.
             Context call = Context.current();
             var _ = log.propose(command)
-                    .thenCompose(own -> passedOn(request, own)
-                            .map(to -> asked(call, to, command))
-                            .orElseGet(() -> CompletableFuture.completedFuture(own)))
+                    .thenCompose(localOutcome -> relayTarget(request, localOutcome)
+                            .map(to -> relay(call, to, command))
+                            .orElseGet(() -> CompletableFuture.completedFuture(localOutcome)))
                     .thenAccept(outcome -> {
                         response.onNext(ProposeCodec.toWire(outcome));
                         response.onCompleted();
@@ -136,15 +137,15 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     }
 
     /** Authenticates a peer. A replaced host may still query the membership, which is how it learns to stop. */
-    private void admit(Caller caller) {
-        doorkeeper.admit(caller);
-        doorkeeper.rejectReplacedHost(caller, membership);
+    private void authenticate(Caller caller) {
+        authenticator.authenticate(caller);
+        authenticator.rejectReplacedHost(caller, membership);
     }
 
     /** Runs the work if the authentication succeeds. */
-    private static <A> void admitted(StreamObserver<A> response, Runnable door, Runnable work) {
+    private static <A> void runAuthenticated(StreamObserver<A> response, Runnable authentication, Runnable work) {
         try {
-            door.run();
+            authentication.run();
             // With a cancel handler, gRPC drops a response to a cancelled call instead of throwing.
             ((ServerCallStreamObserver<A>) response).setOnCancelHandler(() -> {});
             work.run();
@@ -154,30 +155,30 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     }
 
     /** Authenticates the peer and responds synchronously. */
-    private <A> void answer(Caller caller, StreamObserver<A> response, Supplier<A> answer) {
-        admitted(response, () -> admit(caller), () -> {
-            response.onNext(answer.get());
+    private <A> void respond(Caller caller, StreamObserver<A> response, Supplier<A> result) {
+        runAuthenticated(response, () -> authenticate(caller), () -> {
+            response.onNext(result.get());
             response.onCompleted();
         });
     }
 
     /** Decodes a message; a malformed one is counted and rejected. */
-    private <T> T readable(Caller caller, Supplier<T> reading) {
+    private <T> T decodeOrReject(Caller caller, Supplier<T> decoder) {
         try {
-            return reading.get();
+            return decoder.get();
         } catch (IllegalArgumentException e) {
-            throw doorkeeper.malformed(caller, e);
+            throw authenticator.malformed(caller, e);
         }
     }
 
     /** Returns the leader to relay to, if the caller requested that. A request is never relayed back to its caller. */
-    private static Optional<NodeId> passedOn(ProposeRequest request, ProposeOutcome own) {
-        return request.getPassOn() && own instanceof ProposeOutcome.NotLeader(Optional<NodeId> known)
+    private static Optional<NodeId> relayTarget(ProposeRequest request, ProposeOutcome localOutcome) {
+        return request.getPassOn() && localOutcome instanceof ProposeOutcome.NotLeader(Optional<NodeId> known)
                 ? known.filter(node -> !node.value().equals(request.getCaller().getNode()))
                 : Optional.empty();
     }
 
-    private CompletableFuture<ProposeOutcome> asked(Context call, NodeId to, Command command) {
+    private CompletableFuture<ProposeOutcome> relay(Context call, NodeId to, Command command) {
         Context before = call.attach();
         try {
             return leader.propose().apply(to, command);
@@ -188,12 +189,12 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
     /** Sets the time of a write. Only the leader's proposal is committed, so the leader's clock decides. */
     private static Command stamped(Command command) {
-        return command instanceof Command.Requested write ? write.stamped(System.currentTimeMillis()) : command;
+        return command instanceof Command.Requested write ? write.withStampMillis(System.currentTimeMillis()) : command;
     }
 
     @Override
     public void getNodeCounters(GetNodeCountersRequest request, StreamObserver<GetNodeCountersResponse> response) {
-        answer(
+        respond(
                 request.getCaller(),
                 response,
                 () -> GetNodeCountersResponse.newBuilder()
@@ -203,17 +204,17 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
     @Override
     public void trace(TraceRequest request, StreamObserver<TraceResponse> response) {
-        answer(
+        respond(
                 request.getCaller(),
                 response,
                 () -> TraceResponse.newBuilder()
-                        .setTrace(readable(request.getCaller(), () -> tracer.apply(request.getPacket())))
+                        .setTrace(decodeOrReject(request.getCaller(), () -> tracer.apply(request.getPacket())))
                         .build());
     }
 
     @Override
     public void getNodeProbes(GetNodeProbesRequest request, StreamObserver<GetNodeProbesResponse> response) {
-        answer(
+        respond(
                 request.getCaller(),
                 response,
                 () -> GetNodeProbesResponse.newBuilder()
@@ -223,17 +224,17 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
     @Override
     public void listRefusals(ListRefusalsRequest request, StreamObserver<ListRefusalsResponse> response) {
-        answer(
+        respond(
                 request.getCaller(),
                 response,
                 () -> ListRefusalsResponse.newBuilder()
-                        .addAllRecords(refusals.get())
+                        .addAllRecords(rejectedCalls.get())
                         .build());
     }
 
     @Override
     public void examine(ExamineRequest request, StreamObserver<ExamineResponse> response) {
-        answer(
+        respond(
                 request.getCaller(),
                 response,
                 () -> ExamineResponse.newBuilder()
@@ -243,42 +244,42 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
     @Override
     public void handOver(HandOverRequest request, StreamObserver<HandOverResponse> response) {
-        admitted(response, () -> admit(request.getCaller()), () -> {
-            var _ = readable(request.getCaller(), () -> handOver(request)).thenAccept(answer -> {
-                if (answer.reached()) {
+        runAuthenticated(response, () -> authenticate(request.getCaller()), () -> {
+            var _ = decodeOrReject(request.getCaller(), () -> handOver(request)).thenAccept(result -> {
+                if (result.reached()) {
                     response.onNext(HandOverResponse.newBuilder()
-                            .setTrouble(answer.trouble())
+                            .setTrouble(result.error())
                             .build());
                     response.onCompleted();
                 } else {
                     response.onError(
-                            Status.UNAVAILABLE.withDescription(answer.trouble()).asRuntimeException());
+                            Status.UNAVAILABLE.withDescription(result.error()).asRuntimeException());
                 }
             });
         });
     }
 
-    private CompletableFuture<HandOver> handOver(HandOverRequest request) {
+    private CompletableFuture<LeadershipTransferResult> handOver(HandOverRequest request) {
         Optional<NodeId> to = request.getTo().isEmpty() ? Optional.empty() : Optional.of(new NodeId(request.getTo()));
         return request.getLeader().isEmpty()
-                ? log.handOver(to)
-                        .thenApply(done ->
-                                new HandOver(true, done ? "" : "leadership is unchanged: no other node took over"))
-                : leader.handOver().apply(new NodeId(request.getLeader()), to);
+                ? log.transferLeadership(to)
+                        .thenApply(done -> new LeadershipTransferResult(
+                                true, done ? "" : "leadership is unchanged: no other node took over"))
+                : leader.transferLeadership().apply(new NodeId(request.getLeader()), to);
     }
 
     @Override
     public void getMembership(GetMembershipRequest request, StreamObserver<GetMembershipResponse> response) {
-        admitted(response, () -> doorkeeper.admitStranger(request.getCaller()), () -> {
+        runAuthenticated(response, () -> authenticator.authenticateNonMember(request.getCaller()), () -> {
             response.onNext(membership.get());
             response.onCompleted();
         });
     }
 
     private GossipMessage read(GossipRequest message) {
-        admit(message.getCaller());
-        return readable(message.getCaller(), () -> {
-            requireParts(message);
+        authenticate(message.getCaller());
+        return decodeOrReject(message.getCaller(), () -> {
+            checkSize(message);
             return GossipCodec.fromWire(message);
         });
     }
@@ -287,7 +288,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
      * Limits the size of a message, because the inbox is bounded only by message count. Only a message with a single
      * entry may exceed the size at which senders split.
      */
-    private static void requireParts(GossipRequest message) {
+    private static void checkSize(GossipRequest message) {
         int entries = message.getDeltasList().stream()
                 .mapToInt(GossipDelta::getEntriesCount)
                 .sum();
@@ -302,7 +303,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     /** One peer's inbound gossip stream. */
     private final class Inbound implements StreamObserver<GossipRequest> {
         private final StreamObserver<GossipResponse> response;
-        private boolean refused;
+        private boolean rejected;
 
         Inbound(StreamObserver<GossipResponse> response) {
             this.response = response;
@@ -310,18 +311,18 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
         @Override
         public void onNext(GossipRequest message) {
-            if (refused) {
+            if (rejected) {
                 // The message was in flight when the stream was closed.
                 return;
             }
             try {
                 GossipMessage read = read(message);
                 if (!read.isEmpty()) {
-                    tally.received();
+                    statistics.recordReceived();
                     messages.accept(new NodeId(message.getCaller().getNode()), read);
                 }
             } catch (StatusRuntimeException e) {
-                refused = true;
+                rejected = true;
                 response.onError(e);
             }
         }
@@ -333,7 +334,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
         @Override
         public void onCompleted() {
-            if (!refused) {
+            if (!rejected) {
                 response.onNext(GossipResponse.getDefaultInstance());
                 response.onCompleted();
             }

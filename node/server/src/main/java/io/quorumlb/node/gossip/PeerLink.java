@@ -43,17 +43,17 @@ final class PeerLink implements Runnable {
     private static final int REASON_MAX = 500;
 
     /** Two ping intervals. */
-    private static final Duration SILENT = Duration.ofSeconds(1);
+    private static final Duration SILENCE_THRESHOLD = Duration.ofSeconds(1);
 
     private final NodeId peer;
     private final InetSocketAddress address;
     private final ChannelCredentials credentials;
     private final Caller caller;
     private final Executor executor;
-    private final LinkTimes times;
+    private final LinkTimeouts timeouts;
     private final Outbox outbox;
     private final LongSupplier nanoTime;
-    private volatile long answeredAt;
+    private volatile long lastResponseNanos;
     private volatile Optional<ManagedChannel> open = Optional.empty();
     private volatile LinkState state = new LinkState.Unknown();
 
@@ -63,16 +63,16 @@ final class PeerLink implements Runnable {
             ChannelCredentials credentials,
             Caller caller,
             Executor executor,
-            LinkTimes times,
-            PeerTally tally,
+            LinkTimeouts timeouts,
+            PeerStatistics statistics,
             LongSupplier nanoTime) {
         this.peer = peer;
         this.address = address;
         this.credentials = credentials;
         this.caller = caller;
         this.executor = executor;
-        this.times = times;
-        this.outbox = new Outbox(caller, tally, nanoTime);
+        this.timeouts = timeouts;
+        this.outbox = new Outbox(caller, statistics, nanoTime);
         this.nanoTime = nanoTime;
     }
 
@@ -86,18 +86,18 @@ final class PeerLink implements Runnable {
     }
 
     /** Returns true if the peer has not responded for 1 s, even if the link is not yet considered lost. */
-    boolean silent() {
-        return nanoTime.getAsLong() - answeredAt > SILENT.toNanos();
+    boolean isSilent() {
+        return nanoTime.getAsLong() - lastResponseNanos > SILENCE_THRESHOLD.toNanos();
     }
 
     CompletableFuture<ProposeOutcome> propose(Command command) {
-        return propose(ProposeRequest.newBuilder().setEntry(EntryCodec.toWire(command)), times.propose());
+        return propose(ProposeRequest.newBuilder().setEntry(EntryCodec.toWire(command)), timeouts.propose());
     }
 
     /** Proposes at the peer, which relays to the leader if it is not the leader itself. */
-    CompletableFuture<ProposeOutcome> passOn(Command command) {
+    CompletableFuture<ProposeOutcome> proposeViaRelay(Command command) {
         return propose(
-                ProposeRequest.newBuilder().setEntry(EntryCodec.toWire(command)).setPassOn(true), times.passOn());
+                ProposeRequest.newBuilder().setEntry(EntryCodec.toWire(command)).setPassOn(true), timeouts.relay());
     }
 
     private CompletableFuture<ProposeOutcome> propose(ProposeRequest.Builder request, Duration limit) {
@@ -112,19 +112,19 @@ final class PeerLink implements Runnable {
         return call.outcome();
     }
 
-    <R, T> CompletableFuture<T> ask(PeerQuestion<R, T> question, Duration limit) {
-        PeerAnswer<R, T> answer = question.answerOf(peer);
+    <R, T> CompletableFuture<T> ask(PeerRequest<R, T> request, Duration limit) {
+        PeerResponseObserver<R, T> observer = request.observerFor(peer);
         Optional<ManagedChannel> channel = open.filter(c -> c.getState(false) == ConnectivityState.READY);
         if (channel.isEmpty()) {
-            return answer.without("not connected");
+            return observer.completeWithout("not connected");
         }
-        question.call()
-                .ask(
+        request.call()
+                .send(
                         PeerServiceGrpc.newStub(channel.get())
                                 .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS),
                         caller,
-                        answer);
-        return answer.answer();
+                        observer);
+        return observer.result();
     }
 
     /** Maintains the link until the thread is interrupted. */
@@ -132,8 +132,8 @@ final class PeerLink implements Runnable {
     public void run() {
         try {
             while (true) {
-                become(session());
-                TimeUnit.MILLISECONDS.sleep(times.backoff().toMillis());
+                transitionTo(runSession());
+                TimeUnit.MILLISECONDS.sleep(timeouts.backoff().toMillis());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -141,15 +141,15 @@ final class PeerLink implements Runnable {
     }
 
     /** Connects and runs until the link fails. Returns the resulting state. */
-    private LinkState session() throws InterruptedException {
+    private LinkState runSession() throws InterruptedException {
         ManagedChannel channel = NettyChannelBuilder.forAddress(address, credentials)
                 .executor(executor)
                 .disableRetry()
                 .maxInboundMessageSize(PeerEndpoint.MESSAGE_BYTES_MAX)
                 .build();
         try {
-            Optional<LinkState> silent = ask(channel, times.connect());
-            return silent.isPresent() ? silent.get() : gossip(channel);
+            Optional<LinkState> failure = ask(channel, timeouts.connect());
+            return failure.isPresent() ? failure.get() : gossip(channel);
         } finally {
             open = Optional.empty();
             outbox.detach();
@@ -162,20 +162,20 @@ final class PeerLink implements Runnable {
         // The generated stub returns the observer that it passed to beforeStart.
         outbox.attach((ClientCallStreamObserver<io.quorumlb.proto.v1.GossipRequest>)
                 PeerServiceGrpc.newStub(channel).gossip(call));
-        answeredAt = nanoTime.getAsLong();
+        lastResponseNanos = nanoTime.getAsLong();
         open = Optional.of(channel);
         while (true) {
-            Optional<Status> end = call.endsWithin(times.period());
+            Optional<Status> end = call.awaitEnd(timeouts.pingInterval());
             if (end.isPresent()) {
-                return ended(end.get());
+                return stateFor(end.get());
             }
             // A peer that rejects this node would have ended the stream by now.
-            become(new LinkState.Connected());
-            Optional<LinkState> silent = ask(channel, times.answer());
-            if (silent.isPresent()) {
-                return silent.get();
+            transitionTo(new LinkState.Connected());
+            Optional<LinkState> failure = ask(channel, timeouts.response());
+            if (failure.isPresent()) {
+                return failure.get();
             }
-            answeredAt = nanoTime.getAsLong();
+            lastResponseNanos = nanoTime.getAsLong();
         }
     }
 
@@ -193,27 +193,27 @@ final class PeerLink implements Runnable {
             return switch (e.getStatus().getCode()) {
                 case DEADLINE_EXCEEDED ->
                     Optional.of(new LinkState.Lost("no response within %d ms".formatted(limit.toMillis())));
-                case UNAVAILABLE, CANCELLED, INTERNAL, UNKNOWN -> Optional.of(ended(e.getStatus()));
+                case UNAVAILABLE, CANCELLED, INTERNAL, UNKNOWN -> Optional.of(stateFor(e.getStatus()));
                 default -> Optional.empty();
             };
         }
     }
 
-    private static LinkState ended(Status status) {
+    private static LinkState stateFor(Status status) {
         String reason = Optional.ofNullable(status.getDescription())
                 .map(text -> text.contains("GOAWAY") ? "the peer closed the connection" : text)
                 .orElse(status.getCode().name());
         return switch (status.getCode()) {
             case PERMISSION_DENIED, INVALID_ARGUMENT, RESOURCE_EXHAUSTED, UNIMPLEMENTED ->
-                new LinkState.Refused(PlainText.of(reason, REASON_MAX));
-            default -> new LinkState.Lost(PlainText.of(cause(status).orElse(reason), REASON_MAX));
+                new LinkState.Rejected(PlainText.of(reason, REASON_MAX));
+            default -> new LinkState.Lost(PlainText.of(rootCauseMessage(status).orElse(reason), REASON_MAX));
         };
     }
 
     /**
      * Returns the message of the root cause: gRPC reports "io exception" where the kernel reports "Connection refused".
      */
-    private static Optional<String> cause(Status status) {
+    private static Optional<String> rootCauseMessage(Status status) {
         Optional<String> message = Optional.empty();
         for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
             message = Optional.ofNullable(cause.getMessage()).or(() -> Optional.of("connection failed"));
@@ -221,7 +221,7 @@ final class PeerLink implements Runnable {
         return message;
     }
 
-    private void become(LinkState next) {
+    private void transitionTo(LinkState next) {
         LinkState before = state;
         state = next;
         if (next.sameAs(before)) {
@@ -231,7 +231,7 @@ final class PeerLink implements Runnable {
             case LinkState.Connected _ -> LOG.info("peer connected peer={} address={}", peer, address);
             case LinkState.Lost(String reason) ->
                 LOG.warn("peer lost peer={} address={} reason={}", peer, address, reason);
-            case LinkState.Refused(String reason) ->
+            case LinkState.Rejected(String reason) ->
                 LOG.warn("peer rejects this node peer={} address={} reason={}", peer, address, reason);
             case LinkState.Unknown _ -> {
                 // Only the initial state.

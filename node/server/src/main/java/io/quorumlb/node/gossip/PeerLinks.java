@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerLinks implements AutoCloseable {
     /** An upper bound; the deadline of the peer whose request is relayed may be shorter. */
-    private static final Duration HAND_OVER_MAX = Duration.ofSeconds(10);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
 
     private final ExecutorService callbacks = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("peer-callback-", 0).factory());
     private final NodeSettings settings;
     private final Function<NodeId, ChannelCredentials> credentials;
-    private final PeerTally tally;
+    private final PeerStatistics statistics;
     private final LongSupplier nanoTime;
-    private final LinkTimes times;
+    private final LinkTimeouts timeouts;
     private volatile SortedMap<NodeId, OpenLink> links = new TreeMap<>();
 
     private record OpenLink(InetSocketAddress address, PeerLink link, Thread thread) {}
@@ -46,40 +46,40 @@ public final class PeerLinks implements AutoCloseable {
      * @param settings the identity of this node
      * @param addresses the peer addresses of all nodes; this node's own address is skipped
      * @param credentials the channel credentials for each node
-     * @param tally counts outbound traffic
+     * @param statistics counts outbound traffic
      * @param nanoTime the clock for message ages, in nanoseconds
      */
     public PeerLinks(
             NodeSettings settings,
             SortedMap<NodeId, InetSocketAddress> addresses,
             Function<NodeId, ChannelCredentials> credentials,
-            PeerTally tally,
+            PeerStatistics statistics,
             LongSupplier nanoTime) {
-        this(settings, addresses, credentials, tally, nanoTime, LinkTimes.PRODUCT);
+        this(settings, addresses, credentials, statistics, nanoTime, LinkTimeouts.DEFAULT);
     }
 
     PeerLinks(
             NodeSettings settings,
             SortedMap<NodeId, InetSocketAddress> addresses,
             Function<NodeId, ChannelCredentials> credentials,
-            PeerTally tally,
+            PeerStatistics statistics,
             LongSupplier nanoTime,
-            LinkTimes times) {
+            LinkTimeouts timeouts) {
         this.settings = settings;
         this.credentials = credentials;
-        this.tally = tally;
+        this.statistics = statistics;
         this.nanoTime = nanoTime;
-        this.times = times;
-        follow(addresses);
+        this.timeouts = timeouts;
+        updatePeers(addresses);
     }
 
     /** Opens and closes links to match the given nodes. Links whose address is unchanged stay open. */
-    public synchronized void follow(SortedMap<NodeId, InetSocketAddress> addresses) {
+    public synchronized void updatePeers(SortedMap<NodeId, InetSocketAddress> addresses) {
         SortedMap<NodeId, OpenLink> next = new TreeMap<>();
         addresses.forEach((peer, address) -> {
             if (!peer.equals(settings.self())) {
-                OpenLink known = links.get(peer);
-                next.put(peer, known != null && known.address().equals(address) ? known : open(peer, address));
+                OpenLink existing = links.get(peer);
+                next.put(peer, existing != null && existing.address().equals(address) ? existing : open(peer, address));
             }
         });
         SortedMap<NodeId, OpenLink> before = links;
@@ -93,7 +93,14 @@ public final class PeerLinks implements AutoCloseable {
 
     private OpenLink open(NodeId peer, InetSocketAddress address) {
         var link = new PeerLink(
-                peer, address, credentials.apply(peer), Doorkeeper.caller(settings), callbacks, times, tally, nanoTime);
+                peer,
+                address,
+                credentials.apply(peer),
+                PeerAuthenticator.caller(settings),
+                callbacks,
+                timeouts,
+                statistics,
+                nanoTime);
         return new OpenLink(
                 address, link, Thread.ofVirtual().name("peer-link-" + peer).start(link));
     }
@@ -115,9 +122,10 @@ public final class PeerLinks implements AutoCloseable {
     }
 
     /** Returns the calls that this node relays to the leader for its peers. */
-    public LeaderCalls forOthers() {
+    public LeaderCalls relayCalls() {
         return new LeaderCalls(
-                this::propose, (leader, to) -> ask(leader, PeerQuestion.handOver(leader, leader, to), HAND_OVER_MAX));
+                this::propose,
+                (leader, to) -> call(leader, PeerRequest.transferLeadership(leader, leader, to), TRANSFER_TIMEOUT));
     }
 
     /**
@@ -140,7 +148,7 @@ public final class PeerLinks implements AutoCloseable {
         PeerLink link = link(peer);
         return link == null
                 ? CompletableFuture.completedFuture(new ProposeOutcome.NotLeader(Optional.empty()))
-                : link.passOn(command);
+                : link.proposeViaRelay(command);
     }
 
     /**
@@ -149,9 +157,11 @@ public final class PeerLinks implements AutoCloseable {
      *
      * @param limit the response timeout
      */
-    public <R, T> CompletableFuture<T> ask(NodeId peer, PeerQuestion<R, T> question, Duration limit) {
+    public <R, T> CompletableFuture<T> call(NodeId peer, PeerRequest<R, T> request, Duration limit) {
         PeerLink link = link(peer);
-        return link == null ? question.answerOf(peer).without("no link to the node") : link.ask(question, limit);
+        return link == null
+                ? request.observerFor(peer).completeWithout("no link to the node")
+                : link.ask(request, limit);
     }
 
     /** Returns the peers that currently accept this node's gossip. */
@@ -171,9 +181,9 @@ public final class PeerLinks implements AutoCloseable {
     }
 
     /** Returns true if a peer has not responded for 1 s, which means frozen or partitioned rather than busy. */
-    boolean silent(NodeId peer) {
+    boolean isSilent(NodeId peer) {
         PeerLink link = link(peer);
-        return link == null || link.silent();
+        return link == null || link.isSilent();
     }
 
     /** Closes all links and waits until they are closed. */

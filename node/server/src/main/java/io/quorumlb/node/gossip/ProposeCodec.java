@@ -15,12 +15,12 @@ final class ProposeCodec {
         return switch (outcome) {
             case ProposeOutcome.Committed(Outcome.Done done) ->
                 response.setDone(OutcomeCodec.toWire(done)).build();
-            case ProposeOutcome.Committed(Outcome.Refused refused) ->
+            case ProposeOutcome.Committed(Outcome.Rejected refused) ->
                 response.setRefused(OutcomeCodec.toWire(refused)).build();
             // Every version knows this cause. The caller must have applied the feature level before this node did, or
             // it would not have proposed the command.
             case ProposeOutcome.TooNew(int needed, int committed) ->
-                response.setRefused(OutcomeCodec.toWire(new Outcome.Refused(
+                response.setRefused(OutcomeCodec.toWire(new Outcome.Rejected(
                                 Outcome.Cause.LIMIT,
                                 "feature_level",
                                 "needs feature level %d, but the leader has only applied level %d: retry"

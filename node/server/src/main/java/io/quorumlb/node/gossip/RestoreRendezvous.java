@@ -51,11 +51,11 @@ public final class RestoreRendezvous implements AutoCloseable {
         this.access = access;
         String nonce = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
         this.ballot = new RestoreBallot(settings.self(), backup, nonce, addresses.size());
-        var service = new VoteService(new Doorkeeper(() -> settings, new PeerTally(_ -> {})), ballot);
+        var service = new VoteService(new PeerAuthenticator(() -> settings, new PeerStatistics(_ -> {})), ballot);
         this.server = NettyServerBuilder.forAddress(
-                        Objects.requireNonNull(addresses.get(settings.self())), access.port())
+                        Objects.requireNonNull(addresses.get(settings.self())), access.serverCredentials())
                 .maxInboundMessageSize(REQUEST_BYTES_MAX)
-                .addService(PeerAccess.naming(service))
+                .addService(PeerAccess.withCallerIdentity(service))
                 .build()
                 .start();
     }
@@ -72,13 +72,13 @@ public final class RestoreRendezvous implements AutoCloseable {
     }
 
     private Optional<GetMembershipResponse> query(NodeId node, InetSocketAddress address) {
-        ManagedChannel channel =
-                NettyChannelBuilder.forAddress(address, access.toward(node)).build();
+        ManagedChannel channel = NettyChannelBuilder.forAddress(address, access.channelCredentials(node))
+                .build();
         try {
             return Optional.of(PeerServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(CALL_TIMEOUT)
                     .getMembership(GetMembershipRequest.newBuilder()
-                            .setCaller(Doorkeeper.caller(settings))
+                            .setCaller(PeerAuthenticator.caller(settings))
                             .build()));
         } catch (StatusRuntimeException e) {
             LOG.debug("no vote from node {}", node, e);
@@ -99,10 +99,10 @@ public final class RestoreRendezvous implements AutoCloseable {
     }
 
     private static final class VoteService extends PeerServiceGrpc.PeerServiceImplBase {
-        private final Doorkeeper authenticator;
+        private final PeerAuthenticator authenticator;
         private final RestoreBallot ballot;
 
-        VoteService(Doorkeeper authenticator, RestoreBallot ballot) {
+        VoteService(PeerAuthenticator authenticator, RestoreBallot ballot) {
             this.authenticator = authenticator;
             this.ballot = ballot;
         }
@@ -110,7 +110,7 @@ public final class RestoreRendezvous implements AutoCloseable {
         @Override
         public void getMembership(GetMembershipRequest request, StreamObserver<GetMembershipResponse> response) {
             try {
-                authenticator.admitStranger(request.getCaller());
+                authenticator.authenticateNonMember(request.getCaller());
                 response.onNext(ballot.response());
                 response.onCompleted();
             } catch (StatusRuntimeException e) {

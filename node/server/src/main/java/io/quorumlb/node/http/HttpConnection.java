@@ -43,18 +43,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final int PART = 64 << 10;
 
     /** How long input is drained before closing, so that the client can read the error response. */
-    private static final Duration PARTING = Duration.ofSeconds(1);
+    private static final Duration LINGER = Duration.ofSeconds(1);
 
-    private final Function<Request, Answer> answers;
+    private final Function<Request, Response> handler;
     private final Executor threads;
     private final HttpLimits limits;
 
     private Await await = Await.NOTHING;
     /** The remaining time that the client may take. */
-    private long patienceNanos;
+    private long timeLeftNanos;
 
     private long awaitsSince;
-    private Future<?> cut = CompletableFuture.completedFuture(null);
+    private Future<?> timeout = CompletableFuture.completedFuture(null);
     private CompletableFuture<BodyPart> part = new CompletableFuture<>();
     private boolean inputEnded;
 
@@ -62,7 +62,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean persistent;
 
     private boolean headOnly;
-    private boolean waitsToGoOn;
+    private boolean expectsContinue;
     private boolean bodyEnded;
 
     /** The input that is expected next. */
@@ -76,45 +76,45 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         END
     }
 
-    HttpConnection(Function<Request, Answer> answers, Executor threads, HttpLimits limits) {
-        this.answers = answers;
+    HttpConnection(Function<Request, Response> handler, Executor threads, HttpLimits limits) {
+        this.handler = handler;
         this.threads = threads;
         this.limits = limits;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        patienceNanos = limits.request().toNanos();
+        timeLeftNanos = limits.request().toNanos();
         await(context, Await.REQUEST);
     }
 
-    private void await(ChannelHandlerContext context, Await what) {
-        await = what;
+    private void await(ChannelHandlerContext context, Await expected) {
+        await = expected;
         awaitsSince = System.nanoTime();
-        cutIn(context, patienceNanos);
+        closeAfter(context, timeLeftNanos);
         // Buffered input is delivered synchronously.
         context.read();
         if (inputEnded && await != Await.NOTHING) {
-            ended(context);
+            onInputEnded(context);
         }
     }
 
-    private void cutIn(ChannelHandlerContext context, long nanos) {
-        cut.cancel(false);
-        cut = context.executor().schedule(() -> end(context), nanos, TimeUnit.NANOSECONDS);
+    private void closeAfter(ChannelHandlerContext context, long nanos) {
+        timeout.cancel(false);
+        timeout = context.executor().schedule(() -> end(context), nanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         try {
-            cut.cancel(false);
-            patienceNanos -= System.nanoTime() - awaitsSince;
+            timeout.cancel(false);
+            timeLeftNanos -= System.nanoTime() - awaitsSince;
             Await awaited = await;
             await = Await.NOTHING;
             if (message instanceof HttpRequest request) {
                 begin(context, request);
             } else if (message instanceof HttpContent content) {
-                take(context, awaited, content);
+                onContent(context, awaited, content);
             }
         } finally {
             ReferenceCountUtil.release(message);
@@ -130,62 +130,62 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void begin(ChannelHandlerContext context, HttpRequest request) {
-        patienceNanos = limits.request().toNanos();
+        timeLeftNanos = limits.request().toNanos();
         persistent = HttpUtil.isKeepAlive(request);
         headOnly = request.method().equals(HttpMethod.HEAD);
-        waitsToGoOn = HttpUtil.is100ContinueExpected(request);
+        expectsContinue = HttpUtil.is100ContinueExpected(request);
         bodyEnded = false;
         if (request.decoderResult().isFailure()) {
             malformed(context, String.valueOf(request.decoderResult().cause().getMessage()));
             return;
         }
-        Request taken;
+        Request parsed;
         try {
-            taken = Request.of(request, context.channel(), () -> nextPart(context));
+            parsed = Request.of(request, context.channel(), () -> nextPart(context));
         } catch (URISyntaxException e) {
             malformed(context, String.valueOf(e.getMessage()));
             return;
         }
         threads.execute(() -> {
-            Answer answer = answer(taken);
-            context.executor().execute(() -> send(context, answer));
+            Response response = handle(parsed);
+            context.executor().execute(() -> send(context, response));
         });
     }
 
     private void malformed(ChannelHandlerContext context, String reason) {
         persistent = false;
-        send(context, Answer.line(BAD_REQUEST, "malformed HTTP request: " + reason));
+        send(context, Response.line(BAD_REQUEST, "malformed HTTP request: " + reason));
     }
 
-    private Answer answer(Request request) {
+    private Response handle(Request request) {
         try {
-            return answers.apply(request);
+            return handler.apply(request);
         } catch (RuntimeException e) {
             LOG.error("request failed path={}", request.path(), e);
-            return Answer.line(INTERNAL_ERROR, "internal error; see the node's log");
+            return Response.line(INTERNAL_ERROR, "internal error; see the node's log");
         }
     }
 
     /** Requests the next chunk of the body. Callable from any thread. */
     private CompletableFuture<BodyPart> nextPart(ChannelHandlerContext context) {
-        var asked = new CompletableFuture<BodyPart>();
+        var requested = new CompletableFuture<BodyPart>();
         context.executor().execute(() -> {
-            part = asked;
+            part = requested;
             if (!context.channel().isActive()) {
-                broken();
+                failPendingRead();
                 return;
             }
-            if (waitsToGoOn) {
-                waitsToGoOn = false;
+            if (expectsContinue) {
+                expectsContinue = false;
                 var _ = context.writeAndFlush(
                         new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
             }
             await(context, Await.BODY);
         });
-        return asked;
+        return requested;
     }
 
-    private void take(ChannelHandlerContext context, Await awaited, HttpContent content) {
+    private void onContent(ChannelHandlerContext context, Await awaited, HttpContent content) {
         bodyEnded |= content instanceof LastHttpContent;
         if (content.decoderResult().isFailure()) {
             // The remaining input cannot be parsed as a request.
@@ -205,20 +205,20 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void send(ChannelHandlerContext context, Answer answer) {
-        cutIn(context, limits.answer().toNanos());
+    private void send(ChannelHandlerContext context, Response response) {
+        closeAfter(context, limits.response().toNanos());
         // A client that still expects 100 Continue may or may not send its body.
-        persistent &= !waitsToGoOn;
-        var _ = context.write(head(answer));
-        ChannelFuture sent = headOnly || answer.length() == 0
+        persistent &= !expectsContinue;
+        var _ = context.write(head(response));
+        ChannelFuture sent = headOnly || response.length() == 0
                 ? context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT)
-                : context.writeAndFlush(new HttpChunkedInput(new ChunkedStream(answer.content(), PART)));
+                : context.writeAndFlush(new HttpChunkedInput(new ChunkedStream(response.content(), PART)));
         var _ = sent.addListener(end -> {
-            cut.cancel(false);
+            timeout.cancel(false);
             if (!end.isSuccess() || (!persistent && bodyEnded)) {
                 end(context);
             } else if (!persistent) {
-                patienceNanos = PARTING.toNanos();
+                timeLeftNanos = LINGER.toNanos();
                 await(context, Await.END);
             } else if (bodyEnded) {
                 nextRequest(context);
@@ -228,22 +228,22 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    private HttpResponse head(Answer answer) {
-        var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
+    private HttpResponse head(Response response) {
+        var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
         head.headers()
                 .set(
                         HttpHeaderNames.DATE,
                         DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC)))
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
                 .set("X-Content-Type-Options", "nosniff")
-                .set(HttpHeaderNames.CONTENT_LENGTH, answer.length());
-        answer.headers().forEach(head.headers()::set);
+                .set(HttpHeaderNames.CONTENT_LENGTH, response.length());
+        response.headers().forEach(head.headers()::set);
         HttpUtil.setKeepAlive(head, persistent);
         return head;
     }
 
     private void nextRequest(ChannelHandlerContext context) {
-        patienceNanos = limits.idle().toNanos();
+        timeLeftNanos = limits.idle().toNanos();
         await(context, Await.REQUEST);
     }
 
@@ -252,18 +252,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (event instanceof ChannelInputShutdownEvent) {
             inputEnded = true;
             if (await != Await.NOTHING) {
-                ended(context);
+                onInputEnded(context);
             }
         }
         super.userEventTriggered(context, event);
     }
 
     /** Handles the end of input while more is expected. */
-    private void ended(ChannelHandlerContext context) {
-        cut.cancel(false);
+    private void onInputEnded(ChannelHandlerContext context) {
+        timeout.cancel(false);
         if (await == Await.BODY) {
             persistent = false;
-            broken();
+            failPendingRead();
         } else {
             end(context);
         }
@@ -274,15 +274,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         var _ = context.close();
     }
 
-    private void broken() {
+    private void failPendingRead() {
         part.completeExceptionally(new IOException("the connection was closed"));
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        cut.cancel(false);
+        timeout.cancel(false);
         await = Await.NOTHING;
-        broken();
+        failPendingRead();
     }
 
     @Override

@@ -71,9 +71,9 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     /** Opens a plain-text port with the default limits. */
-    public static HttpEndpoint start(SortedSet<Ipv4Address> addresses, int port, Function<Request, Answer> answers)
+    public static HttpEndpoint start(SortedSet<Ipv4Address> addresses, int port, Function<Request, Response> handler)
             throws IOException {
-        return start(addresses, port, answers, Optional.empty(), HttpLimits.USUAL);
+        return start(addresses, port, handler, Optional.empty(), HttpLimits.DEFAULT);
     }
 
     /**
@@ -81,7 +81,7 @@ public final class HttpEndpoint implements AutoCloseable {
      *
      * @param addresses local addresses; never 0.0.0.0, which would expose the port on every network
      * @param port 1..65535, or 0 for a free port on each address
-     * @param answers handles each request on its own thread; may block
+     * @param handler handles each request on its own thread; may block
      * @param tls the server's TLS context, with optional client certificates; empty for plain text
      * @param limits the client limits
      * @throws IOException if the port cannot be opened; names address and port, and leaves nothing open
@@ -89,7 +89,7 @@ public final class HttpEndpoint implements AutoCloseable {
     public static HttpEndpoint start(
             SortedSet<Ipv4Address> addresses,
             int port,
-            Function<Request, Answer> answers,
+            Function<Request, Response> handler,
             Optional<SSLContext> tls,
             HttpLimits limits)
             throws IOException {
@@ -97,7 +97,7 @@ public final class HttpEndpoint implements AutoCloseable {
         try {
             for (Ipv4Address address : addresses) {
                 var at = new InetSocketAddress(InetAddress.ofLiteral(address.toString()), port);
-                endpoint.ports.add(open(endpoint.serving(answers, tls, limits), at));
+                endpoint.ports.add(open(endpoint.bootstrap(handler, tls, limits), at));
             }
         } catch (IOException e) {
             endpoint.close();
@@ -106,9 +106,10 @@ public final class HttpEndpoint implements AutoCloseable {
         return endpoint;
     }
 
-    private ServerBootstrap serving(Function<Request, Answer> answers, Optional<SSLContext> tls, HttpLimits limits) {
-        Function<Request, Answer> served = tls.isPresent() ? request -> overTls(request, answers) : answers;
-        return loops.serving(limits.connections())
+    private ServerBootstrap bootstrap(
+            Function<Request, Response> handler, Optional<SSLContext> tls, HttpLimits limits) {
+        Function<Request, Response> served = tls.isPresent() ? request -> requireTls(request, handler) : handler;
+        return loops.bootstrap(limits.connections())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 // Read only on demand.
@@ -123,13 +124,13 @@ public final class HttpEndpoint implements AutoCloseable {
                         tls.map(HttpEndpoint::secured)
                                 .map(OptionalSslHandler::new)
                                 .ifPresent(pipeline::addLast);
-                        speak(pipeline, new HttpConnection(served, threads, limits));
+                        addHttpHandlers(pipeline, new HttpConnection(served, threads, limits));
                     }
                 });
     }
 
     /** Adds the HTTP/1.1 handlers, with size limits on all input. */
-    static void speak(ChannelPipeline pipeline, HttpConnection connection) {
+    static void addHttpHandlers(ChannelPipeline pipeline, HttpConnection connection) {
         pipeline.addLast(
                 new HttpServerCodec(new HttpDecoderConfig()
                         .setMaxInitialLineLength(HEADER_BYTES_MAX)
@@ -141,10 +142,10 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     /** Rejects plain-text requests with an explanation. */
-    private static Answer overTls(Request request, Function<Request, Answer> answers) {
+    private static Response requireTls(Request request, Function<Request, Response> handler) {
         return request.session().isPresent()
-                ? answers.apply(request)
-                : Answer.line(UPGRADE_REQUIRED, "this port requires TLS: use https://")
+                ? handler.apply(request)
+                : Response.line(UPGRADE_REQUIRED, "this port requires TLS: use https://")
                         .with("Upgrade", "TLS/1.2, HTTP/1.1");
     }
 

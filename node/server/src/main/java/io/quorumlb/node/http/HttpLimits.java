@@ -8,11 +8,11 @@ import java.time.Duration;
  *
  * @param request the time to send a request's head, counted from connecting, and again for its body
  * @param idle the time that a connection may stay idle between requests
- * @param answer the time to read a response
+ * @param response the time to read a response
  * @param connections the connection limits on each address of the port
  */
-public record HttpLimits(Duration request, Duration idle, Duration answer, ConnectionLimits connections) {
+public record HttpLimits(Duration request, Duration idle, Duration response, ConnectionLimits connections) {
     /** The limits of a production node. */
-    public static final HttpLimits USUAL = new HttpLimits(
+    public static final HttpLimits DEFAULT = new HttpLimits(
             Duration.ofSeconds(5), Duration.ofSeconds(30), Duration.ofSeconds(10), new ConnectionLimits(256, 64));
 }

@@ -49,15 +49,15 @@ public final class LocalEndpoint implements AutoCloseable {
      *
      * @param socket the socket path; its directory is created if only that is missing
      * @param group the group that may connect; if it does not exist, the process's group is kept
-     * @param answers handles each request on its own thread; may block
+     * @param handler handles each request on its own thread; may block
      * @throws IOException if the socket cannot be opened
      */
-    public static LocalEndpoint start(Path socket, String group, Function<Request, Answer> answers, HttpLimits limits)
+    public static LocalEndpoint start(Path socket, String group, Function<Request, Response> handler, HttpLimits limits)
             throws IOException {
         requireFree(socket);
         var endpoint = new LocalEndpoint(socket);
         try {
-            endpoint.open(group, answers, limits);
+            endpoint.open(group, handler, limits);
             return endpoint;
         } catch (IOException e) {
             endpoint.close();
@@ -80,40 +80,41 @@ public final class LocalEndpoint implements AutoCloseable {
         }
     }
 
-    private void open(String group, Function<Request, Answer> answers, HttpLimits limits) throws IOException {
-        Path folder = Optional.ofNullable(socket.getParent())
+    private void open(String group, Function<Request, Response> handler, HttpLimits limits) throws IOException {
+        Path directory = Optional.ofNullable(socket.getParent())
                 .orElseThrow(() -> new IOException("%s has no parent directory".formatted(socket)));
-        if (!Files.exists(folder)) {
-            Files.createDirectory(folder);
+        if (!Files.exists(directory)) {
+            Files.createDirectory(directory);
         }
         // Bind under a temporary name until the permissions are restricted.
-        Path made = socket.resolveSibling(socket.getFileName() + ".new");
-        Files.deleteIfExists(made);
-        ChannelFuture opened =
-                serving(answers, limits).bind(UnixDomainSocketAddress.of(made)).awaitUninterruptibly();
+        Path temporary = socket.resolveSibling(socket.getFileName() + ".new");
+        Files.deleteIfExists(temporary);
+        ChannelFuture opened = bootstrap(handler, limits)
+                .bind(UnixDomainSocketAddress.of(temporary))
+                .awaitUninterruptibly();
         if (!opened.isSuccess()) {
             throw new IOException(
-                    "cannot create %s: %s".formatted(made, opened.cause().getMessage()), opened.cause());
+                    "cannot create %s: %s".formatted(temporary, opened.cause().getMessage()), opened.cause());
         }
         port = Optional.of(opened.channel());
-        Files.setPosixFilePermissions(made, PosixFilePermissions.fromString(PERMISSIONS));
-        give(made, group);
-        Files.move(made, socket, StandardCopyOption.ATOMIC_MOVE);
+        Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(PERMISSIONS));
+        setGroup(temporary, group);
+        Files.move(temporary, socket, StandardCopyOption.ATOMIC_MOVE);
         file = fileKey();
     }
 
-    private static void give(Path made, String group) throws IOException {
+    private static void setGroup(Path temporary, String group) throws IOException {
         try {
             GroupPrincipal principal =
-                    made.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group);
-            Files.getFileAttributeView(made, PosixFileAttributeView.class).setGroup(principal);
+                    temporary.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group);
+            Files.getFileAttributeView(temporary, PosixFileAttributeView.class).setGroup(principal);
         } catch (UserPrincipalNotFoundException _) {
             // The socket keeps the process's group.
         }
     }
 
-    private ServerBootstrap serving(Function<Request, Answer> answers, HttpLimits limits) {
-        return loops.servingLocally()
+    private ServerBootstrap bootstrap(Function<Request, Response> handler, HttpLimits limits) {
+        return loops.unixSocketBootstrap()
                 .childOption(ChannelOption.AUTO_READ, false)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
@@ -123,7 +124,8 @@ public final class LocalEndpoint implements AutoCloseable {
                             return;
                         }
                         connections.add(connection);
-                        HttpEndpoint.speak(connection.pipeline(), new HttpConnection(answers, threads, limits));
+                        HttpEndpoint.addHttpHandlers(
+                                connection.pipeline(), new HttpConnection(handler, threads, limits));
                     }
                 });
     }

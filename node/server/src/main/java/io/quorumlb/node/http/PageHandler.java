@@ -6,7 +6,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Serves the metrics, health and readiness pages. The metrics are rendered at most once a second. */
-final class PageHandler implements Function<Request, Answer> {
+final class PageHandler implements Function<Request, Response> {
     private static final long FRESH_NANOS = 1_000_000_000L;
     private static final int OK = 200;
     private static final int FORBIDDEN = 403;
@@ -17,10 +17,10 @@ final class PageHandler implements Function<Request, Answer> {
 
     private final Pages pages;
     private final LongSupplier nanoTime;
-    private final ReentrantLock making = new ReentrantLock();
-    private Optional<Made> metrics = Optional.empty();
+    private final ReentrantLock renderLock = new ReentrantLock();
+    private Optional<Rendered> metrics = Optional.empty();
 
-    private record Made(String page, long atNanos) {}
+    private record Rendered(String page, long atNanos) {}
 
     PageHandler(Pages pages, LongSupplier nanoTime) {
         this.pages = pages;
@@ -28,37 +28,37 @@ final class PageHandler implements Function<Request, Answer> {
     }
 
     private String metrics() {
-        making.lock();
+        renderLock.lock();
         try {
-            if (metrics.filter(made -> nanoTime.getAsLong() - made.atNanos() < FRESH_NANOS)
+            if (metrics.filter(cached -> nanoTime.getAsLong() - cached.atNanos() < FRESH_NANOS)
                     .isEmpty()) {
                 long now = nanoTime.getAsLong();
-                metrics = Optional.of(new Made(pages.metrics().get(), now));
+                metrics = Optional.of(new Rendered(pages.metrics().get(), now));
             }
             return metrics.get().page();
         } finally {
-            making.unlock();
+            renderLock.unlock();
         }
     }
 
     @Override
-    public Answer apply(Request request) {
+    public Response apply(Request request) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
-            return Answer.line(METHOD_NOT_ALLOWED, "only GET and HEAD are allowed")
+            return Response.line(METHOD_NOT_ALLOWED, "only GET and HEAD are allowed")
                     .with("Allow", "GET, HEAD");
         }
         return switch (request.path()) {
             case "/metrics" ->
-                pages.elsewhere()
-                        .map(where -> Answer.line(FORBIDDEN, where))
-                        .orElseGet(() -> Answer.text(OK, PROMETHEUS_TEXT, metrics()));
-            case "/healthz" -> Answer.line(OK, "alive");
+                pages.metricsHint()
+                        .map(where -> Response.line(FORBIDDEN, where))
+                        .orElseGet(() -> Response.text(OK, PROMETHEUS_TEXT, metrics()));
+            case "/healthz" -> Response.line(OK, "alive");
             case "/readyz" ->
                 pages.notReady()
                         .get()
-                        .map(reason -> Answer.line(UNAVAILABLE, "not ready: " + reason))
-                        .orElseGet(() -> Answer.line(OK, "ready"));
-            default -> Answer.line(NOT_FOUND, "not found; available: /metrics, /healthz, /readyz");
+                        .map(reason -> Response.line(UNAVAILABLE, "not ready: " + reason))
+                        .orElseGet(() -> Response.line(OK, "ready"));
+            default -> Response.line(NOT_FOUND, "not found; available: /metrics, /healthz, /readyz");
         };
     }
 }

@@ -55,7 +55,7 @@ public final class Request {
                 connection.remoteAddress(),
                 Optional.ofNullable(connection.pipeline().get(SslHandler.class))
                         .map(tls -> tls.engine().getSession()),
-                connection instanceof NioDomainSocketChannel ? LocalUser.behind(connection) : Optional.empty(),
+                connection instanceof NioDomainSocketChannel ? LocalUser.ofPeer(connection) : Optional.empty(),
                 parts);
     }
 

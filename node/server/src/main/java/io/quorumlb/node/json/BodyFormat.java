@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import io.quorumlb.node.connection.BoundedRequests;
-import io.quorumlb.node.http.Answer;
+import io.quorumlb.node.http.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,7 +14,7 @@ enum BodyFormat {
     /** Proto3 JSON. */
     JSON("application/json") {
         @Override
-        void read(byte[] body, Message.Builder into) throws Problem {
+        void read(byte[] body, Message.Builder into) throws GatewayException {
             StrictJson.merge(body, into);
         }
 
@@ -24,22 +24,22 @@ enum BodyFormat {
         }
 
         @Override
-        byte[] bytes(Problem problem) {
-            return JsonText.of(problem).getBytes(StandardCharsets.UTF_8);
+        byte[] bytes(GatewayException error) {
+            return JsonText.of(error).getBytes(StandardCharsets.UTF_8);
         }
     },
     /** Binary protobuf; an error is a {@code google.rpc.Status}. */
     PROTOBUF("application/x-protobuf") {
         @Override
-        void read(byte[] body, Message.Builder into) throws Problem {
+        void read(byte[] body, Message.Builder into) throws GatewayException {
             try {
                 BoundedRequests.check(body, into);
                 into.mergeFrom(body);
             } catch (InvalidProtocolBufferException e) {
-                throw Problem.unreadable("the body is not a %s: %s"
+                throw GatewayException.unreadable("the body is not a %s: %s"
                         .formatted(
                                 into.getDescriptorForType().getName(),
-                                Problem.excerpt(String.valueOf(e.getMessage()))));
+                                GatewayException.excerpt(String.valueOf(e.getMessage()))));
             }
         }
 
@@ -49,8 +49,8 @@ enum BodyFormat {
         }
 
         @Override
-        byte[] bytes(Problem problem) {
-            return problem.status().toByteArray();
+        byte[] bytes(GatewayException error) {
+            return error.status().toByteArray();
         }
     };
 
@@ -66,42 +66,42 @@ enum BodyFormat {
     /**
      * Returns the response format for a request's content type: protobuf if the request is protobuf, otherwise JSON.
      */
-    static BodyFormat ofAnswer(Optional<String> contentType) {
-        return PROTOBUF.isNamed(contentType) ? PROTOBUF : JSON;
+    static BodyFormat forResponse(Optional<String> contentType) {
+        return PROTOBUF.matches(contentType) ? PROTOBUF : JSON;
     }
 
     /**
      * Merges the body into an empty message.
      *
-     * @throws Problem if the body is not this message in this format
+     * @throws GatewayException if the body is not this message in this format
      */
-    abstract void read(byte[] body, Message.Builder into) throws Problem;
+    abstract void read(byte[] body, Message.Builder into) throws GatewayException;
 
     abstract byte[] bytes(Message message);
 
-    abstract byte[] bytes(Problem problem);
+    abstract byte[] bytes(GatewayException error);
 
     /**
      * Checks that the request declares this content type. An HTML form cannot set it, which prevents cross-site request
      * forgery.
      *
-     * @throws Problem if it does not
+     * @throws GatewayException if it does not
      */
-    void check(Optional<String> contentType) throws Problem {
-        if (!isNamed(contentType)) {
-            throw Problem.of(
+    void requireContentType(Optional<String> contentType) throws GatewayException {
+        if (!matches(contentType)) {
+            throw GatewayException.of(
                             Code.INVALID_ARGUMENT,
                             "CONTENT_TYPE",
                             "Content-Type '%s' is not supported: use '%s' or '%s'; with curl use --json"
                                     .formatted(
-                                            Problem.excerpt(contentType.orElse("")),
+                                            GatewayException.excerpt(contentType.orElse("")),
                                             JSON.mediaType,
                                             PROTOBUF.mediaType))
                     .status(HttpStatus.UNSUPPORTED_MEDIA_TYPE);
         }
     }
 
-    private boolean isNamed(Optional<String> contentType) {
+    private boolean matches(Optional<String> contentType) {
         return contentType
                 .map(type -> type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT))
                 .filter(mediaType::equals)
@@ -109,17 +109,17 @@ enum BodyFormat {
     }
 
     /** Returns the HTTP response for a successful call. */
-    Answer answer(Message message) {
-        return Answer.of(HttpStatus.OK, mediaType, bytes(message));
+    Response response(Message message) {
+        return Response.of(HttpStatus.OK, mediaType, bytes(message));
     }
 
     /** Returns the HTTP response for a rejected or failed call. */
-    Answer refusal(Problem problem) {
-        Answer answer = Answer.of(problem.httpStatus(), mediaType, bytes(problem));
-        if (problem.httpStatus() == HttpStatus.METHOD_NOT_ALLOWED) {
-            return answer.with("Allow", "POST");
+    Response errorResponse(GatewayException error) {
+        Response response = Response.of(error.httpStatus(), mediaType, bytes(error));
+        if (error.httpStatus() == HttpStatus.METHOD_NOT_ALLOWED) {
+            return response.with("Allow", "POST");
         }
-        boolean later = problem.httpStatus() == BUSY || problem.httpStatus() == UNAVAILABLE;
-        return later ? answer.with("Retry-After", "1") : answer;
+        boolean retryable = error.httpStatus() == BUSY || error.httpStatus() == UNAVAILABLE;
+        return retryable ? response.with("Retry-After", "1") : response;
     }
 }

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 final class CallTimeout {
     static final String HEADER = "Grpc-Timeout";
 
-    private static final Pattern FORM = Pattern.compile("(\\d{1,8})([HMSmun])");
-    private static final Duration OTHERWISE = Duration.ofSeconds(30);
+    private static final Pattern SYNTAX = Pattern.compile("(\\d{1,8})([HMSmun])");
+    private static final Duration DEFAULT = Duration.ofSeconds(30);
     /** No RPC waits longer than this. */
     private static final Duration MAX = Duration.ofMinutes(11);
 
@@ -21,19 +21,19 @@ final class CallTimeout {
     /**
      * Returns the call's timeout: 30 s by default, and at most 11 minutes.
      *
-     * @throws Problem if the header is malformed
+     * @throws GatewayException if the header is malformed
      */
-    static Duration of(Optional<String> header) throws Problem {
+    static Duration of(Optional<String> header) throws GatewayException {
         if (header.isEmpty()) {
-            return OTHERWISE;
+            return DEFAULT;
         }
-        Matcher matcher = FORM.matcher(header.get());
+        Matcher matcher = SYNTAX.matcher(header.get());
         if (!matcher.matches() || Integer.parseInt(matcher.group(1)) == 0) {
-            throw Problem.of(
+            throw GatewayException.of(
                     Code.INVALID_ARGUMENT,
                     "INVALID",
                     "%s '%s' must be a positive number of at most 8 digits followed by one of H, M, S, m (ms), u, n, for example 1500m"
-                            .formatted(HEADER, Problem.excerpt(header.get())));
+                            .formatted(HEADER, GatewayException.excerpt(header.get())));
         }
         Duration limit = Duration.of(Integer.parseInt(matcher.group(1)), unit(matcher.group(2)));
         return limit.compareTo(MAX) > 0 ? MAX : limit;

@@ -19,14 +19,14 @@ import java.util.concurrent.TimeoutException;
 final class DirectCall<Q extends Message, R extends Message> extends ServerCall<Q, R> {
     private final MethodDescriptor<Q, R> method;
     private final Attributes attributes;
-    private final CompletableFuture<Ended<R>> ended = new CompletableFuture<>();
+    private final CompletableFuture<Result<R>> result = new CompletableFuture<>();
     private volatile Optional<R> message = Optional.empty();
 
     /** The result of the call. */
-    private sealed interface Ended<R> {
-        record Answered<R>(R message) implements Ended<R> {}
+    private sealed interface Result<R> {
+        record Success<R>(R message) implements Result<R> {}
 
-        record Refused<R>(com.google.rpc.Status status) implements Ended<R> {}
+        record Failure<R>(com.google.rpc.Status status) implements Result<R> {}
     }
 
     DirectCall(MethodDescriptor<Q, R> method, Attributes attributes) {
@@ -35,25 +35,25 @@ final class DirectCall<Q extends Message, R extends Message> extends ServerCall<
     }
 
     /** Returns the error if the call has already been rejected. */
-    Optional<Problem> refusal() {
-        return ended.isDone()
-                        && !ended.isCompletedExceptionally()
-                        && ended.join() instanceof Ended.Refused<R>(var status)
-                ? Optional.of(Problem.of(status))
+    Optional<GatewayException> earlyError() {
+        return result.isDone()
+                        && !result.isCompletedExceptionally()
+                        && result.join() instanceof Result.Failure<R>(var status)
+                ? Optional.of(GatewayException.of(status))
                 : Optional.empty();
     }
 
     /**
      * Waits for the method's response.
      *
-     * @throws Problem if the call ended with a status other than OK
+     * @throws GatewayException if the call ended with a status other than OK
      * @throws TimeoutException if the call did not end in time
      */
-    R answer(Duration limit) throws Problem, TimeoutException, InterruptedException {
+    R awaitResponse(Duration timeout) throws GatewayException, TimeoutException, InterruptedException {
         try {
-            return switch (ended.get(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-                case Ended.Answered<R>(R answer) -> answer;
-                case Ended.Refused<R>(var status) -> throw Problem.of(status);
+            return switch (result.get(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                case Result.Success<R>(R response) -> response;
+                case Result.Failure<R>(var status) -> throw GatewayException.of(status);
             };
         } catch (ExecutionException e) {
             throw new IllegalStateException("the method threw", e.getCause());
@@ -62,7 +62,7 @@ final class DirectCall<Q extends Message, R extends Message> extends ServerCall<
 
     /** Records that the method threw an exception instead of closing the call. */
     void failed(RuntimeException e) {
-        ended.completeExceptionally(e);
+        result.completeExceptionally(e);
     }
 
     @Override
@@ -76,22 +76,22 @@ final class DirectCall<Q extends Message, R extends Message> extends ServerCall<
     }
 
     @Override
-    public void sendMessage(R answer) {
-        message = Optional.of(answer);
+    public void sendMessage(R response) {
+        message = Optional.of(response);
     }
 
     @Override
     public void close(Status status, Metadata trailers) {
         if (status.isOk() && message.isPresent()) {
-            ended.complete(new Ended.Answered<>(message.get()));
+            result.complete(new Result.Success<>(message.get()));
         } else if (status.isOk()) {
             failed(new IllegalStateException("the method completed without a response"));
         } else {
-            ended.complete(new Ended.Refused<>(refused(status, trailers)));
+            result.complete(new Result.Failure<>(toRpcStatus(status, trailers)));
         }
     }
 
-    private static com.google.rpc.Status refused(Status status, Metadata trailers) {
+    private static com.google.rpc.Status toRpcStatus(Status status, Metadata trailers) {
         return Optional.ofNullable(StatusProto.fromStatusAndTrailers(status, trailers))
                 .orElseGet(() -> com.google.rpc.Status.newBuilder()
                         .setCode(status.getCode().value())

@@ -23,11 +23,11 @@ public final class HostNames {
     private static final Pattern PORT = Pattern.compile(":\\d*$");
 
     private final SortedSet<String> names;
-    private final Others others;
+    private final UnknownNames unknownNames;
 
     /** The handling of requests for an unknown host name. */
-    public enum Others {
-        REFUSED,
+    public enum UnknownNames {
+        REJECTED,
         /** Served, unless they come from a browser (they have an Origin header). */
         SERVED
     }
@@ -37,39 +37,42 @@ public final class HostNames {
      *
      * @param names the allowed names in lower case, in addition to localhost and IP addresses
      */
-    public HostNames(SortedSet<String> names, Others others) {
+    public HostNames(SortedSet<String> names, UnknownNames unknownNames) {
         this.names = Collections.unmodifiableSortedSet(new TreeSet<>(names));
-        this.others = others;
+        this.unknownNames = unknownNames;
     }
 
     /** Rejects cross-origin requests and requests for an unknown host name. */
-    void check(Request request) throws Problem {
+    void check(Request request) throws GatewayException {
         Optional<String> host = request.header("Host").map(text -> text.toLowerCase(Locale.ROOT));
         Optional<String> origin = request.header("Origin").map(text -> text.toLowerCase(Locale.ROOT));
         if (origin.isPresent()
-                && !origin.equals(host.map(own -> (request.session().isPresent() ? "https://" : "http://") + own))) {
-            throw refused(
+                && !origin.equals(
+                        host.map(authority -> (request.session().isPresent() ? "https://" : "http://") + authority))) {
+            throw rejected(
                     "ORIGIN",
-                    "cross-origin requests from '%s' are not allowed".formatted(Problem.excerpt(origin.get())));
+                    "cross-origin requests from '%s' are not allowed"
+                            .formatted(GatewayException.excerpt(origin.get())));
         }
         // With TLS, the certificate binds the name and callers authenticate.
-        boolean mustBeKnown = request.session().isEmpty() && (others == Others.REFUSED || origin.isPresent());
-        if (mustBeKnown && host.filter(name -> !known(name)).isPresent()) {
-            throw refused(
+        boolean mustBeKnown =
+                request.session().isEmpty() && (unknownNames == UnknownNames.REJECTED || origin.isPresent());
+        if (mustBeKnown && host.filter(name -> !isKnown(name)).isPresent()) {
+            throw rejected(
                     "HOST",
                     "'%s' is not a known name of this node: use its address or localhost, or add the name to hostNames in its configuration"
-                            .formatted(Problem.excerpt(host.get())));
+                            .formatted(GatewayException.excerpt(host.get())));
         }
     }
 
-    private boolean known(String host) {
+    private boolean isKnown(String host) {
         String name = PORT.matcher(host).replaceFirst("");
         return name.equals(LOCALHOST)
                 || names.contains(name)
                 || ADDRESS.matcher(name).matches();
     }
 
-    private static Problem refused(String reason, String message) {
-        return Problem.of(Code.PERMISSION_DENIED, reason, message);
+    private static GatewayException rejected(String reason, String message) {
+        return GatewayException.of(Code.PERMISSION_DENIED, reason, message);
     }
 }

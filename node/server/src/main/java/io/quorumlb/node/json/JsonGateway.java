@@ -6,8 +6,8 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.quorumlb.node.connection.CallThreads;
-import io.quorumlb.node.http.Answer;
 import io.quorumlb.node.http.Request;
+import io.quorumlb.node.http.Response;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
  * JSON or {@code application/x-protobuf}, and the response uses the same format. Calls go to the gRPC handlers
  * themselves, so a new method needs no change here.
  */
-public final class JsonGateway implements Function<Request, Answer> {
+public final class JsonGateway implements Function<Request, Response> {
     private static final Logger LOG = LoggerFactory.getLogger(JsonGateway.class);
 
     private final String service;
     private final SortedMap<String, UnaryMethod<?, ?>> methods = new TreeMap<>();
     private final HostNames names;
-    private final Bodies bodies = new Bodies();
+    private final BodyReader bodyReader = new BodyReader();
     private final Executor threads = CallThreads.open("json-call-");
 
     /**
@@ -50,52 +50,52 @@ public final class JsonGateway implements Function<Request, Answer> {
     }
 
     @Override
-    public Answer apply(Request request) {
-        BodyFormat format = BodyFormat.ofAnswer(request.header("Content-Type"));
+    public Response apply(Request request) {
+        BodyFormat format = BodyFormat.forResponse(request.header("Content-Type"));
         try {
-            return format.answer(call(request, format));
-        } catch (Problem problem) {
-            return format.refusal(problem);
+            return format.response(call(request, format));
+        } catch (GatewayException error) {
+            return format.errorResponse(error);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            return format.refusal(
-                    Problem.of(Code.UNAVAILABLE, "STOPPING", "this node is stopping: retry on another node"));
+            return format.errorResponse(
+                    GatewayException.of(Code.UNAVAILABLE, "STOPPING", "this node is stopping: retry on another node"));
         } catch (RuntimeException e) {
             LOG.error("call failed with an internal error path={}", request.path(), e);
-            return format.refusal(
-                    Problem.of(Code.INTERNAL, "DEFECT", "internal error: see this node's log for details"));
+            return format.errorResponse(
+                    GatewayException.of(Code.INTERNAL, "DEFECT", "internal error: see this node's log for details"));
         }
     }
 
-    private Message call(Request request, BodyFormat format) throws Problem, InterruptedException {
+    private Message call(Request request, BodyFormat format) throws GatewayException, InterruptedException {
         names.check(request);
         UnaryMethod<?, ?> method = method(request);
-        Duration limit = CallTimeout.of(request.header(CallTimeout.HEADER));
-        return answer(method, request, format, limit);
+        Duration timeout = CallTimeout.of(request.header(CallTimeout.HEADER));
+        return invoke(method, request, format, timeout);
     }
 
-    private <Q extends Message, R extends Message> Message answer(
-            UnaryMethod<Q, R> method, Request request, BodyFormat format, Duration limit)
-            throws Problem, InterruptedException {
+    private <Q extends Message, R extends Message> Message invoke(
+            UnaryMethod<Q, R> method, Request request, BodyFormat format, Duration timeout)
+            throws GatewayException, InterruptedException {
         try (OpenCall<Q, R> call = method.open(CallOrigin.headers(request), CallOrigin.attributes(request))) {
-            Message.Builder message = bodies.read(request, body -> {
+            Message.Builder message = bodyReader.read(request, body -> {
                 Message.Builder read = method.newRequest();
                 if (body.length > 0) {
-                    format.check(request.header("Content-Type"));
+                    format.requireContentType(request.header("Content-Type"));
                     format.read(body, read);
                 }
                 return read;
             });
-            return call.answer(message, limit);
+            return call.invoke(message, timeout);
         }
     }
 
-    private UnaryMethod<?, ?> method(Request request) throws Problem {
+    private UnaryMethod<?, ?> method(Request request) throws GatewayException {
         String[] parts = request.path().split("/", -1);
         UnaryMethod<?, ?> method =
                 parts.length == 3 && parts[0].isEmpty() && parts[1].equals(service) ? methods.get(parts[2]) : null;
         if (method == null) {
-            throw Problem.of(
+            throw GatewayException.of(
                             Code.UNIMPLEMENTED,
                             "UNKNOWN_PATH",
                             "unknown path: use POST /%s/METHOD, where METHOD is one of %s"
@@ -103,10 +103,10 @@ public final class JsonGateway implements Function<Request, Answer> {
                     .status(HttpStatus.NOT_FOUND);
         }
         if (!request.method().equals("POST")) {
-            throw Problem.of(
+            throw GatewayException.of(
                             Code.UNIMPLEMENTED,
                             "NOT_POST",
-                            "the API accepts only POST, not %s".formatted(Problem.excerpt(request.method())))
+                            "the API accepts only POST, not %s".formatted(GatewayException.excerpt(request.method())))
                     .status(HttpStatus.METHOD_NOT_ALLOWED);
         }
         return method;

@@ -31,18 +31,18 @@ final class JsonText {
 
     /** Returns the JSON of a message without Any fields, followed by a newline. */
     static String of(Message message) {
-        return printed(message) + "\n";
+        return print(message) + "\n";
     }
 
     /** Returns an error body: {@code {"error": {"code": ..., "status": ..., "message": ..., "details": [...]}}}. */
-    static String of(Problem problem) {
-        Code code = Code.forNumber(problem.status().getCode());
+    static String of(GatewayException error) {
+        Code code = Code.forNumber(error.status().getCode());
         return "{\"error\": {\"code\": %d, \"status\": \"%s\", \"message\": %s, \"details\": [%s]}}\n"
                 .formatted(
-                        problem.httpStatus(),
+                        error.httpStatus(),
                         code == null ? Code.UNKNOWN : code,
-                        printed(StringValue.of(problem.status().getMessage())),
-                        problem.status().getDetailsList().stream()
+                        print(StringValue.of(error.status().getMessage())),
+                        error.status().getDetailsList().stream()
                                 .map(JsonText::detail)
                                 .collect(Collectors.joining(", ")));
     }
@@ -50,14 +50,14 @@ final class JsonText {
     /** Prints an error detail; only its type URL if the type is unknown. */
     private static String detail(Any detail) {
         try {
-            return readable(PRINTER.print(detail));
+            return unescapeHtml(PRINTER.print(detail));
         } catch (InvalidProtocolBufferException _) {
-            return "{\"@type\": %s}".formatted(printed(StringValue.of(detail.getTypeUrl())));
+            return "{\"@type\": %s}".formatted(print(StringValue.of(detail.getTypeUrl())));
         }
     }
 
     /** Reverts the HTML-safe escaping that protobuf's printer applies to quotes and similar characters. */
-    private static String readable(String json) {
+    private static String unescapeHtml(String json) {
         Matcher escape = ESCAPE.matcher(json);
         return escape.replaceAll(found -> {
             String code = found.group(1);
@@ -66,9 +66,9 @@ final class JsonText {
         });
     }
 
-    private static String printed(MessageOrBuilder message) {
+    private static String print(MessageOrBuilder message) {
         try {
-            return readable(PRINTER.print(message));
+            return unescapeHtml(PRINTER.print(message));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("only an Any can fail to print, and this message has none", e);
         }

@@ -15,7 +15,7 @@ final class OpenCall<Q extends Message, R extends Message> implements AutoClosea
     private final ServerCall.Listener<Q> listener;
     private final Context.CancellableContext context;
     private final Executor threads;
-    private boolean handedOver;
+    private boolean dispatched;
 
     OpenCall(
             DirectCall<Q, R> call,
@@ -32,22 +32,22 @@ final class OpenCall<Q extends Message, R extends Message> implements AutoClosea
      * Passes the request to the method on a separate thread and waits for the response.
      *
      * @param request created by {@link UnaryMethod#newRequest}
-     * @param limit the time after which the call is cancelled
-     * @throws Problem if the call ended with a status other than OK
+     * @param timeout the time after which the call is cancelled
+     * @throws GatewayException if the call ended with a status other than OK
      */
     @SuppressWarnings("unchecked") // the builder comes from the method's prototype
-    R answer(Message.Builder request, Duration limit) throws Problem, InterruptedException {
-        handedOver = true;
+    R invoke(Message.Builder request, Duration timeout) throws GatewayException, InterruptedException {
+        dispatched = true;
         threads.execute(context.wrap(() -> run((Q) request.build())));
         try {
-            return call.answer(limit);
+            return call.awaitResponse(timeout);
         } catch (TimeoutException e) {
             context.cancel(e);
-            throw Problem.of(
+            throw GatewayException.of(
                     Code.DEADLINE_EXCEEDED,
                     "DEADLINE",
                     "no response within %d ms: a write may still be committed, read the object before retrying"
-                            .formatted(TimeUnit.NANOSECONDS.toMillis(limit.toNanos())));
+                            .formatted(TimeUnit.NANOSECONDS.toMillis(timeout.toNanos())));
         }
     }
 
@@ -65,7 +65,7 @@ final class OpenCall<Q extends Message, R extends Message> implements AutoClosea
     @Override
     public void close() {
         context.cancel(null);
-        if (!handedOver) {
+        if (!dispatched) {
             listener.onCancel();
         }
     }

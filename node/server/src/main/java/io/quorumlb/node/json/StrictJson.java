@@ -39,39 +39,39 @@ final class StrictJson {
      * Merges JSON into an empty message.
      *
      * @param body UTF-8 text
-     * @throws Problem with the location, if the body is not a single JSON value of this message type
+     * @throws GatewayException with the location, if the body is not a single JSON value of this message type
      */
-    static void merge(byte[] body, Message.Builder into) throws Problem {
+    static void merge(byte[] body, Message.Builder into) throws GatewayException {
         String name = into.getDescriptorForType().getName();
         String text = text(body);
         check(text);
         try {
             PARSER.merge(text, into);
         } catch (InvalidProtocolBufferException e) {
-            throw Problem.unreadable(
-                    "the body is not a %s: %s".formatted(name, Problem.excerpt(String.valueOf(e.getMessage()))));
+            throw GatewayException.unreadable("the body is not a %s: %s"
+                    .formatted(name, GatewayException.excerpt(String.valueOf(e.getMessage()))));
         }
     }
 
     /** Formats the error's location. An exceeded limit has none. */
-    private static String place(JacksonException e) {
+    private static String location(JacksonException e) {
         return Optional.ofNullable(e.getLocation())
                 .map(at -> ", line %d, column %d".formatted(at.getLineNr(), at.getColumnNr()))
                 .orElse("");
     }
 
-    private static String text(byte[] body) throws Problem {
+    private static String text(byte[] body) throws GatewayException {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(body))
                     .toString();
         } catch (CharacterCodingException _) {
-            throw Problem.unreadable("the body is not valid UTF-8");
+            throw GatewayException.unreadable("the body is not valid UTF-8");
         }
     }
 
-    private static void check(String text) throws Problem {
+    private static void check(String text) throws GatewayException {
         int values = 0;
         try (JsonParser parser = STRICT.createParser(ObjectReadContext.empty(), text)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
@@ -80,11 +80,11 @@ final class StrictJson {
                 }
             }
         } catch (JacksonException e) {
-            throw Problem.unreadable("the body is not JSON%s: %s"
-                    .formatted(place(e), Problem.excerpt(String.valueOf(e.getOriginalMessage()))));
+            throw GatewayException.unreadable("the body is not JSON%s: %s"
+                    .formatted(location(e), GatewayException.excerpt(String.valueOf(e.getOriginalMessage()))));
         }
         if (values != 1) {
-            throw Problem.unreadable("the body must be one JSON value, it has %d".formatted(values));
+            throw GatewayException.unreadable("the body must be one JSON value, it has %d".formatted(values));
         }
     }
 }

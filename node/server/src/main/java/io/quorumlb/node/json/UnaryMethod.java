@@ -40,9 +40,9 @@ final class UnaryMethod<Q extends Message, R extends Message> {
      *
      * @param headers the request's headers
      * @param attributes the connection's attributes
-     * @throws Problem if the caller is rejected
+     * @throws GatewayException if the caller is rejected
      */
-    OpenCall<Q, R> open(Metadata headers, Attributes attributes) throws Problem {
+    OpenCall<Q, R> open(Metadata headers, Attributes attributes) throws GatewayException {
         var call = new DirectCall<>(method.getMethodDescriptor(), attributes);
         Context.CancellableContext context = Context.ROOT.withCancellation();
         Context before = context.attach();
@@ -53,10 +53,10 @@ final class UnaryMethod<Q extends Message, R extends Message> {
             context.detach(before);
         }
         var open = new OpenCall<>(call, listener, context, threads);
-        Optional<Problem> refusal = call.refusal();
-        if (refusal.isPresent()) {
+        Optional<GatewayException> error = call.earlyError();
+        if (error.isPresent()) {
             open.close();
-            throw refusal.get();
+            throw error.get();
         }
         return open;
     }

@@ -34,7 +34,7 @@ sealed interface CommandLine {
     String SETUP = "setup";
 
     /** Where a node's configuration is unless somebody says otherwise. */
-    Path USUAL_FILE = Path.of("/etc/quorumlb/node.yaml");
+    Path DEFAULT_FILE = Path.of("/etc/quorumlb/node.yaml");
 
     /** Run the node. */
     record Run(Path file) implements CommandLine {}
@@ -69,10 +69,10 @@ sealed interface CommandLine {
      * @param order what
      * @param arguments what follows it
      */
-    record Folder(FolderOrder order, List<String> arguments) implements CommandLine {}
+    record Folder(DataDirCommand order, List<String> arguments) implements CommandLine {}
 
     /** Make the network, look at it, or take it back. */
-    record Setup(Path file, SetupOrder order) implements CommandLine {}
+    record Setup(Path file, SetupMode order) implements CommandLine {}
 
     /** Show how to call the program. */
     record Help() implements CommandLine {}
@@ -94,7 +94,8 @@ sealed interface CommandLine {
         if (!arguments.isEmpty() && arguments.getFirst().equals("join")) {
             return new Join(arguments.subList(1, arguments.size()));
         }
-        Optional<FolderOrder> folder = arguments.isEmpty() ? Optional.empty() : FolderOrder.of(arguments.getFirst());
+        Optional<DataDirCommand> folder =
+                arguments.isEmpty() ? Optional.empty() : DataDirCommand.of(arguments.getFirst());
         if (folder.isPresent()) {
             return new Folder(folder.get(), arguments.subList(1, arguments.size()));
         }
@@ -123,12 +124,12 @@ sealed interface CommandLine {
             return new Wrong("one configuration file is needed, %d are given".formatted(files.size()));
         }
         String option = options.isEmpty() ? "" : options.getFirst();
-        Optional<SetupOrder> order = SetupOrder.of(option);
+        Optional<SetupMode> order = SetupMode.of(option);
         if (order.isEmpty()) {
             return new Wrong("'%s' is not an option of setup: --check or --undo".formatted(option));
         }
         return withFile(
-                files.isEmpty() ? USUAL_FILE.toString() : files.getFirst(), file -> new Setup(file, order.get()));
+                files.isEmpty() ? DEFAULT_FILE.toString() : files.getFirst(), file -> new Setup(file, order.get()));
     }
 
     private static CommandLine parseRun(List<String> arguments) {

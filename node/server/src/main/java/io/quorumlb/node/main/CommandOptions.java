@@ -1,6 +1,6 @@
 package io.quorumlb.node.main;
 
-import io.quorumlb.text.Nearest;
+import io.quorumlb.text.Suggestions;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ record CommandOptions(List<Path> files, SortedMap<String, String> values) {
                 throw new IllegalArgumentException("'%s' is not an option here%s"
                         .formatted(
                                 word,
-                                Nearest.of(
+                                Suggestions.closest(
                                                 name,
                                                 known.stream()
                                                         .map(option -> option.replace("!", ""))
@@ -80,6 +80,6 @@ record CommandOptions(List<Path> files, SortedMap<String, String> values) {
             throw new IllegalArgumentException(
                     "%d files are given, %d at most are expected".formatted(files.size(), before + 1));
         }
-        return files.size() > before ? files.get(before) : CommandLine.USUAL_FILE;
+        return files.size() > before ? files.get(before) : CommandLine.DEFAULT_FILE;
     }
 }

@@ -25,7 +25,7 @@ final class ConfigurationFile {
      * @throws ConfigurationException if the file is unreadable or invalid; lists every problem
      */
     static NodeConfiguration load(Path file) throws ConfigurationException {
-        return parse(file.toString(), text(file));
+        return parse(file.toString(), readText(file));
     }
 
     /**
@@ -36,20 +36,20 @@ final class ConfigurationFile {
      */
     static NodeConfiguration parse(String file, String text) throws ConfigurationException {
         var problems = new ArrayList<String>();
-        Optional<NodeConfiguration> configuration = new ConfigurationReader(problems).read(tree(file, text));
+        Optional<NodeConfiguration> configuration = new ConfigurationReader(problems).read(parseTree(file, text));
         return configuration.orElseThrow(() -> new ConfigurationException(file, problems));
     }
 
-    private static String text(Path file) throws ConfigurationException {
+    private static String readText(Path file) throws ConfigurationException {
         try {
             return TextFile.read(file, FILE_BYTES_MAX);
         } catch (UnreadableFileException e) {
-            throw new ConfigurationException(file.toString(), List.of(e.why()));
+            throw new ConfigurationException(file.toString(), List.of(e.reason()));
         }
     }
 
     /** Rejects YAML aliases, because the parsed tree would hold the alias name instead of its value. */
-    private static void refuseAliases(String file, YAMLMapper mapper, String text) throws ConfigurationException {
+    private static void rejectAliases(String file, YAMLMapper mapper, String text) throws ConfigurationException {
         var problems = new ArrayList<String>();
         try (JsonParser events = mapper.createParser(text)) {
             while (events.nextToken() != null) {
@@ -64,12 +64,12 @@ final class ConfigurationFile {
         }
     }
 
-    private static JsonNode tree(String file, String text) throws ConfigurationException {
+    private static JsonNode parseTree(String file, String text) throws ConfigurationException {
         YAMLMapper mapper = YAMLMapper.builder()
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .build();
         try {
-            refuseAliases(file, mapper, text);
+            rejectAliases(file, mapper, text);
             JsonNode tree = mapper.readTree(text);
             if (!tree.isObject()) {
                 throw new ConfigurationException(

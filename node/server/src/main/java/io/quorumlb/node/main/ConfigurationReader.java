@@ -42,40 +42,40 @@ final class ConfigurationReader {
 
     /** Returns the configuration; empty if there are problems. */
     Optional<NodeConfiguration> read(JsonNode tree) {
-        var root = new Section("", tree, problems);
+        var root = new YamlSection("", tree, problems);
         Optional<NodeId> self = root.value("node", NodeId::new);
-        Section cluster = root.section("cluster");
-        Optional<String> clusterId = cluster.value("id", Forms::name);
+        YamlSection cluster = root.section("cluster");
+        Optional<String> clusterId = cluster.value("id", ValueParsers::name);
         SortedMap<NodeId, Ipv4Address> nodes = nodes(cluster);
-        cluster.refuseOthers();
+        cluster.rejectUnknownFields();
         self.filter(id -> !nodes.isEmpty() && !nodes.containsKey(id))
                 .ifPresent(id -> root.problem(
                         "node",
                         "'%s' is not in cluster.nodes %s; add it there or correct the ID"
                                 .formatted(id, nodes.keySet())));
         Optional<NodeConfiguration.Ports> ports = ports(root);
-        Optional<Path> data = root.value("data", Forms::path);
+        Optional<Path> data = root.value("data", ValueParsers::path);
         Optional<NodeConfiguration.Ovs> ovs = ovs(root);
         Optional<NodeConfiguration.Dataplane> dataplane = dataplane(root);
         var links = new LinksReader(
                 problems, List.of(clusterId.orElse(""), self.map(NodeId::value).orElse("")));
         List<NetworkLink> networks = links.read(root);
-        Section uplinkSection = root.section("uplink");
+        YamlSection uplinkSection = root.section("uplink");
         Optional<Attachment> uplinkAttachment = links.attachment(uplinkSection, LinksReader.UPLINK);
         SortedMap<IpFamily, IpAddress> nextHops = nextHops(uplinkSection);
-        uplinkSection.refuseOthers();
-        links.requireReach(uplinkSection, nextHops);
+        uplinkSection.rejectUnknownFields();
+        links.requireReachable(uplinkSection, nextHops);
         SortedMap<String, Attachment> segments = links.segments(root);
-        uplinkAttachment.ifPresent(attachment -> refuseSharedLinks(attachment, segments));
+        uplinkAttachment.ifPresent(attachment -> rejectSharedLinks(attachment, segments));
         Optional<NodeConfiguration.Announce> announce = announce(root, nextHops);
         Optional<NodeConfiguration.Election> election = election(root);
         Optional<AccessSettings> access = access(root);
         Optional<PeerSettings> peers = root.has("peers") ? peers(root.section("peers")) : Optional.empty();
-        Optional<SortedSet<String>> hostNames = root.value("hostNames", Forms::hostNames, new TreeSet<>());
-        Optional<List<IpPrefix>> vipPrefixes = root.value("vipPrefixes", Forms::prefixes, List.of());
+        Optional<SortedSet<String>> hostNames = root.value("hostNames", ValueParsers::hostNames, new TreeSet<>());
+        Optional<List<IpPrefix>> vipPrefixes = root.value("vipPrefixes", ValueParsers::prefixes, List.of());
         Optional<Optional<Path>> socket =
                 root.value("socket", ConfigurationReader::socket, Optional.of(NodeConfiguration.SOCKET));
-        root.refuseOthers();
+        root.rejectUnknownFields();
         if (!problems.isEmpty()) {
             return Optional.empty();
         }
@@ -100,27 +100,28 @@ final class ConfigurationReader {
     }
 
     private static Optional<Path> socket(String text) {
-        return text.equals("off") ? Optional.empty() : Optional.of(Forms.socketPath(text));
+        return text.equals("off") ? Optional.empty() : Optional.of(ValueParsers.socketPath(text));
     }
 
-    private static SortedMap<IpFamily, IpAddress> nextHops(Section uplink) {
+    private static SortedMap<IpFamily, IpAddress> nextHops(YamlSection uplink) {
         var nextHops = new TreeMap<IpFamily, IpAddress>();
-        boolean six = uplink.has("nextHop6");
-        if (uplink.has("nextHop") || !six) {
-            uplink.value("nextHop", Forms::hostAddress).ifPresent(router -> nextHops.put(IpFamily.IPV4, router));
+        boolean hasIpv6 = uplink.has("nextHop6");
+        if (uplink.has("nextHop") || !hasIpv6) {
+            uplink.value("nextHop", ValueParsers::hostAddress).ifPresent(router -> nextHops.put(IpFamily.IPV4, router));
         }
-        if (six) {
-            uplink.value("nextHop6", Forms::hostAddress6).ifPresent(router -> nextHops.put(IpFamily.IPV6, router));
+        if (hasIpv6) {
+            uplink.value("nextHop6", ValueParsers::hostAddress6)
+                    .ifPresent(router -> nextHops.put(IpFamily.IPV6, router));
         }
         return nextHops;
     }
 
-    private static SortedMap<NodeId, Ipv4Address> nodes(Section cluster) {
+    private static SortedMap<NodeId, Ipv4Address> nodes(YamlSection cluster) {
         var nodes = new TreeMap<NodeId, Ipv4Address>();
-        for (Section entry : cluster.sections("nodes")) {
+        for (YamlSection entry : cluster.sections("nodes")) {
             Optional<NodeId> id = entry.value("id", NodeId::new);
-            Optional<Ipv4Address> address = entry.value("address", Forms::hostAddress);
-            entry.refuseOthers();
+            Optional<Ipv4Address> address = entry.value("address", ValueParsers::hostAddress);
+            entry.rejectUnknownFields();
             if (id.isEmpty() || address.isEmpty()) {
                 continue;
             }
@@ -136,26 +137,26 @@ final class ConfigurationReader {
         return nodes;
     }
 
-    private static Optional<NodeConfiguration.Ports> ports(Section root) {
+    private static Optional<NodeConfiguration.Ports> ports(YamlSection root) {
         if (!root.has("ports")) {
             return Optional.of(NodeConfiguration.Ports.DEFAULT);
         }
-        Section section = root.section("ports");
+        YamlSection section = root.section("ports");
         var seen = new TreeMap<Integer, String>();
         Optional<Integer> raft = port(section, "raft", NodeConfiguration.Ports.DEFAULT.raft(), seen);
         Optional<Integer> peer = port(section, "peer", NodeConfiguration.Ports.DEFAULT.peer(), seen);
         Optional<Integer> api = port(section, "api", NodeConfiguration.Ports.DEFAULT.api(), seen);
         Optional<Integer> json = port(section, "json", NodeConfiguration.Ports.DEFAULT.json(), seen);
         Optional<Integer> http = port(section, "http", NodeConfiguration.Ports.DEFAULT.http(), seen);
-        section.refuseOthers();
+        section.rejectUnknownFields();
         if (raft.isEmpty() || peer.isEmpty() || api.isEmpty() || json.isEmpty() || http.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(new NodeConfiguration.Ports(raft.get(), peer.get(), api.get(), json.get(), http.get()));
     }
 
-    private static Optional<Integer> port(Section section, String field, int otherwise, Map<Integer, String> seen) {
-        Optional<Integer> port = section.value(field, Forms::port, otherwise);
+    private static Optional<Integer> port(YamlSection section, String field, int fallback, Map<Integer, String> seen) {
+        Optional<Integer> port = section.value(field, ValueParsers::port, fallback);
         port.ifPresent(number -> {
             String other = seen.putIfAbsent(number, field);
             if (other != null) {
@@ -165,27 +166,27 @@ final class ConfigurationReader {
         return port;
     }
 
-    private static Optional<NodeConfiguration.Ovs> ovs(Section root) {
-        Section section = root.section("ovs");
-        Optional<String> bridge = section.value("bridge", Forms::link);
-        Optional<Path> rundir = section.value("rundir", Forms::path);
-        section.refuseOthers();
+    private static Optional<NodeConfiguration.Ovs> ovs(YamlSection root) {
+        YamlSection section = root.section("ovs");
+        Optional<String> bridge = section.value("bridge", ValueParsers::link);
+        Optional<Path> rundir = section.value("rundir", ValueParsers::path);
+        section.rejectUnknownFields();
         return bridge.flatMap(name -> rundir.map(directory -> new NodeConfiguration.Ovs(name, directory)));
     }
 
-    private static Optional<NodeConfiguration.Dataplane> dataplane(Section root) {
-        NodeConfiguration.Dataplane otherwise = NodeConfiguration.Dataplane.DEFAULT;
+    private static Optional<NodeConfiguration.Dataplane> dataplane(YamlSection root) {
+        NodeConfiguration.Dataplane fallback = NodeConfiguration.Dataplane.DEFAULT;
         if (!root.has("dataplane")) {
-            return Optional.of(otherwise);
+            return Optional.of(fallback);
         }
-        Section section = root.section("dataplane");
-        Optional<DatapathType> datapath =
-                section.value("datapathType", text -> Forms.oneOf(DatapathType.class, text), otherwise.datapathType());
+        YamlSection section = root.section("dataplane");
+        Optional<DatapathType> datapath = section.value(
+                "datapathType", text -> ValueParsers.oneOf(DatapathType.class, text), fallback.datapathType());
         Optional<PortType> port =
-                section.value("portType", text -> Forms.oneOf(PortType.class, text), otherwise.portType());
+                section.value("portType", text -> ValueParsers.oneOf(PortType.class, text), fallback.portType());
         Optional<ConntrackZones> zones =
-                section.value("conntrackZones", ConntrackZones.Range::parse, otherwise.conntrackZones());
-        section.refuseOthers();
+                section.value("conntrackZones", ConntrackZones.Range::parse, fallback.conntrackZones());
+        section.rejectUnknownFields();
         if (datapath.equals(Optional.of(DatapathType.SYSTEM)) && port.equals(Optional.of(PortType.AF_XDP))) {
             section.problem(
                     "portType",
@@ -195,18 +196,18 @@ final class ConfigurationReader {
                 type -> port.flatMap(ports -> zones.map(range -> new NodeConfiguration.Dataplane(type, ports, range))));
     }
 
-    private void refuseSharedLinks(Attachment uplink, SortedMap<String, Attachment> segments) {
+    private void rejectSharedLinks(Attachment uplink, SortedMap<String, Attachment> segments) {
         var seen = new TreeMap<String, String>();
-        refuseSharedLinks("uplink", uplink, seen);
-        segments.forEach((name, attachment) -> refuseSharedLinks("segments." + name, attachment, seen));
+        rejectSharedLinks("uplink", uplink, seen);
+        segments.forEach((name, attachment) -> rejectSharedLinks("segments." + name, attachment, seen));
     }
 
-    private void refuseSharedLinks(String path, Attachment attachment, Map<String, String> seen) {
-        noteLink(path + ".port", attachment.port(), seen);
-        noteLink(path + ".interface", attachment.interfaceName(), seen);
+    private void rejectSharedLinks(String path, Attachment attachment, Map<String, String> seen) {
+        claimLink(path + ".port", attachment.port(), seen);
+        claimLink(path + ".interface", attachment.interfaceName(), seen);
     }
 
-    private void noteLink(String path, String link, Map<String, String> seen) {
+    private void claimLink(String path, String link, Map<String, String> seen) {
         String other = seen.putIfAbsent(link, path);
         if (other != null) {
             problems.add("%s: '%s' is already used by %s; each port and interface serves one network"
@@ -215,9 +216,9 @@ final class ConfigurationReader {
     }
 
     private static Optional<NodeConfiguration.Announce> announce(
-            Section root, SortedMap<IpFamily, IpAddress> nextHops) {
-        Section section = root.section("announce");
-        Optional<Path> socket = section.value("birdSocket", Forms::socketPath);
+            YamlSection root, SortedMap<IpFamily, IpAddress> nextHops) {
+        YamlSection section = root.section("announce");
+        Optional<Path> socket = section.value("birdSocket", ValueParsers::socketPath);
         var vips = new TreeMap<IpFamily, Path>();
         var seen = new TreeMap<Path, String>();
         for (IpFamily family : IpFamily.values()) {
@@ -228,12 +229,12 @@ final class ConfigurationReader {
             }
         }
         Optional<Path> lease = file(section, "lease", seen);
-        section.refuseOthers();
-        return socket.flatMap(path -> lease.map(confirmed -> new NodeConfiguration.Announce(path, vips, confirmed)));
+        section.rejectUnknownFields();
+        return socket.flatMap(path -> lease.map(leaseFile -> new NodeConfiguration.Announce(path, vips, leaseFile)));
     }
 
-    private static Optional<Path> file(Section section, String field, SortedMap<Path, String> seen) {
-        Optional<Path> file = section.value(field, Forms::path);
+    private static Optional<Path> file(YamlSection section, String field, SortedMap<Path, String> seen) {
+        Optional<Path> file = section.value(field, ValueParsers::path);
         file.ifPresent(path -> {
             String other = seen.putIfAbsent(path, field);
             if (other != null) {
@@ -243,14 +244,14 @@ final class ConfigurationReader {
         return file;
     }
 
-    private static Optional<NodeConfiguration.Election> election(Section root) {
+    private static Optional<NodeConfiguration.Election> election(YamlSection root) {
         if (!root.has("election")) {
             return Optional.of(NodeConfiguration.Election.DEFAULT);
         }
-        Section section = root.section("election");
-        Optional<Duration> min = section.value("min", text -> Forms.duration(text, ELECTION_MIN, ELECTION_MAX));
-        Optional<Duration> max = section.value("max", text -> Forms.duration(text, ELECTION_MIN, ELECTION_MAX));
-        section.refuseOthers();
+        YamlSection section = root.section("election");
+        Optional<Duration> min = section.value("min", text -> ValueParsers.duration(text, ELECTION_MIN, ELECTION_MAX));
+        Optional<Duration> max = section.value("max", text -> ValueParsers.duration(text, ELECTION_MIN, ELECTION_MAX));
+        section.rejectUnknownFields();
         if (min.isEmpty() || max.isEmpty()) {
             return Optional.empty();
         }
@@ -263,31 +264,31 @@ final class ConfigurationReader {
         return Optional.of(new NodeConfiguration.Election(min.get(), max.get()));
     }
 
-    private static Optional<AccessSettings> access(Section root) {
+    private static Optional<AccessSettings> access(YamlSection root) {
         if (!root.has("access")) {
             return Optional.of(new AccessSettings.Loopback());
         }
         if (root.hasValue("access")) {
             return root.value("access", ConfigurationReader::open);
         }
-        Section section = root.section("access");
-        Optional<Path> certificate = section.value("certificate", Forms::path);
-        Optional<Path> key = section.value("key", Forms::path);
-        Optional<Path> clientCa = section.value("clientCa", Forms::path);
-        Optional<Path> tokens = section.has("tokens") ? section.value("tokens", Forms::path) : Optional.empty();
-        section.refuseOthers();
+        YamlSection section = root.section("access");
+        Optional<Path> certificate = section.value("certificate", ValueParsers::path);
+        Optional<Path> key = section.value("key", ValueParsers::path);
+        Optional<Path> clientCa = section.value("clientCa", ValueParsers::path);
+        Optional<Path> tokens = section.has("tokens") ? section.value("tokens", ValueParsers::path) : Optional.empty();
+        section.rejectUnknownFields();
         if (certificate.isEmpty() || key.isEmpty() || clientCa.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(new AccessSettings.Secured(certificate.get(), key.get(), clientCa.get(), tokens));
     }
 
-    private static Optional<PeerSettings> peers(Section section) {
-        Optional<Path> certificate = section.value("certificate", Forms::path);
-        Optional<Path> key = section.value("key", Forms::path);
-        Optional<Path> ca = section.value("ca", Forms::path);
-        Optional<PeerTls> tls = section.value("tls", text -> Forms.oneOf(PeerTls.class, text), PeerTls.REQUIRE);
-        section.refuseOthers();
+    private static Optional<PeerSettings> peers(YamlSection section) {
+        Optional<Path> certificate = section.value("certificate", ValueParsers::path);
+        Optional<Path> key = section.value("key", ValueParsers::path);
+        Optional<Path> ca = section.value("ca", ValueParsers::path);
+        Optional<PeerTls> tls = section.value("tls", text -> ValueParsers.oneOf(PeerTls.class, text), PeerTls.REQUIRE);
+        section.rejectUnknownFields();
         if (tls.equals(Optional.of(PeerTls.OFF))) {
             section.problem("tls", "'off' is not allowed; to disable TLS between nodes, remove the 'peers' section");
         }
@@ -297,10 +298,11 @@ final class ConfigurationReader {
         return Optional.of(new PeerSettings(certificate.get(), key.get(), ca.get(), tls.get()));
     }
 
-    private static AccessSettings open(String word) {
-        if (!word.equals("open")) {
+    private static AccessSettings open(String value) {
+        if (!value.equals("open")) {
             throw new IllegalArgumentException(
-                    "'%s' is invalid: expected 'open' or a section with certificate, key and clientCa".formatted(word));
+                    "'%s' is invalid: expected 'open' or a section with certificate, key and clientCa"
+                            .formatted(value));
         }
         return new AccessSettings.Open();
     }

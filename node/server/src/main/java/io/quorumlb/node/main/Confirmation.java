@@ -42,7 +42,7 @@ final class Confirmation {
     void require(String question, SortedSet<String> names, String option, Optional<String> given) throws IOException {
         String expected = String.join(",", names);
         if (given.isPresent()) {
-            if (!words(given.get()).equals(names)) {
+            if (!splitNames(given.get()).equals(names)) {
                 throw new IOException(
                         "nothing was changed: %s is '%s', expected '%s'".formatted(option, given.get(), expected));
             }
@@ -59,7 +59,7 @@ final class Confirmation {
             if (line == null || line.isBlank()) {
                 break;
             }
-            if (words(line).equals(names)) {
+            if (splitNames(line).equals(names)) {
                 return;
             }
             out.printf("  '%s' does not match%n", line.strip());
@@ -67,7 +67,7 @@ final class Confirmation {
         throw new IOException("nothing was changed: not confirmed");
     }
 
-    private static SortedSet<String> words(String text) {
+    private static SortedSet<String> splitNames(String text) {
         return Arrays.stream(text.toLowerCase(Locale.ROOT).split("[\\s,]+"))
                 .filter(word -> !word.isEmpty() && !word.equals("and"))
                 .collect(Collectors.toCollection(TreeSet::new));

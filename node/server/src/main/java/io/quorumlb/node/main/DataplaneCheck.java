@@ -1,7 +1,7 @@
 package io.quorumlb.node.main;
 
+import io.quorumlb.ovs.install.BridgeTypes;
 import io.quorumlb.ovs.install.DatapathException;
-import io.quorumlb.ovs.install.DatapathForm;
 import io.quorumlb.ovs.install.OvsBridge;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DataplaneCheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataplaneCheck.class);
-    private static final Duration AGAIN = Duration.ofSeconds(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
     private final Thread thread;
 
@@ -32,25 +32,25 @@ final class DataplaneCheck implements AutoCloseable {
     private static void run(NodeConfiguration configuration, OvsBridge bridge) {
         while (!Thread.currentThread().isInterrupted()) {
             try {
-                say(differences(configuration, DatapathForm.read(bridge)), configuration, bridge);
+                logDifferences(differences(configuration, BridgeTypes.read(bridge)), configuration, bridge);
                 return;
             } catch (DatapathException unreachable) {
                 // The node loop reports an unreachable switch. It may still come up.
                 LOG.debug("{}", unreachable.getMessage());
-                LockSupport.parkNanos(AGAIN.toNanos());
+                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
             }
         }
     }
 
     /** Returns one message per difference. */
-    static List<String> differences(NodeConfiguration configuration, DatapathForm found) {
+    static List<String> differences(NodeConfiguration configuration, BridgeTypes found) {
         return found.differences(
                 configuration.dataplane().datapathType(),
                 configuration.dataplane().portType(),
                 configuration.networkPorts());
     }
 
-    private static void say(List<String> differences, NodeConfiguration configuration, OvsBridge bridge) {
+    private static void logDifferences(List<String> differences, NodeConfiguration configuration, OvsBridge bridge) {
         differences.forEach(difference -> LOG.warn("event=dataplane-differs bridge {}: {}", bridge.name(), difference));
         if (differences.isEmpty()) {
             LOG.info(

@@ -1,8 +1,8 @@
 package io.quorumlb.node.main;
 
 import io.quorumlb.consensus.machine.ClusterNodes;
-import io.quorumlb.consensus.model.PeerRefusal;
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.PeerRejectionReason;
+import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Set;
@@ -35,10 +35,10 @@ final class FormerNodes {
     }
 
     /** Returns true if the rejection is an expected consequence of a removal. */
-    synchronized boolean isExpected(RefusedPeer refused, MonotonicTime now) {
+    synchronized boolean isExpected(RejectedPeer refused, MonotonicTime now) {
         // The Raft port rejects an unlisted node in the TLS handshake.
-        boolean unlisted = refused.reason() == PeerRefusal.UNLISTED
-                || (refused.reason() == PeerRefusal.CERTIFICATE
+        boolean unlisted = refused.reason() == PeerRejectionReason.UNLISTED
+                || (refused.reason() == PeerRejectionReason.CERTIFICATE
                         && refused.port().equals("raft"));
         String host =
                 refused.address().substring(0, Math.max(0, refused.address().lastIndexOf(':')));

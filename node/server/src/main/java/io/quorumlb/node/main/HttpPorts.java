@@ -2,21 +2,21 @@ package io.quorumlb.node.main;
 
 import io.grpc.ServerServiceDefinition;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.node.access.Access;
+import io.quorumlb.node.access.ClientAccess;
 import io.quorumlb.node.access.JoinOffers;
 import io.quorumlb.node.access.PeerAccess;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.http.Answer;
-import io.quorumlb.node.http.GuardedMetrics;
+import io.quorumlb.node.http.AuthenticatedMetrics;
 import io.quorumlb.node.http.HttpEndpoint;
 import io.quorumlb.node.http.HttpLimits;
-import io.quorumlb.node.http.OfferedPackets;
+import io.quorumlb.node.http.JoinOfferHandler;
 import io.quorumlb.node.http.Pages;
 import io.quorumlb.node.http.Request;
+import io.quorumlb.node.http.Response;
 import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
 import io.quorumlb.node.state.StateWatch;
-import io.quorumlb.node.webui.BrowserPage;
+import io.quorumlb.node.webui.WebUi;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,12 +31,12 @@ final class HttpPorts implements AutoCloseable {
     static final Ipv4Address LOOPBACK = Ipv4Address.parse("127.0.0.1");
 
     private final NodeConfiguration configuration;
-    private final Access access;
+    private final ClientAccess access;
     private final Supplier<String> metrics;
     private final List<HttpEndpoint> open = new ArrayList<>();
     private Optional<LocalApi> local = Optional.empty();
 
-    private HttpPorts(NodeConfiguration configuration, Access access, Supplier<String> metrics) {
+    private HttpPorts(NodeConfiguration configuration, ClientAccess access, Supplier<String> metrics) {
         this.configuration = configuration;
         this.access = access;
         this.metrics = metrics;
@@ -52,7 +52,7 @@ final class HttpPorts implements AutoCloseable {
      */
     static HttpPorts start(
             NodeConfiguration configuration,
-            Access access,
+            ClientAccess access,
             PeerAccess peers,
             ServerServiceDefinition control,
             JoinOffers offers,
@@ -66,7 +66,7 @@ final class HttpPorts implements AutoCloseable {
         var ports = new HttpPorts(configuration, access, metrics);
         try {
             ports.openApi(control, offers);
-            ports.openPages(() -> notReady(watch.current()), ports.metricsElsewhere(peers));
+            ports.openMetrics(() -> notReady(watch.current()), ports.remoteMetricsHint(peers));
         } catch (IOException e) {
             ports.close();
             throw e;
@@ -81,39 +81,44 @@ final class HttpPorts implements AutoCloseable {
         }
         // On non-loopback addresses, clients may use any name from their own DNS.
         var names = new HostNames(
-                configuration.hostNames(), access.loopbackOnly() ? HostNames.Others.REFUSED : HostNames.Others.SERVED);
-        Function<Request, Answer> gateway = new OfferedPackets(
+                configuration.hostNames(),
+                access.loopbackOnly() ? HostNames.UnknownNames.REJECTED : HostNames.UnknownNames.SERVED);
+        Function<Request, Response> gateway = new JoinOfferHandler(
                 (name, request) -> offers.take(name, String.valueOf(request.from())),
-                new BrowserPage(new JsonGateway(control, names)));
+                new WebUi(new JsonGateway(control, names)));
         local = Optional.of(LocalApi.start(configuration, access.tls().isPresent() ? "https" : "http", gateway));
         open.add(HttpEndpoint.start(
                 addresses,
                 configuration.ports().json(),
-                access.tls().isPresent() ? new GuardedMetrics(metrics, this::refusal, gateway) : gateway,
+                access.tls().isPresent() ? new AuthenticatedMetrics(metrics, this::rejection, gateway) : gateway,
                 access.tls(),
-                HttpLimits.USUAL));
+                HttpLimits.DEFAULT));
     }
 
-    private Optional<String> refusal(Request request) {
-        return access.refusal(request.path(), request.header("Authorization"), request.session(), request.from());
+    private Optional<String> rejection(Request request) {
+        return access.authenticatePage(
+                request.path(), request.header("Authorization"), request.session(), request.from());
     }
 
     /** Opens the metrics and health port. Local clients always get the metrics. */
-    private void openPages(Supplier<Optional<String>> notReady, Optional<String> elsewhere) throws IOException {
+    private void openMetrics(Supplier<Optional<String>> notReady, Optional<String> remoteMetricsHint)
+            throws IOException {
         int port = configuration.ports().http();
         if (!configuration.address().equals(LOOPBACK)) {
             open.add(HttpEndpoint.start(new TreeSet<>(List.of(LOOPBACK)), port, new Pages(metrics, notReady)));
         }
         open.add(HttpEndpoint.start(
-                new TreeSet<>(List.of(configuration.address())), port, new Pages(metrics, elsewhere, notReady)));
+                new TreeSet<>(List.of(configuration.address())),
+                port,
+                new Pages(metrics, remoteMetricsHint, notReady)));
     }
 
     /**
      * Returns the response for remote plain-text scrapes if they are denied: when peer TLS is required and the API port
      * offers TLS.
      */
-    private Optional<String> metricsElsewhere(PeerAccess peers) {
-        return peers.tls().plainTextTaken()
+    private Optional<String> remoteMetricsHint(PeerAccess peers) {
+        return peers.tls().acceptsPlaintext()
                         || access.tls().isEmpty()
                         || configuration.address().equals(LOOPBACK)
                 ? Optional.empty()

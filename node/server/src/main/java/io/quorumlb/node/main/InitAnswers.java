@@ -18,19 +18,19 @@ import java.util.stream.Collectors;
 
 /** The validated inputs of {@code lbnode init}, from flags or prompts. */
 final class InitAnswers {
-    private static final Path USUAL_ACCESS = Path.of("/etc/quorumlb/access");
+    private static final Path DEFAULT_ACCESS = Path.of("/etc/quorumlb/access");
 
-    private final MachineFacts machine;
+    private final HostFacts host;
     private final Map<InitFlag, String> given = new EnumMap<>(InitFlag.class);
-    private final SortedMap<String, NodeFile.Link> links = new TreeMap<>();
+    private final SortedMap<String, ConfigurationTemplate.Link> links = new TreeMap<>();
     private SortedMap<NodeId, Ipv4Address> nodes = new TreeMap<>();
     private SortedMap<IpFamily, IpAddress> nextHops = new TreeMap<>();
     private Optional<NodeId> self = Optional.empty();
     private String cluster = "lb";
-    private Path access = USUAL_ACCESS;
+    private Path access = DEFAULT_ACCESS;
 
-    InitAnswers(MachineFacts machine) {
-        this.machine = machine;
+    InitAnswers(HostFacts host) {
+        this.host = host;
     }
 
     /**
@@ -38,15 +38,15 @@ final class InitAnswers {
      *
      * @throws IllegalArgumentException if the value is invalid; names the expected form
      */
-    void take(InitFlag flag, String text) {
+    void set(InitFlag flag, String text) {
         switch (flag) {
             case NODE -> self = Optional.of(new NodeId(text));
-            case CLUSTER -> cluster = Forms.name(text);
+            case CLUSTER -> cluster = ValueParsers.name(text);
             case NODES -> nodes = nodes(text);
             case UPLINK -> links.put(LinksReader.UPLINK, link(text));
             case SEGMENT -> segment(text);
             case NEXT_HOP -> nextHops = nextHops(text);
-            case ACCESS -> access = Forms.path(text);
+            case ACCESS -> access = ValueParsers.path(text);
         }
         given.put(flag, text);
     }
@@ -55,14 +55,14 @@ final class InitAnswers {
         var nodes = new TreeMap<NodeId, Ipv4Address>();
         for (String entry : text.split(",", -1)) {
             List<String> parts = pair(entry, InitFlag.NODES);
-            nodes.put(new NodeId(parts.getFirst()), Forms.hostAddress(parts.getLast()));
+            nodes.put(new NodeId(parts.getFirst()), ValueParsers.hostAddress(parts.getLast()));
         }
         return nodes;
     }
 
     private void segment(String text) {
         List<String> parts = pair(text, InitFlag.SEGMENT);
-        String name = Forms.name(parts.getFirst());
+        String name = ValueParsers.name(parts.getFirst());
         if (name.equals(LinksReader.UPLINK)) {
             throw new IllegalArgumentException(
                     "'uplink' is reserved for the network towards clients; choose another segment name");
@@ -70,16 +70,16 @@ final class InitAnswers {
         links.put(name, link(parts.getLast()));
     }
 
-    private static NodeFile.Link link(String text) {
+    private static ConfigurationTemplate.Link link(String text) {
         List<String> parts = pair(text, InitFlag.UPLINK);
-        SortedSet<InterfacePrefix> addresses = Forms.interfaceAddresses(parts.getLast());
-        return new NodeFile.Link(Forms.link(parts.getFirst()), addresses);
+        SortedSet<InterfacePrefix> addresses = ValueParsers.interfaceAddresses(parts.getLast());
+        return new ConfigurationTemplate.Link(ValueParsers.link(parts.getFirst()), addresses);
     }
 
     private static SortedMap<IpFamily, IpAddress> nextHops(String text) {
         var routers = new TreeMap<IpFamily, IpAddress>();
         for (String entry : text.split(",", -1)) {
-            IpAddress router = entry.contains(":") ? Forms.hostAddress6(entry) : Forms.hostAddress(entry);
+            IpAddress router = entry.contains(":") ? ValueParsers.hostAddress6(entry) : ValueParsers.hostAddress(entry);
             if (routers.put(router.family(), router) != null) {
                 throw new IllegalArgumentException(
                         "'%s': expected at most one router per address family".formatted(text));
@@ -91,19 +91,19 @@ final class InitAnswers {
     private static List<String> pair(String text, InitFlag flag) {
         int sign = text.indexOf('=');
         if (sign < 1 || sign == text.length() - 1) {
-            throw new IllegalArgumentException("'%s' does not match %s".formatted(text, flag.form()));
+            throw new IllegalArgumentException("'%s' does not match %s".formatted(text, flag.syntax()));
         }
         return List.of(text.substring(0, sign), text.substring(sign + 1));
     }
 
     /** Returns the default that the host suggests; empty if there is none. */
-    Optional<String> proposal(InitFlag flag) {
+    Optional<String> defaultValue(InitFlag flag) {
         return switch (flag) {
-            case NODE -> Optional.of(machine.hostName()).filter(name -> !name.isEmpty());
+            case NODE -> Optional.of(host.hostName()).filter(name -> !name.isEmpty());
             case CLUSTER -> Optional.of(cluster);
             case NEXT_HOP ->
                 Optional.ofNullable(links.get(LinksReader.UPLINK))
-                        .flatMap(uplink -> machine.router(uplink.addresses()))
+                        .flatMap(uplink -> host.router(uplink.addresses()))
                         .map(IpAddress::toString);
             case ACCESS -> Optional.of(access.toString());
             case NODES, UPLINK, SEGMENT -> Optional.empty();
@@ -113,11 +113,12 @@ final class InitAnswers {
     /** Returns a hint to show with the prompt; may be empty. */
     String hint(InitFlag flag) {
         return switch (flag) {
-            case NODES -> machine.address().map("this host has %s"::formatted).orElse("");
+            case NODES -> host.address().map("this host has %s"::formatted).orElse("");
             case UPLINK, SEGMENT -> {
-                List<String> taken =
-                        links.values().stream().map(NodeFile.Link::physical).toList();
-                String free = machine.free().stream()
+                List<String> taken = links.values().stream()
+                        .map(ConfigurationTemplate.Link::physical)
+                        .toList();
+                String free = host.unusedInterfaces().stream()
                         .filter(name -> !taken.contains(name))
                         .collect(Collectors.joining(", "));
                 yield free.isEmpty() ? "" : "interfaces without an address: " + free;
@@ -138,8 +139,8 @@ final class InitAnswers {
     }
 
     /** Returns the configuration file. All values must be set. */
-    NodeFile file() {
-        return new NodeFile(self.orElseThrow(), cluster, nodes, links, nextHops, access);
+    ConfigurationTemplate file() {
+        return new ConfigurationTemplate(self.orElseThrow(), cluster, nodes, links, nextHops, access);
     }
 
     /** Returns this node's address; empty if it is not known. */

@@ -35,7 +35,7 @@ final class InitCommand {
     private static final int EXAMPLE_BYTES_MAX = 64 << 10;
     private static final Pattern NO_NODE = Pattern.compile("(?m)^node:[ \\t]*$");
 
-    private final MachineFacts machine;
+    private final HostFacts host;
     private final PrintStream out;
     private final Optional<BufferedReader> terminal;
 
@@ -44,8 +44,8 @@ final class InitCommand {
      *
      * @param terminal the operator's input; empty if there is no terminal
      */
-    InitCommand(MachineFacts machine, PrintStream out, Optional<BufferedReader> terminal) {
-        this.machine = machine;
+    InitCommand(HostFacts host, PrintStream out, Optional<BufferedReader> terminal) {
+        this.host = host;
         this.out = out;
         this.terminal = terminal;
     }
@@ -57,10 +57,10 @@ final class InitCommand {
      * @throws IOException if the file exists or cannot be written
      */
     void run(List<String> arguments) throws IOException {
-        var answers = new InitAnswers(machine);
-        Draft draft = draft(arguments, answers);
-        write(draft);
-        next(draft.file(), answers);
+        var answers = new InitAnswers(host);
+        PendingFile pending = prepare(arguments, answers);
+        write(pending);
+        printNextSteps(pending.file(), answers);
     }
 
     /**
@@ -68,36 +68,36 @@ final class InitCommand {
      *
      * @param file the destination
      */
-    record Draft(Path file, String text, NodeConfiguration configuration) {}
+    record PendingFile(Path file, String text, NodeConfiguration configuration) {}
 
     /** Builds and validates a configuration without writing it. */
-    Draft draft(List<String> arguments) throws IOException {
-        return draft(arguments, new InitAnswers(machine));
+    PendingFile prepare(List<String> arguments) throws IOException {
+        return prepare(arguments, new InitAnswers(host));
     }
 
-    private Draft draft(List<String> arguments, InitAnswers answers) throws IOException {
+    private PendingFile prepare(List<String> arguments, InitAnswers answers) throws IOException {
         Path file = read(arguments, answers);
         if (isUsed(file)) {
             throw new IOException("%s already exists and was not changed: choose another file".formatted(file));
         }
         if (terminal.isPresent()) {
-            ask(answers, terminal.get());
+            prompt(answers, terminal.get());
         } else {
-            propose(answers);
+            applyDefaults(answers);
         }
         String text = answers.file().text();
         try {
-            return new Draft(file, text, ConfigurationFile.parse(file.toString(), text));
+            return new PendingFile(file, text, ConfigurationFile.parse(file.toString(), text));
         } catch (ConfigurationException e) {
             throw new IllegalArgumentException("nothing was written: " + e.getMessage(), e);
         }
     }
 
     /** Writes the file. The caller prints the next steps. */
-    void write(Draft draft) throws IOException {
-        write(draft.file(), draft.text());
-        NodeConfiguration configuration = draft.configuration();
-        out.printf("%s: node %s of cluster %s%n", draft.file(), configuration.self(), configuration.clusterId());
+    void write(PendingFile pending) throws IOException {
+        write(pending.file(), pending.text());
+        NodeConfiguration configuration = pending.configuration();
+        out.printf("%s: node %s of cluster %s%n", pending.file(), configuration.self(), configuration.clusterId());
     }
 
     /** Returns true if the file exists and is not the package's unedited example, which has no node ID. */
@@ -118,13 +118,13 @@ final class InitCommand {
             if (flag.isPresent() && i + 1 < arguments.size()) {
                 i++;
                 try {
-                    answers.take(flag.get(), arguments.get(i));
+                    answers.set(flag.get(), arguments.get(i));
                 } catch (IllegalArgumentException e) {
                     problems.add("%s: %s".formatted(word, e.getMessage()));
                 }
             } else if (flag.isPresent()) {
                 problems.add(
-                        "%s: %s expected behind it".formatted(word, flag.get().form()));
+                        "%s: %s expected behind it".formatted(word, flag.get().syntax()));
             } else if (word.startsWith("-")) {
                 problems.add("'%s' is not an option of init".formatted(word));
             } else {
@@ -134,89 +134,89 @@ final class InitCommand {
         if (files.size() > 1) {
             problems.add("one file is written, %d are given".formatted(files.size()));
         }
-        refuse(problems);
+        throwIfAny(problems);
         try {
-            return files.isEmpty() ? CommandLine.USUAL_FILE : Path.of(files.getFirst());
+            return files.isEmpty() ? CommandLine.DEFAULT_FILE : Path.of(files.getFirst());
         } catch (InvalidPathException _) {
             throw new IllegalArgumentException(
                     "'%s' is not a file name".formatted(files.getFirst().replace('\0', '?')));
         }
     }
 
-    private static void refuse(List<String> problems) {
+    private static void throwIfAny(List<String> problems) {
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("\n  ", problems));
         }
     }
 
     /** Applies the host's defaults and reports every flag that has none. */
-    private static void propose(InitAnswers answers) {
+    private static void applyDefaults(InitAnswers answers) {
         List<String> problems = new ArrayList<>();
         for (InitFlag flag : answers.missing()) {
-            Optional<String> proposal = answers.proposal(flag);
+            Optional<String> suggested = answers.defaultValue(flag);
             String hint = answers.hint(flag);
             try {
-                proposal.ifPresent(text -> answers.take(flag, text));
+                suggested.ifPresent(text -> answers.set(flag, text));
             } catch (IllegalArgumentException e) {
                 problems.add(
                         "%s is missing, and this host's default is invalid: %s".formatted(flag.flag(), e.getMessage()));
             }
-            if (proposal.isEmpty()) {
+            if (suggested.isEmpty()) {
                 problems.add("%s %s is missing: %s%s"
                         .formatted(
                                 flag.flag(),
-                                flag.form(),
-                                flag.question(),
+                                flag.syntax(),
+                                flag.prompt(),
                                 hint.isEmpty() ? "" : " (%s)".formatted(hint)));
             }
         }
-        refuse(problems);
+        throwIfAny(problems);
     }
 
-    private void ask(InitAnswers answers, BufferedReader from) throws IOException {
+    private void prompt(InitAnswers answers, BufferedReader from) throws IOException {
         for (InitFlag flag : answers.missing()) {
-            while (!answered(flag, answers, from)) {
+            while (!promptOnce(flag, answers, from)) {
                 // The error has been printed; prompt again.
             }
             if (flag == InitFlag.SEGMENT) {
-                askForMore(answers, from);
+                promptForMoreSegments(answers, from);
             }
         }
     }
 
-    private void askForMore(InitAnswers answers, BufferedReader from) throws IOException {
+    private void promptForMoreSegments(InitAnswers answers, BufferedReader from) throws IOException {
         while (true) {
-            out.printf("Another segment, or Enter to continue%n  %s: ", InitFlag.SEGMENT.form());
+            out.printf("Another segment, or Enter to continue%n  %s: ", InitFlag.SEGMENT.syntax());
             out.flush();
             String line = from.readLine();
             if (line == null || line.isBlank()) {
                 return;
             }
             try {
-                answers.take(InitFlag.SEGMENT, line.strip());
+                answers.set(InitFlag.SEGMENT, line.strip());
             } catch (IllegalArgumentException e) {
                 out.println("  " + e.getMessage());
             }
         }
     }
 
-    private boolean answered(InitFlag flag, InitAnswers answers, BufferedReader from) throws IOException {
-        Optional<String> proposal = answers.proposal(flag);
+    private boolean promptOnce(InitFlag flag, InitAnswers answers, BufferedReader from) throws IOException {
+        Optional<String> suggested = answers.defaultValue(flag);
         String hint = answers.hint(flag);
         out.printf(
                 "%s%s%n  %s%s: ",
-                flag.question(),
+                flag.prompt(),
                 hint.isEmpty() ? "" : " (%s)".formatted(hint),
-                flag.form(),
-                proposal.map(" [%s]"::formatted).orElse(""));
+                flag.syntax(),
+                suggested.map(" [%s]"::formatted).orElse(""));
         out.flush();
         String line = from.readLine();
         if (line == null) {
             throw new IOException("nothing was written: unexpected end of input");
         }
-        String answer = line.isBlank() ? proposal.orElse("") : line.strip();
+        String answer = line.isBlank() ? suggested.orElse("") : line.strip();
         try {
-            answers.take(flag, answer);
+            answers.set(flag, answer);
             return true;
         } catch (IllegalArgumentException e) {
             out.println("  " + e.getMessage());
@@ -225,27 +225,27 @@ final class InitCommand {
     }
 
     private static void write(Path file, String text) throws IOException {
-        Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file has a parent directory");
-        DurableFiles.createDirectories(folder);
-        Path whole = Files.createTempFile(folder, ".node", ".new");
+        Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file has a parent directory");
+        DurableFiles.createDirectories(directory);
+        Path temporary = Files.createTempFile(directory, ".node", ".new");
         try {
-            Files.writeString(whole, text, StandardCharsets.UTF_8);
+            Files.writeString(temporary, text, StandardCharsets.UTF_8);
             // The file holds no secret, and the controller does not run as root.
-            Files.setPosixFilePermissions(whole, PosixFilePermissions.fromString("rw-r--r--"));
-            DurableFiles.force(whole);
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
+            DurableFiles.force(temporary);
             if (isUsed(file)) {
                 throw new FileAlreadyExistsException(file.toString());
             }
-            DurableFiles.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileAlreadyExistsException _) {
             throw new IOException("%s already exists and was not changed".formatted(file));
         } finally {
-            Files.deleteIfExists(whole);
+            Files.deleteIfExists(temporary);
         }
     }
 
-    private void next(Path file, InitAnswers answers) {
-        NodeFile written = answers.file();
+    private void printNextSteps(Path file, InitAnswers answers) {
+        ConfigurationTemplate written = answers.file();
         if (!Files.exists(written.access().resolve("node.crt"))) {
             out.printf(
                     "  next: issue a certificate with 'lbctl ca issue %s --for node --address %s' and copy node.crt, node.key and ca.crt to %s%n",

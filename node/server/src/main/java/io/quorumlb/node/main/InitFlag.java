@@ -17,13 +17,13 @@ enum InitFlag {
     ACCESS("--access", "DIR", "Directory of node.crt, node.key and ca.crt");
 
     private final String flag;
-    private final String form;
-    private final String question;
+    private final String syntax;
+    private final String prompt;
 
-    InitFlag(String flag, String form, String question) {
+    InitFlag(String flag, String syntax, String prompt) {
         this.flag = flag;
-        this.form = form;
-        this.question = question;
+        this.syntax = syntax;
+        this.prompt = prompt;
     }
 
     static Optional<InitFlag> of(String flag) {
@@ -34,11 +34,11 @@ enum InitFlag {
         return flag;
     }
 
-    String form() {
-        return form;
+    String syntax() {
+        return syntax;
     }
 
-    String question() {
-        return question;
+    String prompt() {
+        return prompt;
     }
 }

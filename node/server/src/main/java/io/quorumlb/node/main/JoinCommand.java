@@ -28,7 +28,7 @@ final class JoinCommand {
             options for this machine's network: --uplink, --segment, --next-hop; and --access.""";
 
     private static final String ACCESS = "--access";
-    private static final Path USUAL_ACCESS = Path.of("/etc/quorumlb/access");
+    private static final Path DEFAULT_ACCESS = Path.of("/etc/quorumlb/access");
     private static final String GROUP = "quorumlb";
 
     /** Marks the files of an incomplete join, which a repeated command may overwrite. */
@@ -63,18 +63,18 @@ final class JoinCommand {
                 || !arguments.getFirst().contains("/")) {
             throw new IllegalArgumentException("ADDRESS/TOKEN expected first, as 'lbctl node add' has said it");
         }
-        String place = arguments.getFirst();
-        int slash = place.lastIndexOf('/');
-        var token = new JoinToken(place.substring(slash + 1));
+        String target = arguments.getFirst();
+        int slash = target.lastIndexOf('/');
+        var token = new JoinToken(target.substring(slash + 1));
         List<String> rest = arguments.subList(1, arguments.size());
         Path access = access(rest);
         Path unfinished = access.resolve(UNFINISHED);
         if (!Files.exists(unfinished)) {
             for (String name : List.of("node.crt", "node.key", "ca.crt")) {
-                requireFree(access.resolve(name));
+                requireAbsent(access.resolve(name));
             }
         }
-        JoinOffer offer = OfferedJoin.fetch(place.substring(0, slash), token, access.resolve(OFFER));
+        JoinOffer offer = JoinClient.fetch(target.substring(0, slash), token, access.resolve(OFFER));
         List<String> line = new ArrayList<>(List.of(
                 "--node",
                 offer.getNode(),
@@ -87,33 +87,33 @@ final class JoinCommand {
                 ACCESS,
                 access.toString()));
         line.addAll(rest);
-        InitCommand.Draft draft = init.draft(line);
-        NodeConfiguration configuration = draft.configuration();
+        InitCommand.PendingFile pending = init.prepare(line);
+        NodeConfiguration configuration = pending.configuration();
         Path log = root.resolve(Path.of("/").relativize(configuration.log()));
-        LogFolder.begin(log, LogStart.JOIN);
-        ownAsParent(log);
+        LogDirectory.create(log, LogStart.JOIN);
+        copyParentOwner(log);
         if (!offer.getCertificate().isEmpty()) {
             DurableFiles.createDirectories(access);
             DurableFiles.replace(unfinished, new byte[0]);
-            keep(access, "node.crt", offer.getCertificate(), "rw-r--r--");
-            keep(access, "node.key", offer.getKey(), "rw-r-----");
-            keep(access, "ca.crt", offer.getAuthority(), "rw-r--r--");
+            writeCredential(access, "node.crt", offer.getCertificate(), "rw-r--r--");
+            writeCredential(access, "node.key", offer.getKey(), "rw-r-----");
+            writeCredential(access, "ca.crt", offer.getAuthority(), "rw-r--r--");
         }
         // Written last, because this file marks the join as complete.
-        init.write(draft);
+        init.write(pending);
         Files.deleteIfExists(unfinished);
         Files.deleteIfExists(access.resolve(OFFER));
         out.printf(
                 "%s: node %s joins cluster %s%n  next: run lbnode setup %s, then start the node%n",
-                draft.file(), configuration.self(), configuration.clusterId(), draft.file());
+                pending.file(), configuration.self(), configuration.clusterId(), pending.file());
     }
 
     private static Path access(List<String> arguments) {
         int at = arguments.indexOf(ACCESS);
-        return at >= 0 && at + 1 < arguments.size() ? Forms.path(arguments.get(at + 1)) : USUAL_ACCESS;
+        return at >= 0 && at + 1 < arguments.size() ? ValueParsers.path(arguments.get(at + 1)) : DEFAULT_ACCESS;
     }
 
-    private static void requireFree(Path file) throws IOException {
+    private static void requireAbsent(Path file) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(
                     "%s already exists and was not changed: move it away, or choose another directory with --access"
@@ -125,16 +125,19 @@ final class JoinCommand {
      * Writes a credential file. The controller does not run as root, so the file gets the group that the package
      * creates.
      */
-    private static void keep(Path folder, String name, String text, String permissions) throws IOException {
-        Path file = folder.resolve(name);
+    private static void writeCredential(Path directory, String name, String text, String permissions)
+            throws IOException {
+        Path file = directory.resolve(name);
         Files.deleteIfExists(file);
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, text);
-        for (Path one : List.of(folder, file)) {
+        for (Path path : List.of(directory, file)) {
             try {
-                GroupPrincipal group =
-                        folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(GROUP);
-                Files.getFileAttributeView(one, PosixFileAttributeView.class).setGroup(group);
+                GroupPrincipal group = directory
+                        .getFileSystem()
+                        .getUserPrincipalLookupService()
+                        .lookupPrincipalByGroupName(GROUP);
+                Files.getFileAttributeView(path, PosixFileAttributeView.class).setGroup(group);
             } catch (UserPrincipalNotFoundException _) {
                 // Not installed from a package: the operator sets the permissions.
             }
@@ -144,13 +147,13 @@ final class JoinCommand {
         DurableFiles.forceName(file);
     }
 
-    private static void ownAsParent(Path folder) throws IOException {
-        Path parent = folder.toAbsolutePath().getParent();
+    private static void copyParentOwner(Path directory) throws IOException {
+        Path parent = directory.toAbsolutePath().getParent();
         if (parent != null) {
             PosixFileAttributes owner = Files.readAttributes(parent, PosixFileAttributes.class);
-            try (var files = Files.walk(folder)) {
-                for (Path one : files.toList()) {
-                    var view = Files.getFileAttributeView(one, PosixFileAttributeView.class);
+            try (var files = Files.walk(directory)) {
+                for (Path path : files.toList()) {
+                    var view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
                     view.setOwner(owner.owner());
                     view.setGroup(owner.group());
                 }

@@ -46,10 +46,10 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     private static final Path IPV6_ADDRESSES = Path.of("/proc/net/if_inet6");
 
     private final SortedSet<String> interfaces;
-    private final AtomicReference<String> lastProblem = new AtomicReference<>("");
-    private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
-    private final AtomicReference<String> lastDeafness = new AtomicReference<>("");
-    private final AtomicReference<String> lastLoneliness = new AtomicReference<>("");
+    private final AtomicReference<String> lastReadError = new AtomicReference<>("");
+    private final AtomicReference<String> lastWriteError = new AtomicReference<>("");
+    private final AtomicReference<String> lastWatchError = new AtomicReference<>("");
+    private final AtomicReference<String> lastJoinError = new AtomicReference<>("");
 
     /**
      * Creates a reader.
@@ -65,17 +65,17 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     public Optional<NetworkView> get() {
         try {
             NetworkView view = read();
-            noteReading("");
+            logReadState("");
             return Optional.of(view);
         } catch (IOException | LinuxException e) {
-            noteReading(String.valueOf(e.getMessage()));
+            logReadState(String.valueOf(e.getMessage()));
             return Optional.empty();
         }
     }
 
-    private void noteReading(String problem) {
-        note(
-                lastProblem,
+    private void logReadState(String problem) {
+        logIfChanged(
+                lastReadError,
                 "reading interfaces and neighbours works again",
                 "cannot read interfaces and neighbours",
                 problem);
@@ -123,13 +123,14 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
      * Writes a neighbour entry so that the kernel uses the same MAC address as the switch. Each distinct error is
      * logged once.
      */
-    void correct(NeighbourEntry entry) {
+    void updateNeighbour(NeighbourEntry entry) {
         try {
             Neighbours.write(entry);
-            note(lastRefusal, "updating neighbour entries works again", "cannot update neighbour entries", "");
+            logIfChanged(
+                    lastWriteError, "updating neighbour entries works again", "cannot update neighbour entries", "");
         } catch (LinuxException e) {
-            note(
-                    lastRefusal,
+            logIfChanged(
+                    lastWriteError,
                     "updating neighbour entries works again",
                     "cannot update neighbour entries",
                     String.valueOf(e.getMessage()));
@@ -164,13 +165,13 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     }
 
     /** Joins exactly the given solicited-node groups and leaves the others. Each distinct error is logged once. */
-    void join(NodeEffect.JoinGroups wanted) {
-        String name = wanted.interfaceName();
+    void join(NodeEffect.JoinGroups desired) {
+        String name = desired.interfaceName();
         String problem = "";
         try {
             SortedSet<Ipv6Address> present =
                     link(name).map(KernelNetwork::groups).orElseGet(TreeSet::new);
-            for (Ipv6Address group : wanted.groups()) {
+            for (Ipv6Address group : desired.groups()) {
                 if (!present.remove(group)) {
                     MulticastGroups.join(name, group);
                 }
@@ -181,7 +182,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
         } catch (IOException | LinuxException e) {
             problem = name + ": " + e.getMessage();
         }
-        note(lastLoneliness, "joining multicast groups works again", "cannot join multicast groups", problem);
+        logIfChanged(lastJoinError, "joining multicast groups works again", "cannot join multicast groups", problem);
     }
 
     private static IpAddress address(InetAddress address) {
@@ -192,19 +193,19 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     }
 
     /** Logs a change in the error that prevents ARP/ND requests; empty means no error. */
-    void noteWatch(String problem) {
-        note(lastDeafness, "sending ARP/ND requests works again", "cannot send ARP/ND requests", problem);
+    void logWatchState(String problem) {
+        logIfChanged(lastWatchError, "sending ARP/ND requests works again", "cannot send ARP/ND requests", problem);
     }
 
-    private static void note(AtomicReference<String> last, String good, String bad, String problem) {
+    private static void logIfChanged(AtomicReference<String> last, String recovered, String failed, String problem) {
         String before = last.getAndSet(problem);
         if (problem.equals(before)) {
             return;
         }
         if (problem.isEmpty()) {
-            LOG.info(good);
+            LOG.info(recovered);
         } else {
-            LOG.warn("{} problem=\"{}\"", bad, problem);
+            LOG.warn("{} problem=\"{}\"", failed, problem);
         }
     }
 }

@@ -38,7 +38,7 @@ final class LinksReader {
     }
 
     /** Returns the links, the uplink first; empty without the section. */
-    List<NetworkLink> read(Section root) {
+    List<NetworkLink> read(YamlSection root) {
         if (root.has("links")) {
             root.named("links")
                     .forEach((name, section) -> link(name, section).ifPresent(link -> links.put(name, link)));
@@ -48,56 +48,58 @@ final class LinksReader {
                 .toList();
     }
 
-    private Optional<NetworkLink> link(String name, Section section) {
+    private Optional<NetworkLink> link(String name, YamlSection section) {
         checkName("links", name);
-        Optional<String> physical = section.value("physical", Forms::link);
-        Optional<String> own = section.has("interface") || name.length() > Forms.INTERFACE_NAME_MAX
-                ? section.value("interface", Forms::link)
+        Optional<String> physical = section.value("physical", ValueParsers::link);
+        Optional<String> internal = section.has("interface") || name.length() > ValueParsers.INTERFACE_NAME_MAX
+                ? section.value("interface", ValueParsers::link)
                 : Optional.of(name);
-        Optional<SortedSet<InterfacePrefix>> addresses = section.values("addresses", Forms::interfaceAddresses);
+        Optional<SortedSet<InterfacePrefix>> addresses = section.values("addresses", ValueParsers::interfaceAddresses);
         Optional<MacAddress> mac = section.value(
                 "mac",
-                MacAddress::ofStation,
+                MacAddress::parseUnicast,
                 NetworkLink.macOf(Stream.concat(node.stream(), Stream.of(name)).toList()));
-        section.refuseOthers();
-        if (physical.isEmpty() || own.isEmpty() || addresses.isEmpty() || mac.isEmpty()) {
+        section.rejectUnknownFields();
+        if (physical.isEmpty() || internal.isEmpty() || addresses.isEmpty() || mac.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new NetworkLink(name, physical.get(), own.get(), addresses.get(), mac.get()));
+        return Optional.of(new NetworkLink(name, physical.get(), internal.get(), addresses.get(), mac.get()));
     }
 
     private void checkName(String path, String name) {
         try {
-            var _ = Forms.name(name);
+            var _ = ValueParsers.name(name);
         } catch (IllegalArgumentException e) {
             problems.add(path + ": " + e.getMessage());
         }
     }
 
     /** Returns the node's attachment to a network, taken from its link if there is one. */
-    Optional<Attachment> attachment(Section section, String name) {
+    Optional<Attachment> attachment(YamlSection section, String name) {
         Optional<NetworkLink> link = Optional.ofNullable(links.get(name));
         Optional<String> port = field(section, "port", link.map(NetworkLink::physical), name + ".physical");
-        Optional<String> own = field(section, "interface", link.map(NetworkLink::interfaceName), name + ".interface");
-        return port.flatMap(outer -> own.map(inner -> new Attachment(outer, inner)));
+        Optional<String> internal =
+                field(section, "interface", link.map(NetworkLink::interfaceName), name + ".interface");
+        return port.flatMap(portName -> internal.map(interfaceName -> new Attachment(portName, interfaceName)));
     }
 
-    private static Optional<String> field(Section section, String field, Optional<String> said, String where) {
-        if (said.isEmpty() || section.has(field)) {
-            Optional<String> written = section.value(field, Forms::link);
-            if (said.isPresent() && written.isPresent() && !said.equals(written)) {
+    private static Optional<String> field(
+            YamlSection section, String field, Optional<String> fromLink, String linkPath) {
+        if (fromLink.isEmpty() || section.has(field)) {
+            Optional<String> written = section.value(field, ValueParsers::link);
+            if (fromLink.isPresent() && written.isPresent() && !fromLink.equals(written)) {
                 section.problem(
                         field,
                         "'%s' conflicts with '%s' in links.%s; remove it here"
-                                .formatted(written.get(), said.get(), where));
+                                .formatted(written.get(), fromLink.get(), linkPath));
             }
             return written;
         }
-        return said;
+        return fromLink;
     }
 
     /** Returns the attachments of all segments: those in {@code segments} and every link except the uplink. */
-    SortedMap<String, Attachment> segments(Section root) {
+    SortedMap<String, Attachment> segments(YamlSection root) {
         var segments = new TreeMap<String, Attachment>();
         links.forEach((name, link) -> {
             if (!name.equals(UPLINK)) {
@@ -113,17 +115,17 @@ final class LinksReader {
                             "segments.uplink: links reserves 'uplink' for the network towards clients; choose another segment name");
                 }
                 attachment(section, name).ifPresent(attachment -> segments.put(name, attachment));
-                section.refuseOthers();
+                section.rejectUnknownFields();
             });
         }
         return segments;
     }
 
     /** Reports a next hop that is outside the uplink's networks. */
-    void requireReach(Section uplink, SortedMap<IpFamily, IpAddress> nextHops) {
+    void requireReachable(YamlSection uplink, SortedMap<IpFamily, IpAddress> nextHops) {
         Optional.ofNullable(links.get(UPLINK))
                 .ifPresent(link -> nextHops.forEach((family, router) -> {
-                    if (router.routable() && link.addresses().stream().noneMatch(address -> address.reaches(router))) {
+                    if (router.routable() && link.addresses().stream().noneMatch(address -> address.contains(router))) {
                         uplink.problem(
                                 family == IpFamily.IPV4 ? "nextHop" : "nextHop6",
                                 "%s is outside the networks of links.uplink.addresses %s; correct one of them"

@@ -1,9 +1,9 @@
 package io.quorumlb.node.main;
 
-import io.quorumlb.node.http.Answer;
 import io.quorumlb.node.http.HttpLimits;
 import io.quorumlb.node.http.LocalEndpoint;
 import io.quorumlb.node.http.Request;
+import io.quorumlb.node.http.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class LocalApi implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalApi.class);
     private static final String GROUP = "quorumlb";
-    private static final String OTHERS = ".others";
+    private static final String PEERS_SUFFIX = ".others";
 
     private final Optional<LocalEndpoint> endpoint;
 
@@ -34,15 +34,16 @@ final class LocalApi implements AutoCloseable {
      *
      * @param scheme the scheme of the other nodes' JSON ports, http or https
      */
-    static LocalApi start(NodeConfiguration configuration, String scheme, Function<Request, Answer> answers) {
-        return new LocalApi(configuration.socket().flatMap(socket -> open(configuration, socket, scheme, answers)));
+    static LocalApi start(NodeConfiguration configuration, String scheme, Function<Request, Response> handler) {
+        return new LocalApi(configuration.socket().flatMap(socket -> open(configuration, socket, scheme, handler)));
     }
 
     private static Optional<LocalEndpoint> open(
-            NodeConfiguration configuration, Path socket, String scheme, Function<Request, Answer> answers) {
+            NodeConfiguration configuration, Path socket, String scheme, Function<Request, Response> handler) {
         try {
-            LocalEndpoint opened = LocalEndpoint.start(socket, GROUP, answers, HttpLimits.USUAL);
-            Files.writeString(socket.resolveSibling(socket.getFileName() + OTHERS), others(configuration, scheme));
+            LocalEndpoint opened = LocalEndpoint.start(socket, GROUP, handler, HttpLimits.DEFAULT);
+            Files.writeString(
+                    socket.resolveSibling(socket.getFileName() + PEERS_SUFFIX), peerEndpoints(configuration, scheme));
             LOG.info("API listening on {} for local administrators", socket);
             return Optional.of(opened);
         } catch (IOException | UnsupportedOperationException e) {
@@ -53,7 +54,7 @@ final class LocalApi implements AutoCloseable {
         }
     }
 
-    private static String others(NodeConfiguration configuration, String scheme) {
+    private static String peerEndpoints(NodeConfiguration configuration, String scheme) {
         return configuration.nodes().entrySet().stream()
                 .filter(node -> !node.getKey().equals(configuration.self()))
                 .map(node -> "%s://%s:%d\n"

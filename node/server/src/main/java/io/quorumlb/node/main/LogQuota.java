@@ -21,14 +21,14 @@ public final class LogQuota extends TurboFilter {
     private static final long MINUTE_NANOS = 60_000_000_000L;
 
     private final LongSupplier nanoTime;
-    private final Map<String, Minute> minutes = new ConcurrentHashMap<>();
+    private final Map<String, Window> windows = new ConcurrentHashMap<>();
 
     /** One logger's line count in the current minute. */
-    private static final class Minute {
+    private static final class Window {
         private long since;
         private int lines;
 
-        Minute(long since) {
+        Window(long since) {
             this.since = since;
         }
     }
@@ -55,21 +55,21 @@ public final class LogQuota extends TurboFilter {
             return FilterReply.NEUTRAL;
         }
         long now = nanoTime.getAsLong();
-        Minute minute = minutes.computeIfAbsent(logger.getName(), _ -> new Minute(now));
-        int left = 0;
-        boolean room;
-        synchronized (minute) {
-            if (now - minute.since >= MINUTE_NANOS) {
-                left = Math.max(0, minute.lines - LINES_MAX);
-                minute.since = now;
-                minute.lines = 0;
+        Window window = windows.computeIfAbsent(logger.getName(), _ -> new Window(now));
+        int suppressed = 0;
+        boolean allowed;
+        synchronized (window) {
+            if (now - window.since >= MINUTE_NANOS) {
+                suppressed = Math.max(0, window.lines - LINES_MAX);
+                window.since = now;
+                window.lines = 0;
             }
-            minute.lines++;
-            room = minute.lines <= LINES_MAX;
+            window.lines++;
+            allowed = window.lines <= LINES_MAX;
         }
-        if (left > 0) {
-            logger.warn("suppressed {} log lines: the limit is {} a minute", left, LINES_MAX);
+        if (suppressed > 0) {
+            logger.warn("suppressed {} log lines: the limit is {} a minute", suppressed, LINES_MAX);
         }
-        return room ? FilterReply.NEUTRAL : FilterReply.DENY;
+        return allowed ? FilterReply.NEUTRAL : FilterReply.DENY;
     }
 }

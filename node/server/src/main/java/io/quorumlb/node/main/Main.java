@@ -96,7 +96,7 @@ final class Main {
 
     private static int check(Path file, PrintStream out, PrintStream err) throws ConfigurationException {
         NodeConfiguration configuration = ConfigurationFile.load(file);
-        List<String> problems = NamedFiles.problems(configuration, Instant.now());
+        List<String> problems = PathCheck.problems(configuration, Instant.now());
         if (!problems.isEmpty()) {
             err.printf(
                     "lbnode: %s is valid, but node %s cannot start on this host:%n  %s%n",
@@ -128,14 +128,14 @@ final class Main {
                 .map(console -> new BufferedReader(console.reader()));
     }
 
-    private static int folder(FolderOrder order, List<String> arguments, PrintStream out, PrintStream err)
+    private static int folder(DataDirCommand order, List<String> arguments, PrintStream out, PrintStream err)
             throws IOException, ConfigurationException {
         if (arguments.contains("--help") || arguments.contains("-h")) {
             out.println(order.usage());
             return DONE;
         }
-        logThroughOneDoor();
-        quietly();
+        bridgeJulToSlf4j();
+        logErrorsOnly();
         var confirmation = new Confirmation(out, terminal());
         try {
             switch (order) {
@@ -152,14 +152,14 @@ final class Main {
         }
     }
 
-    private static void quietly() {
+    private static void logErrorsOnly() {
         if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof ch.qos.logback.classic.Logger root) {
             root.setLevel(Level.ERROR);
         }
     }
 
     private static InitCommand init(PrintStream out) throws IOException {
-        return new InitCommand(MachineFacts.read(), out, terminal());
+        return new InitCommand(HostFacts.read(), out, terminal());
     }
 
     private static int join(List<String> arguments, PrintStream out, PrintStream err) throws IOException {
@@ -186,10 +186,10 @@ final class Main {
             out.println(dev.usage());
             return DONE;
         }
-        logThroughOneDoor();
+        bridgeJulToSlf4j();
         if (!arguments.contains(LOG)) {
             // Three nodes say much, and nothing that 'lbctl events' does not.
-            quietly();
+            logErrorsOnly();
         }
         try {
             dev.run(arguments.stream().filter(argument -> !argument.equals(LOG)).toList(), out);
@@ -207,13 +207,13 @@ final class Main {
         }
     }
 
-    private static void logThroughOneDoor() {
+    private static void bridgeJulToSlf4j() {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
     }
 
     private static int start(NodeConfiguration configuration, PrintStream err, Runner runner) {
-        logThroughOneDoor();
+        bridgeJulToSlf4j();
         Logger log = LoggerFactory.getLogger(Main.class);
         log.info(
                 "quorumlb node {} starting cluster={} nodes={} address={} data={}",
@@ -225,7 +225,7 @@ final class Main {
         try {
             runner.run(configuration);
             return DONE;
-        } catch (LogEnd e) {
+        } catch (RaftLogFailedException e) {
             err.printf("lbnode: node %s cannot run: %s%n", configuration.self(), e.getMessage());
             return switch (e.fault()) {
                 case DISK -> DISK_UNWRITABLE;

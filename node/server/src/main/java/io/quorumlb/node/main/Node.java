@@ -2,11 +2,11 @@ package io.quorumlb.node.main;
 
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
-import io.quorumlb.consensus.model.RefusedPeer;
-import io.quorumlb.consensus.raft.Founding;
+import io.quorumlb.consensus.log.ReplicatedLog;
+import io.quorumlb.consensus.model.RejectedPeer;
+import io.quorumlb.consensus.raft.ClusterBootstrap;
 import io.quorumlb.consensus.raft.RaftSettings;
 import io.quorumlb.consensus.raft.RaftStartException;
 import io.quorumlb.consensus.raft.RatisLog;
@@ -15,57 +15,57 @@ import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.KernelDatapath;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.access.Access;
+import io.quorumlb.node.access.ClientAccess;
 import io.quorumlb.node.access.PeerAccess;
 import io.quorumlb.node.announce.BirdAnnouncer;
 import io.quorumlb.node.announce.BirdExports;
 import io.quorumlb.node.api.ApiServer;
 import io.quorumlb.node.api.ControlEndpoint;
 import io.quorumlb.node.api.FencedLog;
-import io.quorumlb.node.core.install.TrafficCounting;
+import io.quorumlb.node.core.install.TrafficCounters;
 import io.quorumlb.node.core.report.LastCommit;
-import io.quorumlb.node.core.report.NodeStandings;
+import io.quorumlb.node.core.report.NodeHealthEvaluator;
+import io.quorumlb.node.core.report.PoolHealthEvaluator;
 import io.quorumlb.node.core.report.PoolMembers;
-import io.quorumlb.node.core.report.PoolStandings;
 import io.quorumlb.node.core.report.ReportBuilder;
-import io.quorumlb.node.core.report.ServiceStandings;
-import io.quorumlb.node.core.state.Attempt;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.Roster;
+import io.quorumlb.node.core.state.ProbeAttempt;
 import io.quorumlb.node.core.state.network.Attachment;
 import io.quorumlb.node.core.state.record.CertificateReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.doctor.Doctor;
-import io.quorumlb.node.doctor.MembershipJudge;
+import io.quorumlb.node.doctor.MembershipFindings;
 import io.quorumlb.node.gossip.PeerEndpoint;
 import io.quorumlb.node.gossip.PeerLinks;
-import io.quorumlb.node.gossip.PeerTally;
-import io.quorumlb.node.probe.PathLook;
+import io.quorumlb.node.gossip.PeerStatistics;
+import io.quorumlb.node.probe.DatapathProbe;
 import io.quorumlb.node.probe.Prober;
-import io.quorumlb.node.setup.NetworkCare;
+import io.quorumlb.node.setup.NetworkReconciler;
 import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.shell.Inbox;
 import io.quorumlb.node.shell.NodeLoop;
 import io.quorumlb.node.shell.PacketTracing;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
-import io.quorumlb.node.telemetry.Installation;
 import io.quorumlb.node.telemetry.NodeCounters;
+import io.quorumlb.node.telemetry.NodeEnvironment;
 import io.quorumlb.node.telemetry.NodeMeters;
 import io.quorumlb.node.wire.CountersCodec;
 import io.quorumlb.node.wire.MembershipCodec;
 import io.quorumlb.node.wire.ProbesCodec;
 import io.quorumlb.node.wire.TraceCodec;
 import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.install.BridgeTypes;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.Datapath;
-import io.quorumlb.ovs.install.DatapathForm;
 import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.install.PacketTracer;
-import io.quorumlb.ovs.neighbour.NeighbourWatch;
+import io.quorumlb.ovs.neighbour.NeighbourResolver;
 import io.quorumlb.ovs.neighbour.Neighbours;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.ovsdb.DatabaseClient;
@@ -98,26 +98,31 @@ final class Node {
     private static final Logger LOG = LoggerFactory.getLogger("node");
     private static final Duration DATABASE_SILENCE_MAX = Duration.ofSeconds(10);
     /** Time to gossip the failure to the other nodes before stopping. */
-    private static final Duration FAREWELL = Duration.ofMillis(500);
+    private static final Duration SHUTDOWN_GRACE = Duration.ofMillis(500);
 
     private final NodeConfiguration configuration;
-    private final Founding founding;
+    private final ClusterBootstrap bootstrap;
     private final NodeSettings settings;
-    private final LogFolder folder;
+    private final LogDirectory logDirectory;
     private final Inbox inbox = new Inbox();
     private final FormerNodes formerNodes = new FormerNodes();
-    private final AtomicReference<Consumer<RefusedPeer>> strangers = new AtomicReference<>(_ -> {});
-    private final PeerTally tally = new PeerTally(stranger -> strangers.get().accept(stranger));
+    private final AtomicReference<Consumer<RejectedPeer>> rejectedPeerSink = new AtomicReference<>(_ -> {});
+    private final PeerStatistics peerCounters =
+            new PeerStatistics(peer -> rejectedPeerSink.get().accept(peer));
     private final AtomicReference<CertificateReport> certificates = new AtomicReference<>(CertificateReport.NONE);
-    private final AtomicReference<Optional<LogEnd>> end = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<RaftLogFailedException>> end = new AtomicReference<>(Optional.empty());
     private final Thread loopThread = Thread.currentThread();
     private final StateWatch watch;
     private final ChangeJournal journal = new ChangeJournal();
 
-    private Node(NodeConfiguration configuration, Founding founding, NodeSettings settings, LogFolder folder) {
+    private Node(
+            NodeConfiguration configuration,
+            ClusterBootstrap bootstrap,
+            NodeSettings settings,
+            LogDirectory logDirectory) {
         this.configuration = configuration;
-        this.founding = founding;
-        this.folder = folder;
+        this.bootstrap = bootstrap;
+        this.logDirectory = logDirectory;
         this.settings = settings;
         this.watch = new StateWatch(NodeState.initial(settings, now()));
     }
@@ -128,30 +133,32 @@ final class Node {
      *
      * @param configuration a validated configuration
      * @param incarnation higher than at any earlier start of this node
-     * @throws LogEnd if the Raft log is the cause
+     * @throws RaftLogFailedException if the Raft log is the cause
      * @throws IOException if the node cannot start or has to stop for another reason
      */
     static void run(NodeConfiguration configuration, long incarnation) throws IOException, InterruptedException {
-        NodeConfiguration founded;
-        LogFolder folder;
-        try (var startWait = new StartWait(configuration)) {
-            startWait.forDisk();
-            founded = configuration.foundedBy(founding(configuration));
-            RestoredIdentity.await(founded, founded.settings(incarnation), startWait);
-            folder = Admission.await(founded, founded.settings(incarnation), startWait);
+        NodeConfiguration effective;
+        LogDirectory logDirectory;
+        try (var startWait = new StartupGate(configuration)) {
+            startWait.awaitWritableDisk();
+            effective = configuration.withBootstrapNodes(bootstrap(configuration));
+            RestoredIdentity.await(effective, effective.settings(incarnation), startWait);
+            logDirectory = ClusterAdmission.await(effective, effective.settings(incarnation), startWait);
         }
         // Read again: a node that has just joined has learned the cluster's identity.
-        Founding founding = founding(configuration);
-        NodeSettings settings =
-                founded.settings(incarnation).withIdentity(founding.identity()).withDisk(folder.id());
-        new Node(founded, founding, settings, folder).run();
+        ClusterBootstrap bootstrap = bootstrap(configuration);
+        NodeSettings settings = effective
+                .settings(incarnation)
+                .withIdentity(bootstrap.identity())
+                .withDisk(logDirectory.id());
+        new Node(effective, bootstrap, settings, logDirectory).run();
     }
 
-    private static Founding founding(NodeConfiguration configuration) throws LogEnd {
+    private static ClusterBootstrap bootstrap(NodeConfiguration configuration) throws RaftLogFailedException {
         try {
-            return Founding.read(configuration.log());
+            return ClusterBootstrap.read(configuration.log());
         } catch (IOException e) {
-            throw new LogEnd(LogFault.STORED, String.valueOf(e.getMessage()));
+            throw new RaftLogFailedException(LogFault.STORED, String.valueOf(e.getMessage()));
         }
     }
 
@@ -159,20 +166,27 @@ final class Node {
         var bridge =
                 new OvsBridge(configuration.ovs().rundir(), configuration.ovs().bridge());
         RaftSettings raft =
-                configuration.raft(founding).starting(folder.start()).withDisk(folder.id());
-        try (var care = NetworkCare.start(configuration.network());
-                var access = Access.open(
-                        configuration.access(), settings.self(), end -> saw(known -> known.withClients(end)));
+                configuration.raft(bootstrap).withStart(logDirectory.start()).withDisk(logDirectory.id());
+        try (var reconciler = NetworkReconciler.start(configuration.network());
+                var access = ClientAccess.open(
+                        configuration.access(),
+                        settings.self(),
+                        end -> updateCertificates(known -> known.withClients(end)));
                 var peers = peers(access);
-                var log = RatisLog.open(raft, peers.log(raft.peers()), tally::refused, this::fromLog);
+                var log = RatisLog.open(
+                        raft, peers.raftTls(raft.peers()), peerCounters::recordRejection, this::onLogEvent);
                 var links = new PeerLinks(
-                        settings, configuration.peerPorts(settings.roster()), peers::toward, tally, BootTime::nanos);
+                        settings,
+                        configuration.peerAddresses(settings.membership()),
+                        peers::channelCredentials,
+                        peerCounters,
+                        BootTime::nanos);
                 var datapath = new OvsDatapath(
                         bridge,
                         new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
                         configuration.dataplane().conntrackZones(),
-                        new SwitchWatcher(() -> inbox.deliver(new NodeEvent.SwitchTouched()), reason -> {
-                            care.hurry();
+                        new SwitchWatcher(() -> inbox.deliver(new NodeEvent.FlowsModified()), reason -> {
+                            reconciler.pollFaster();
                             inbox.deliver(new NodeEvent.SwitchLost(reason));
                         }),
                         () -> watch.current().intent());
@@ -183,14 +197,14 @@ final class Node {
                         new DatabaseWatcher(
                                 database -> inbox.deliver(new NodeEvent.DatabaseRead(database)),
                                 reason -> inbox.deliver(new NodeEvent.DatabaseFailed(reason))));
-                var doctor =
-                        Doctor.start(watch::current, places(access, peers), InstantSource.system(), BootTime::nanos);
-                var _ = new RemovalWatch(configuration, watch, peers, this::removed);
+                var doctor = Doctor.start(
+                        watch::current, doctorInputs(access, peers), InstantSource.system(), BootTime::nanos);
+                var _ = new RemovalDetector(configuration, watch, peers, this::stopAsRemoved);
                 var _ = DataplaneCheck.start(configuration, bridge);
-                var _ = new PortOffloads(configuration.networkPorts(), () -> DatapathForm.read(bridge)).start()) {
+                var _ = new PortOffloads(configuration.networkPorts(), () -> BridgeTypes.read(bridge)).start()) {
             run(log, links, datapath, access, peers, new PacketTracing(watch, new PacketTracer(bridge)::trace), doctor);
         } catch (RaftStartException e) {
-            throw new LogEnd(e.fault(), String.valueOf(e.getMessage()));
+            throw new RaftLogFailedException(e.fault(), String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             if (end.get().isPresent()) {
                 throw end.get().get();
@@ -203,23 +217,23 @@ final class Node {
             RatisLog log,
             PeerLinks links,
             OvsDatapath datapath,
-            Access access,
+            ClientAccess access,
             PeerAccess peers,
             PacketTracing tracing,
             Doctor doctor)
             throws IOException, InterruptedException {
-        var performing = new AtomicReference<Optional<EffectPerformer>>(Optional.empty());
+        var performerRef = new AtomicReference<Optional<EffectPerformer>>(Optional.empty());
         List<String> interfaces = Stream.concat(Stream.of(settings.uplink()), settings.segments().values().stream())
                 .map(Attachment::interfaceName)
                 .toList();
         peers.rejectReplacedHosts(() -> {
             NodeState state = watch.current();
-            return state.log().caughtUp() && !state.log().searches()
+            return state.log().caughtUp() && !state.log().isLeaderless()
                     ? state.cluster().nodes().members()
                     : Map.of();
         });
         Supplier<Examination> examiner =
-                () -> MembershipJudge.extend(doctor.examine(), watch.current(), log.members(), now());
+                () -> MembershipFindings.extend(doctor.examine(), watch.current(), log.members(), now());
         var kernel = new KernelNetwork(interfaces);
         var fenced = new FencedLog(log, watch::current);
         var endpoint = new ControlEndpoint(
@@ -227,53 +241,53 @@ final class Node {
                 fenced,
                 links,
                 journal,
-                packet -> traced(tracing, packet),
-                access::refused,
+                packet -> trace(tracing, packet),
+                access::rejectedCalls,
                 examiner,
                 BootTime::nanos);
         ServerServiceDefinition control = access.guarded(endpoint);
         try (var meters = new NodeMeters(
-                        new Installation(
+                        new NodeEnvironment(
                                 settings.self(),
                                 programVersion(),
                                 configuration.data().toFile(),
                                 InstantSource.system()),
                         () -> Optional.of(ReportBuilder.report(watch.current(), now())),
                         new NodeCounters(
-                                () -> tally.counters().refusedByWord(),
-                                () -> tally.counters().sent(),
-                                () -> tally.counters().sentBytes(),
-                                () -> tally.counters().dropped(),
-                                inbox::refused,
-                                () -> performing
+                                () -> peerCounters.counters().rejectedByReasonName(),
+                                () -> peerCounters.counters().sent(),
+                                () -> peerCounters.counters().sentBytes(),
+                                () -> peerCounters.counters().dropped(),
+                                inbox::dropped,
+                                () -> performerRef
                                         .get()
-                                        .map(EffectPerformer::probesRefused)
+                                        .map(EffectPerformer::probesRejected)
                                         .orElse(0L),
-                                () -> watch.current().rechecksRefused(),
+                                () -> watch.current().rechecksSkipped(),
                                 () -> watch.current().neighbours(now()),
                                 () -> watch.current().neighbourChanges(),
-                                () -> TrafficCounting.view(watch.current(), now()),
-                                () -> performing
+                                () -> TrafficCounters.view(watch.current(), now()),
+                                () -> performerRef
                                         .get()
                                         .map(EffectPerformer::framesFailed)
                                         .orElse(0L),
                                 datapath::rejections,
                                 datapath::errorsForwarded,
                                 () -> PoolMembers.of(watch.current().cluster()),
-                                () -> ServiceStandings.of(watch.current(), now()),
-                                () -> PoolStandings.of(watch.current(), now()),
-                                () -> NodeStandings.of(watch.current(), now()),
+                                () -> ServiceHealthEvaluator.of(watch.current(), now()),
+                                () -> PoolHealthEvaluator.of(watch.current(), now()),
+                                () -> NodeHealthEvaluator.of(watch.current(), now()),
                                 datapath::trackedConnections,
-                                () -> performing
+                                () -> performerRef
                                         .get()
                                         .map(EffectPerformer::events)
                                         .orElseGet(TreeMap::new),
                                 log::figures,
                                 () -> LastCommit.millis(watch.current().cluster())));
-                var neighbours = NeighbourWatch.start(
+                var neighbours = NeighbourResolver.start(
                         interfaces,
-                        sightings -> inbox.deliver(new NodeEvent.NeighboursHeard(sightings)),
-                        kernel::noteWatch);
+                        updates -> inbox.deliver(new NodeEvent.NeighbourUpdates(updates)),
+                        kernel::logWatchState);
                 var performer = new EffectPerformer(
                         ports(fenced, links, peers, datapath, meters, kernel, neighbours), inbox::deliver);
                 var api = ApiServer.start(
@@ -282,65 +296,65 @@ final class Node {
                                 configuration.ports().api(),
                                 configuration.ports().peer()),
                         clients(control, access),
-                        new ApiServer.Peers(
+                        new ApiServer.PeerConfig(
                                 new PeerEndpoint(
                                         () -> watch.current().settings(),
                                         (from, message) -> inbox.deliver(new NodeEvent.GossipReceived(from, message)),
                                         fenced,
-                                        links.forOthers(),
-                                        wanted -> CountersCodec.toWire(watch.current(), wanted, now()),
-                                        packet -> traced(tracing, packet),
+                                        links.relayCalls(),
+                                        request -> CountersCodec.toWire(watch.current(), request, now()),
+                                        packet -> trace(tracing, packet),
                                         member -> ProbesCodec.toWire(watch.current(), member, now()),
-                                        access::refused,
+                                        access::rejectedCalls,
                                         examiner,
                                         () -> MembershipCodec.toWire(watch.current()),
-                                        tally),
-                                peers.port()),
+                                        peerCounters),
+                                peers.serverCredentials()),
                         watch,
                         NodeState::ready);
                 var http = HttpPorts.start(
                         configuration, access, peers, control, endpoint.offers(), meters::scrape, watch);
                 var service = SystemdNotifier.of(System.getenv())) {
-            performing.set(Optional.of(performer));
+            performerRef.set(Optional.of(performer));
             LOG.info("node runs api={}:{} {}", configuration.address(), api.apiPort(), http);
             // Opening the Raft log is slow, and the loop must not mistake that for a pause.
             watch.publish(NodeState.initial(settings, now()));
             service.ready();
             Consumer<Duration> stepped = took -> {
-                meters.stepTook(took);
-                service.stepped(now(), watch.current());
+                meters.recordStep(took);
+                service.onStep(now(), watch.current());
             };
             new NodeLoop(inbox, watch, performer, stepped, BootTime::nanos).run();
         }
     }
 
-    private PeerAccess peers(Access access) throws IOException {
-        strangers.set(stranger -> {
-            if (!formerNodes.isExpected(stranger, now())) {
-                access.note(stranger);
+    private PeerAccess peers(ClientAccess access) throws IOException {
+        rejectedPeerSink.set(peer -> {
+            if (!formerNodes.isExpected(peer, now())) {
+                access.recordRejectedPeer(peer);
             }
         });
         return PeerAccess.open(
                 configuration.peers(),
                 settings.self(),
                 settings.nodes(),
-                end -> saw(known ->
+                end -> updateCertificates(known ->
                         known.withPeers(end, configuration.peers().orElseThrow().tls())),
-                tally::refused);
+                peerCounters::recordRejection);
     }
 
-    private void saw(UnaryOperator<CertificateReport> change) {
-        inbox.deliver(new NodeEvent.CertificatesSeen(certificates.updateAndGet(change), Instant.now()));
+    private void updateCertificates(UnaryOperator<CertificateReport> change) {
+        inbox.deliver(new NodeEvent.CertificatesChecked(certificates.updateAndGet(change), Instant.now()));
     }
 
-    private static ApiServer.Clients clients(ServerServiceDefinition control, Access access) {
-        return new ApiServer.Clients(
+    private static ApiServer.ClientConfig clients(ServerServiceDefinition control, ClientAccess access) {
+        return new ApiServer.ClientConfig(
                 List.of(control, access.guarded(ProtoReflectionServiceV1.newInstance())),
                 access.grpc(),
-                access.loopbackOnly() ? ApiServer.Reach.LOOPBACK : ApiServer.Reach.CONTROL_AND_LOOPBACK);
+                access.loopbackOnly() ? ApiServer.BindScope.LOOPBACK : ApiServer.BindScope.CONTROL_AND_LOOPBACK);
     }
 
-    private Doctor.Places places(Access access, PeerAccess peers) {
+    private Doctor.Sources doctorInputs(ClientAccess access, PeerAccess peers) {
         List<Attachment> attachments = Stream.concat(
                         Stream.of(settings.uplink()), settings.segments().values().stream())
                 .toList();
@@ -350,11 +364,11 @@ final class Node {
                 configuration.ovs().bridge(),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(1));
-        return new Doctor.Places(
+        return new Doctor.Sources(
                 new TreeSet<>(
                         attachments.stream().map(Attachment::interfaceName).toList()),
-                configuration.heardPorts(),
-                configuration.dataplane().takesByPacketSocket() ? configuration.networkPorts() : new TreeSet<>(),
+                configuration.portsVisibleToHost(),
+                configuration.dataplane().usesPacketSockets() ? configuration.networkPorts() : new TreeSet<>(),
                 configuration.data(),
                 configuration.announce().birdSocket(),
                 configuration.announce().lease(),
@@ -362,11 +376,12 @@ final class Node {
                 configuration.dataplane().datapathType() == DatapathType.SYSTEM
                         ? List.of(ConntrackSysctl.values())
                         : List.of(),
-                () -> configuration.dataplane().datapathType() == DatapathType.SYSTEM && KernelDatapath.unheard(),
-                () -> DataplaneCheck.differences(configuration, DatapathForm.read(bridge)),
+                () -> configuration.dataplane().datapathType() == DatapathType.SYSTEM
+                        && KernelDatapath.lacksUpcallHandlers(),
+                () -> DataplaneCheck.differences(configuration, BridgeTypes.read(bridge)),
                 () -> ZoneConflicts.find(bridge, configuration.dataplane()),
                 certificates::get,
-                access::strangers,
+                access::rejectedPeers,
                 () -> Stream.concat(access.readableSecrets().stream(), peers.readableSecrets().stream())
                         .distinct()
                         .toList(),
@@ -377,25 +392,25 @@ final class Node {
         return Main.version().orElse("");
     }
 
-    private NodeTrace traced(PacketTracing tracing, TracedPacket packet) {
+    private NodeTrace trace(PacketTracing tracing, TracedPacket packet) {
         return TraceCodec.toWire(
                 tracing.trace(TraceCodec.fromWire(packet)),
                 watch.current().cluster().model());
     }
 
     private EffectPerformer.Ports ports(
-            GenerationLog log,
+            ReplicatedLog log,
             PeerLinks links,
             PeerAccess peers,
             Datapath datapath,
             NodeMeters meters,
             KernelNetwork kernel,
-            NeighbourWatch neighbours) {
+            NeighbourResolver neighbours) {
         var exports = new BirdExports(
                 configuration.announce().birdSocket(), configuration.announce().vips());
         return new EffectPerformer.Ports(
-                meters.timing(new Prober()::probe),
-                new PathLook(Node::hasNeighbour)::look,
+                meters.instrument(new Prober()::probe),
+                new DatapathProbe(Node::hasNeighbour)::probe,
                 gossip -> links.send(gossip.to(), gossip.message()),
                 log,
                 datapath,
@@ -404,8 +419,8 @@ final class Node {
                     var routes = exports.read();
                     return kernel.get().map(view -> view.withRoutes(routes));
                 },
-                neighbours::ask,
-                kernel::correct,
+                neighbours::sendRequests,
+                kernel::updateNeighbour,
                 kernel::join,
                 new BirdAnnouncer(
                         configuration.announce().birdSocket(),
@@ -416,41 +431,41 @@ final class Node {
 
     /** Connects to the membership in the current state, which may be newer than that of the effect. */
     private void connect(PeerLinks links, PeerAccess peers) {
-        Roster roster = watch.current().settings().roster();
-        peers.follow(configuration.logPorts(roster));
-        links.follow(configuration.peerPorts(roster));
+        ClusterMembership roster = watch.current().settings().membership();
+        peers.setNodes(configuration.raftAddresses(roster));
+        links.updatePeers(configuration.peerAddresses(roster));
     }
 
     /** Stops a node that was removed. After a restart it waits to be added again. */
-    private void removed(String reason) {
+    private void stopAsRemoved(String reason) {
         try {
-            LogFolder.leave(configuration.raft().directory());
+            LogDirectory.markRemoved(configuration.raft().directory());
         } catch (IOException e) {
             LOG.warn("cannot record that this node was removed; it will have to detect that again after a restart", e);
         }
-        end.set(Optional.of(new LogEnd(LogFault.OTHER, reason)));
+        end.set(Optional.of(new RaftLogFailedException(LogFault.OTHER, reason)));
         loopThread.interrupt();
     }
 
     /** Gossips the failure and stops the node, which would otherwise look alive with a closed Raft log. */
-    private void failed(LogFault fault, String reason) {
+    private void stopAfterLogFailure(LogFault fault, String reason) {
         inbox.deliver(new NodeEvent.LogFailed(reason));
-        end.set(Optional.of(new LogEnd(fault, reason)));
+        end.set(Optional.of(new RaftLogFailedException(fault, reason)));
         Thread.ofVirtual().name("farewell").start(() -> {
-            LockSupport.parkNanos(FAREWELL.toNanos());
+            LockSupport.parkNanos(SHUTDOWN_GRACE.toNanos());
             loopThread.interrupt();
         });
     }
 
-    private static Attempt<Boolean> hasNeighbour(IpAddress address) {
+    private static ProbeAttempt<Boolean> hasNeighbour(IpAddress address) {
         try {
-            return new Attempt.Made<>(Neighbours.has(address));
+            return new ProbeAttempt.Sent<>(Neighbours.has(address));
         } catch (LinuxException e) {
-            return new Attempt.NotMade<>("cannot read the kernel's neighbour table: " + e.getMessage());
+            return new ProbeAttempt.NotSent<>("cannot read the kernel's neighbour table: " + e.getMessage());
         }
     }
 
-    private void fromLog(LogEvent event) {
+    private void onLogEvent(LogEvent event) {
         switch (event) {
             case LogEvent.Advanced(long index, var state) -> {
                 formerNodes.applied(state.nodes());
@@ -459,9 +474,10 @@ final class Node {
             }
             case LogEvent.LeadershipChanged(var leadership) ->
                 inbox.deliver(new NodeEvent.LeadershipChanged(leadership));
-            case LogEvent.DiskPaced(var pace) -> inbox.deliver(new NodeEvent.DiskPaced(pace));
+            case LogEvent.DiskLatencyChanged(var pace) -> inbox.deliver(new NodeEvent.DiskSpeedChanged(pace));
             case LogEvent.Failed(LogFault fault, String reason) ->
-                RemovalWatch.objection(watch.current()).ifPresentOrElse(this::removed, () -> failed(fault, reason));
+                RemovalDetector.removalReason(watch.current())
+                        .ifPresentOrElse(this::stopAsRemoved, () -> stopAfterLogFailure(fault, reason));
         }
     }
 

@@ -2,7 +2,7 @@ package io.quorumlb.node.main;
 
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.raft.Founding;
+import io.quorumlb.consensus.raft.ClusterBootstrap;
 import io.quorumlb.consensus.raft.LogStart;
 import io.quorumlb.consensus.raft.RaftSettings;
 import io.quorumlb.net.IpAddress;
@@ -10,8 +10,8 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.access.PeerSettings;
+import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeSettings;
-import io.quorumlb.node.core.state.Roster;
 import io.quorumlb.node.core.state.VipRules;
 import io.quorumlb.node.core.state.network.Attachment;
 import io.quorumlb.node.setup.NetworkLink;
@@ -102,7 +102,7 @@ record NodeConfiguration(
                 new Dataplane(DatapathType.NETDEV, PortType.AF_PACKET, new ConntrackZones.ByPoolId());
 
         /** Returns true if ovs-vswitchd receives frames through packet sockets. */
-        boolean takesByPacketSocket() {
+        boolean usesPacketSockets() {
             return datapathType == DatapathType.NETDEV && portType == PortType.AF_PACKET;
         }
     }
@@ -146,7 +146,7 @@ record NodeConfiguration(
     }
 
     /** Returns the physical ports whose frames also reach the host's network stack: none with the kernel datapath. */
-    SortedSet<String> heardPorts() {
+    SortedSet<String> portsVisibleToHost() {
         return dataplane.datapathType() == DatapathType.NETDEV ? networkPorts() : new TreeSet<>();
     }
 
@@ -175,23 +175,23 @@ record NodeConfiguration(
                         uplink.attachment(),
                         uplink.nextHops(),
                         segments)
-                .withRoster(Roster.configured(nodes))
+                .withMembership(ClusterMembership.configured(nodes))
                 .withVipRules(new VipRules(vipPrefixes))
                 .withDatapath(dataplane.datapathType())
                 .withConntrackZones(dataplane.conntrackZones());
     }
 
     /** Returns a copy that lists only the nodes that bootstrapped the cluster. The others have to join it. */
-    NodeConfiguration foundedBy(Founding founding) {
-        if (founding.nodes().isEmpty()) {
+    NodeConfiguration withBootstrapNodes(ClusterBootstrap bootstrap) {
+        if (bootstrap.nodes().isEmpty()) {
             return this;
         }
-        SortedMap<NodeId, Ipv4Address> founders = new TreeMap<>(nodes);
-        founders.keySet().retainAll(founding.nodes());
+        SortedMap<NodeId, Ipv4Address> initial = new TreeMap<>(nodes);
+        initial.keySet().retainAll(bootstrap.nodes());
         return new NodeConfiguration(
                 self,
                 clusterId,
-                founders,
+                initial,
                 ports,
                 data,
                 ovs,
@@ -214,34 +214,35 @@ record NodeConfiguration(
     }
 
     /** Returns the peer port address of each node. */
-    SortedMap<NodeId, InetSocketAddress> peerPorts(Roster roster) {
+    SortedMap<NodeId, InetSocketAddress> peerAddresses(ClusterMembership membership) {
         SortedMap<NodeId, InetSocketAddress> addresses = new TreeMap<>();
-        roster.addresses()
+        membership
+                .addresses()
                 .forEach((node, address) -> addresses.put(
                         node, new InetSocketAddress(InetAddress.ofLiteral(address.toString()), ports.peer())));
         return addresses;
     }
 
     /** Returns the Raft address of each node, as {@code host:port}. */
-    SortedMap<NodeId, String> logPorts(Roster roster) {
+    SortedMap<NodeId, String> raftAddresses(ClusterMembership membership) {
         SortedMap<NodeId, String> addresses = new TreeMap<>();
-        roster.addresses().forEach((node, address) -> addresses.put(node, address + ":" + ports.raft()));
+        membership.addresses().forEach((node, address) -> addresses.put(node, address + ":" + ports.raft()));
         return addresses;
     }
 
     /** Returns the Raft settings of a cluster that was neither restored nor recovered. */
     RaftSettings raft() {
-        return raft(Founding.FIRST);
+        return raft(ClusterBootstrap.INITIAL);
     }
 
     /** Returns the Raft settings. */
-    RaftSettings raft(Founding founding) {
+    RaftSettings raft(ClusterBootstrap bootstrap) {
         return new RaftSettings(
                 self,
-                logPorts(Roster.configured(nodes)),
+                raftAddresses(ClusterMembership.configured(nodes)),
                 clusterId,
                 log(),
-                founding.identity(),
+                bootstrap.identity(),
                 election.min(),
                 election.max(),
                 LogStart.FOUND);

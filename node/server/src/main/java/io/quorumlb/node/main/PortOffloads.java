@@ -3,7 +3,7 @@ package io.quorumlb.node.main;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.Offload;
 import io.quorumlb.ovs.flow.DatapathType;
-import io.quorumlb.ovs.install.DatapathForm;
+import io.quorumlb.ovs.install.BridgeTypes;
 import io.quorumlb.ovs.install.PortType;
 import java.time.Duration;
 import java.util.Collection;
@@ -27,9 +27,9 @@ final class PortOffloads implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(2);
 
     private final List<String> ports;
-    private final Callable<DatapathForm> form;
+    private final Callable<BridgeTypes> form;
     /** The last warning for each port whose offloads could not be turned off. */
-    private final SortedMap<String, String> troubles = new TreeMap<>();
+    private final SortedMap<String, String> lastWarnings = new TreeMap<>();
 
     private final Thread thread;
 
@@ -39,7 +39,7 @@ final class PortOffloads implements AutoCloseable {
      * @param ports the bridge's physical ports
      * @param form reads the bridge's datapath and port types; throws if the switch does not respond
      */
-    PortOffloads(Collection<String> ports, Callable<DatapathForm> form) {
+    PortOffloads(Collection<String> ports, Callable<BridgeTypes> form) {
         this.ports = List.copyOf(ports);
         this.form = form;
         this.thread = Thread.ofVirtual().name("port-offloads").unstarted(this::run);
@@ -53,18 +53,18 @@ final class PortOffloads implements AutoCloseable {
 
     private void run() {
         while (!Thread.currentThread().isInterrupted()) {
-            look();
+            poll();
             LockSupport.parkNanos(PERIOD.toNanos());
         }
     }
 
     /** Turns harmful offloads off. Queries the switch only if a port has an offload that may be changeable. */
-    void look() {
-        List<String> merging = ports.stream().filter(this::needsAttempt).toList();
-        if (merging.isEmpty()) {
+    void poll() {
+        List<String> affected = ports.stream().filter(this::needsAttempt).toList();
+        if (affected.isEmpty()) {
             return;
         }
-        DatapathForm found;
+        BridgeTypes found;
         try {
             found = form.call();
         } catch (Exception unreachable) {
@@ -72,7 +72,7 @@ final class PortOffloads implements AutoCloseable {
             LOG.debug("{}", unreachable.getMessage());
             return;
         }
-        merging.stream().filter(port -> takesByPacketSocket(found, port)).forEach(this::turnOff);
+        affected.stream().filter(port -> usesPacketSocket(found, port)).forEach(this::turnOff);
     }
 
     /** Offloads that are fixed on get one attempt, which reports them. */
@@ -80,19 +80,19 @@ final class PortOffloads implements AutoCloseable {
         try {
             SortedMap<Offload, Offload.State> active = Offload.activeOnReceive(port);
             if (active.isEmpty()) {
-                troubles.remove(port);
+                lastWarnings.remove(port);
                 return false;
             }
-            return active.containsValue(Offload.State.ON) || !troubles.containsKey(port);
+            return active.containsValue(Offload.State.ON) || !lastWarnings.containsKey(port);
         } catch (LinuxException _) {
             // The port does not exist yet, or is not a network interface.
             return false;
         }
     }
 
-    private static boolean takesByPacketSocket(DatapathForm found, String port) {
-        return found.datapath().equals(DatapathType.NETDEV.word())
-                && PortType.AF_PACKET.word().equals(found.ports().get(port));
+    private static boolean usesPacketSocket(BridgeTypes found, String port) {
+        return found.datapath().equals(DatapathType.NETDEV.ovsName())
+                && PortType.AF_PACKET.ovsName().equals(found.ports().get(port));
     }
 
     private void turnOff(String port) {
@@ -110,13 +110,13 @@ final class PortOffloads implements AutoCloseable {
             if (!fixed.isEmpty()) {
                 warnOnce(port, "the driver keeps %s on".formatted(Offload.names(fixed)));
             }
-        } catch (LinuxException refused) {
-            warnOnce(port, refused.getMessage());
+        } catch (LinuxException failure) {
+            warnOnce(port, failure.getMessage());
         }
     }
 
     private void warnOnce(String port, String reason) {
-        if (!reason.equals(troubles.put(port, reason))) {
+        if (!reason.equals(lastWarnings.put(port, reason))) {
             LOG.warn("event=receive-offload-on port {}: cannot turn receive offloads off: {}", port, reason);
         }
     }

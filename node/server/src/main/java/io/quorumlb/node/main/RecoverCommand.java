@@ -5,7 +5,7 @@ import io.quorumlb.backup.BackupHeader;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
-import io.quorumlb.consensus.raft.Founding;
+import io.quorumlb.consensus.raft.ClusterBootstrap;
 import io.quorumlb.consensus.raft.RaftSettings;
 import io.quorumlb.consensus.raft.StoppedLog;
 import io.quorumlb.consensus.wire.SnapshotCodec;
@@ -45,7 +45,7 @@ final class RecoverCommand {
     private static final String SHOW = "--show";
     private static final String CLUSTER = "--cluster";
     private static final String LOST = "--lost";
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     private final PrintStream out;
     private final Confirmation confirmation;
@@ -65,10 +65,10 @@ final class RecoverCommand {
     void run(List<String> arguments) throws IOException, ConfigurationException {
         CommandOptions options = CommandOptions.parse(arguments, List.of(SHOW + "!", CLUSTER, LOST));
         NodeConfiguration written = ConfigurationFile.load(options.configuration(0));
-        Founding founding = Founding.read(written.log());
-        NodeConfiguration configuration = written.foundedBy(founding);
-        RaftSettings settings = configuration.raft(founding);
-        StoppedLog.Last last = StoppedLog.read(settings)
+        ClusterBootstrap bootstrap = ClusterBootstrap.read(written.log());
+        NodeConfiguration configuration = written.withBootstrapNodes(bootstrap);
+        RaftSettings settings = configuration.raft(bootstrap);
+        StoppedLog.Contents last = StoppedLog.read(settings)
                 .orElseThrow(() -> new IOException(
                         "node %s has no Raft log of cluster '%s' in %s: recover on another surviving node, or restore a backup"
                                 .formatted(configuration.self(), configuration.clusterId(), configuration.log())));
@@ -93,7 +93,7 @@ final class RecoverCommand {
                 CLUSTER,
                 options.value(CLUSTER));
         confirmation.require("These nodes are permanently lost.", names(others.keySet()), LOST, options.value(LOST));
-        Founding.recover(
+        ClusterBootstrap.recover(
                 configuration.log(),
                 backup(configuration, last),
                 new ClusterNode(configuration.self(), configuration.address(), VotingRole.VOTER, ""),
@@ -105,10 +105,14 @@ final class RecoverCommand {
                 configuration.self(), configuration.log());
     }
 
-    private void show(NodeConfiguration configuration, StoppedLog.Last last) {
+    private void show(NodeConfiguration configuration, StoppedLog.Contents last) {
         out.printf(
                 "Node %s of cluster %s: its Raft log ends with entry %d of term %d.%n  %s%n",
-                configuration.self(), configuration.clusterId(), last.index(), last.term(), StateText.of(last.last()));
+                configuration.self(),
+                configuration.clusterId(),
+                last.index(),
+                last.term(),
+                StateSummary.of(last.last()));
         if (last.unconfirmed() > 0) {
             out.printf(
                     "  the last %d changes are not known to be committed; they are kept, because clients may have"
@@ -124,7 +128,8 @@ final class RecoverCommand {
             throw new IOException("node %s is already a single-node cluster: start it".formatted(configuration.self()));
         }
         SortedSet<NodeId> alive = others.entrySet().stream()
-                .filter(node -> answers(node.getValue(), configuration.ports().raft()))
+                .filter(node ->
+                        isListening(node.getValue(), configuration.ports().raft()))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
         if ((alive.size() + 1) * 2 > others.size() + 1) {
@@ -139,11 +144,11 @@ final class RecoverCommand {
         }
     }
 
-    private static boolean answers(IpAddress address, int port) {
+    private static boolean isListening(IpAddress address, int port) {
         try (var socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(InetAddress.ofLiteral(address.toString()), port),
-                    Math.toIntExact(ANSWER_LIMIT.toMillis()));
+                    Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
             return true;
         } catch (IOException _) {
             return false;
@@ -154,7 +159,7 @@ final class RecoverCommand {
         return nodes.stream().map(NodeId::value).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static BackupFile backup(NodeConfiguration configuration, StoppedLog.Last last) {
+    private static BackupFile backup(NodeConfiguration configuration, StoppedLog.Contents last) {
         return BackupFile.of(
                 new BackupHeader(
                         configuration.clusterId(),

@@ -38,7 +38,7 @@ final class ResetCommand {
         CommandOptions options = CommandOptions.parse(arguments, List.of(NODE));
         NodeConfiguration configuration = ConfigurationFile.load(options.configuration(0));
         StoppedLog.requireStopped(configuration.log());
-        if (!StoppedLog.isThere(configuration.log())) {
+        if (!StoppedLog.exists(configuration.log())) {
             out.printf("Node %s has no Raft log; there is nothing to reset.%n", configuration.self());
             return;
         }
@@ -48,7 +48,7 @@ final class ResetCommand {
                 new TreeSet<>(List.of(configuration.self().value())),
                 NODE,
                 options.value(NODE));
-        Optional<Path> aside = StoppedLog.setAside(configuration.log());
+        Optional<Path> aside = StoppedLog.moveAside(configuration.log());
         out.printf(
                 "Node %s will start empty. Its old Raft log is kept in %s.%nTo rejoin the cluster, start the node and run 'lbctl node replace %s' on another node.%n",
                 configuration.self(), aside.map(Path::toString).orElse(""), configuration.self());

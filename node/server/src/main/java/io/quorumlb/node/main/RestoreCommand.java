@@ -5,7 +5,7 @@ import io.quorumlb.backup.BackupHeader;
 import io.quorumlb.backup.Passphrase;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.raft.Founding;
+import io.quorumlb.consensus.raft.ClusterBootstrap;
 import io.quorumlb.consensus.raft.StoppedLog;
 import io.quorumlb.text.TextFile;
 import io.quorumlb.text.UnreadableFileException;
@@ -57,27 +57,27 @@ final class RestoreCommand {
         ClusterState state;
         try {
             backup = BackupFile.read(bytes(file, BackupFile.BYTES_MAX), passphrase(options.value(PASSPHRASE)));
-            state = Founding.state(backup);
+            state = ClusterBootstrap.state(backup);
         } catch (UnreadableFileException e) {
             throw e;
         } catch (IOException e) {
             throw new IOException("%s %s".formatted(file, e.getMessage()), e);
         }
         requireIdentity(backup.header(), configuration, options.value(IDENTITY));
-        if (StoppedLog.isThere(configuration.log())) {
+        if (StoppedLog.exists(configuration.log())) {
             throw new IOException(
                     "node %s already has a Raft log in %s. To replace that cluster: stop the node, run 'lbnode reset' to move the log aside, then restore again"
                             .formatted(configuration.self(), configuration.log()));
         }
-        Founding.restore(configuration.log(), backup);
-        say(configuration, backup.header(), state, file);
+        ClusterBootstrap.restore(configuration.log(), backup);
+        printSummary(configuration, backup.header(), state, file);
     }
 
     private static byte[] bytes(Path file, int bytesMax) throws IOException {
         try {
             return TextFile.bytes(file, bytesMax);
         } catch (UnreadableFileException e) {
-            throw new IOException("%s: %s".formatted(file, e.why()), e);
+            throw new IOException("%s: %s".formatted(file, e.reason()), e);
         }
     }
 
@@ -93,35 +93,35 @@ final class RestoreCommand {
      * Requires confirmation to restore under another cluster ID, because the copy would serve the same VIPs as the
      * original.
      */
-    private static void requireIdentity(BackupHeader header, NodeConfiguration configuration, Optional<String> meant)
-            throws IOException {
-        String own = configuration.clusterId();
-        if (meant.isPresent() && !meant.get().strip().equalsIgnoreCase(own)) {
+    private static void requireIdentity(
+            BackupHeader header, NodeConfiguration configuration, Optional<String> confirmed) throws IOException {
+        String clusterId = configuration.clusterId();
+        if (confirmed.isPresent() && !confirmed.get().strip().equalsIgnoreCase(clusterId)) {
             throw new IOException(
                     "%s %s does not match this node's cluster ID '%s': see cluster.id in its configuration"
-                            .formatted(IDENTITY, meant.get(), own));
+                            .formatted(IDENTITY, confirmed.get(), clusterId));
         }
-        if (meant.isEmpty() && !header.cluster().equals(own)) {
+        if (confirmed.isEmpty() && !header.cluster().equals(clusterId)) {
             throw new IOException(
                     "the backup is from cluster '%s', but this node belongs to '%s'. To create a new cluster with the same VIPs, add %s %s"
-                            .formatted(header.cluster(), own, IDENTITY, own));
+                            .formatted(header.cluster(), clusterId, IDENTITY, clusterId));
         }
     }
 
-    private void say(NodeConfiguration configuration, BackupHeader header, ClusterState state, Path file) {
+    private void printSummary(NodeConfiguration configuration, BackupHeader header, ClusterState state, Path file) {
         out.printf(
                 "Node %s will start with the state of cluster %s from %s, entry %d: %s.%n",
-                configuration.self(), header.cluster(), header.time(), header.entry(), StateText.of(state));
+                configuration.self(), header.cluster(), header.time(), header.entry(), StateSummary.of(state));
         header.leftOut()
                 .forEach(secret -> out.printf("  not in the backup, set it again once the cluster runs: %s%n", secret));
-        SortedSet<NodeId> strangers = state.model().segments().values().stream()
-                .flatMap(segment -> segment.homes().stream())
+        SortedSet<NodeId> unknownNodes = state.model().segments().values().stream()
+                .flatMap(segment -> segment.preferredOwners().stream())
                 .filter(node -> !configuration.nodes().containsKey(node))
                 .collect(Collectors.toCollection(TreeSet::new));
-        if (!strangers.isEmpty()) {
+        if (!unknownNodes.isEmpty()) {
             out.printf(
                     "  segments have gateways for nodes that are not in this cluster: %s; reassign them with 'lbctl segment set'%n",
-                    strangers);
+                    unknownNodes);
         }
         SortedSet<NodeId> others = new TreeSet<>(configuration.nodes().keySet());
         others.remove(configuration.self());

@@ -1,6 +1,6 @@
 package io.quorumlb.node.main;
 
-import io.quorumlb.consensus.raft.Founding;
+import io.quorumlb.consensus.raft.ClusterBootstrap;
 import io.quorumlb.node.access.PeerAccess;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.gossip.RestoreRendezvous;
@@ -16,15 +16,15 @@ final class RestoredIdentity {
      *
      * @throws IOException if the peer port, the peer certificates or the data directory cannot be used
      */
-    static void await(NodeConfiguration configuration, NodeSettings settings, StartWait startWait)
+    static void await(NodeConfiguration configuration, NodeSettings settings, StartupGate startWait)
             throws IOException, InterruptedException {
-        Optional<String> backup = Founding.pendingRestore(configuration.log());
+        Optional<String> backup = ClusterBootstrap.pendingRestore(configuration.log());
         if (backup.isEmpty()) {
             return;
         }
         try (var access = PeerAccess.open(configuration.peers(), settings.self(), settings.nodes(), _ -> {}, _ -> {});
                 var rendezvous = new RestoreRendezvous(
-                        settings, backup.get(), configuration.peerPorts(settings.roster()), access)) {
+                        settings, backup.get(), configuration.peerAddresses(settings.membership()), access)) {
             Optional<String> identity = rendezvous.poll();
             while (identity.isEmpty()) {
                 startWait.pause(
@@ -32,7 +32,7 @@ final class RestoredIdentity {
                                 .formatted(settings.nodes(), backup.get()));
                 identity = rendezvous.poll();
             }
-            Founding.completeRestore(configuration.log(), identity.get());
+            ClusterBootstrap.completeRestore(configuration.log(), identity.get());
         }
     }
 }

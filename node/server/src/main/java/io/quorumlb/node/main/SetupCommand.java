@@ -11,7 +11,7 @@ import java.time.Duration;
 
 /** Implements {@code lbnode setup}, which creates, checks or removes the host network. */
 final class SetupCommand {
-    private static final Duration RUNNING_NODE_LIMIT = Duration.ofSeconds(1);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     private final NodeConfiguration configuration;
     private final Path file;
@@ -29,17 +29,17 @@ final class SetupCommand {
      * @return false if a check found pending steps
      * @throws IOException if a step fails; the message gives the cause and the remedy
      */
-    boolean run(SetupOrder order) throws IOException {
-        if (configuration.links().isEmpty() && order != SetupOrder.UNDO) {
+    boolean run(SetupMode mode) throws IOException {
+        if (configuration.links().isEmpty() && mode != SetupMode.UNDO) {
             out.printf(
                     "%s has no 'links' section: the network of node %s is managed externally.%n",
                     file, configuration.self());
             return true;
         }
         var setup = new NetworkSetup(configuration.network(), out);
-        switch (order) {
+        switch (mode) {
             case MAKE -> {
-                int done = setup.make();
+                int done = setup.apply();
                 out.println(
                         done == 0
                                 ? "The network is already set up; nothing was changed."
@@ -68,7 +68,7 @@ final class SetupCommand {
         try (var socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                    Math.toIntExact(RUNNING_NODE_LIMIT.toMillis()));
+                    Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
         } catch (IOException _) {
             return;
         }

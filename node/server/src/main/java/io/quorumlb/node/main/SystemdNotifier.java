@@ -13,20 +13,20 @@ import org.slf4j.LoggerFactory;
 /** Sends readiness, watchdog heartbeats and status to systemd, if systemd started the node. Not thread-safe. */
 final class SystemdNotifier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
-    private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
     /** Heartbeats per systemd watchdog timeout. */
-    private static final int BEATS = 4;
+    private static final int HEARTBEATS_PER_TIMEOUT = 4;
 
     private final Optional<NotificationSocket> socket;
-    private final long beatNanos;
-    private long lookedNanos;
-    private long beatenNanos;
-    private String said = "";
-    private boolean refused;
+    private final long heartbeatNanos;
+    private long lastCheckNanos;
+    private long lastHeartbeatNanos;
+    private String lastStatus = "";
+    private boolean sendFailed;
 
-    private SystemdNotifier(Optional<NotificationSocket> socket, long beatNanos) {
+    private SystemdNotifier(Optional<NotificationSocket> socket, long heartbeatNanos) {
         this.socket = socket;
-        this.beatNanos = beatNanos;
+        this.heartbeatNanos = heartbeatNanos;
     }
 
     /**
@@ -40,16 +40,18 @@ final class SystemdNotifier implements AutoCloseable {
             return new SystemdNotifier(Optional.empty(), Long.MAX_VALUE);
         }
         try {
-            return new SystemdNotifier(Optional.of(NotificationSocket.open(name)), beatNanos(environment));
+            return new SystemdNotifier(Optional.of(NotificationSocket.open(name)), heartbeatNanos(environment));
         } catch (LinuxException | IllegalArgumentException e) {
             LOG.warn("cannot open NOTIFY_SOCKET; systemd will not be notified that this node is ready", e);
             return new SystemdNotifier(Optional.empty(), Long.MAX_VALUE);
         }
     }
 
-    private static long beatNanos(Map<String, String> environment) {
+    private static long heartbeatNanos(Map<String, String> environment) {
         String micros = environment.getOrDefault("WATCHDOG_USEC", "");
-        return micros.matches("[1-9][0-9]{0,14}") ? Long.parseLong(micros) * 1000 / BEATS : Long.MAX_VALUE;
+        return micros.matches("[1-9][0-9]{0,14}")
+                ? Long.parseLong(micros) * 1000 / HEARTBEATS_PER_TIMEOUT
+                : Long.MAX_VALUE;
     }
 
     /** Reports that the node's ports are open and its loop is starting. */
@@ -58,24 +60,24 @@ final class SystemdNotifier implements AutoCloseable {
     }
 
     /** Reports that the node is alive but cannot open its ports yet. */
-    void waits(String why) {
-        send("READY=1\nWATCHDOG=1\nSTATUS=waiting %s\n".formatted(why.replace('\n', ' ')));
+    void waiting(String reason) {
+        send("READY=1\nWATCHDOG=1\nSTATUS=waiting %s\n".formatted(reason.replace('\n', ' ')));
     }
 
     /** Sends a heartbeat and the status, if due, after a step of the loop. */
-    void stepped(MonotonicTime now, NodeState state) {
-        if (socket.isEmpty() || now.nanos() - lookedNanos < LOOK_NANOS) {
+    void onStep(MonotonicTime now, NodeState state) {
+        if (socket.isEmpty() || now.nanos() - lastCheckNanos < CHECK_INTERVAL_NANOS) {
             return;
         }
-        lookedNanos = now.nanos();
+        lastCheckNanos = now.nanos();
         var message = new StringBuilder();
-        if (now.nanos() - beatenNanos >= beatNanos) {
-            beatenNanos = now.nanos();
+        if (now.nanos() - lastHeartbeatNanos >= heartbeatNanos) {
+            lastHeartbeatNanos = now.nanos();
             message.append("WATCHDOG=1\n");
         }
         String status = state.ready() ? "forwarding" : "not forwarding: " + state.notReadyReason();
-        if (!status.equals(said)) {
-            said = status;
+        if (!status.equals(lastStatus)) {
+            lastStatus = status;
             message.append("STATUS=").append(status.replace('\n', ' ')).append('\n');
         }
         if (!message.isEmpty()) {
@@ -89,12 +91,12 @@ final class SystemdNotifier implements AutoCloseable {
         }
         try {
             socket.get().send(message);
-            refused = false;
+            sendFailed = false;
         } catch (LinuxException e) {
-            if (!refused) {
+            if (!sendFailed) {
                 LOG.warn("cannot notify systemd: {}", e.getMessage());
             }
-            refused = true;
+            sendFailed = true;
         }
     }
 

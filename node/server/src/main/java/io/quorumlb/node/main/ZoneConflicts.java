@@ -17,15 +17,15 @@ final class ZoneConflicts {
      * @throws IOException if the switch's database does not respond
      */
     static List<String> find(OvsBridge bridge, NodeConfiguration.Dataplane dataplane) throws IOException {
-        ConntrackZones own = dataplane.conntrackZones();
+        ConntrackZones ownZones = dataplane.conntrackZones();
         List<String> conflicts = new ArrayList<>();
         try (var database =
-                BridgeEditor.open(bridge.runDirectory().resolve("db.sock"), bridge.name(), bridge.limit())) {
+                BridgeEditor.open(bridge.runDirectory().resolve("db.sock"), bridge.name(), bridge.timeout())) {
             database.zonesOfOtherBridges(dataplane.datapathType()).forEach((other, zones) -> {
-                List<Integer> shared = zones.stream().filter(own::contains).toList();
+                List<Integer> shared = zones.stream().filter(ownZones::contains).toList();
                 if (!shared.isEmpty()) {
                     conflicts.add("bridge %s uses %d of this node's conntrack zones %s (lowest %d, highest %d)"
-                            .formatted(other, shared.size(), own, shared.getFirst(), shared.getLast()));
+                            .formatted(other, shared.size(), ownZones, shared.getFirst(), shared.getLast()));
                 }
             });
         }

@@ -22,7 +22,7 @@ record Deadline(long startNanos, Duration limit) {
      *
      * @throws SocketTimeoutException if the deadline has passed
      */
-    int leftMillis() throws SocketTimeoutException {
+    int remainingMillis() throws SocketTimeoutException {
         long left = limit.toNanos() - (System.nanoTime() - startNanos);
         if (left <= 0) {
             throw new SocketTimeoutException("deadline of %d ms exceeded".formatted(limit.toMillis()));
@@ -31,7 +31,7 @@ record Deadline(long startNanos, Duration limit) {
     }
 
     /** Returns the milliseconds since the start. */
-    long spentMillis() {
+    long elapsedMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     }
 }

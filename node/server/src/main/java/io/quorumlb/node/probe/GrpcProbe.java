@@ -36,7 +36,7 @@ final class GrpcProbe implements Http2Call.Listener {
 
     private GrpcProbe() {}
 
-    static ProbeResult ask(ProbeStream stream, ProbeTarget target, MonitorCheck.Grpc check, Deadline deadline)
+    static ProbeResult run(ProbeStream stream, ProbeTarget target, MonitorCheck.Grpc check, Deadline deadline)
             throws IOException {
         var call = new Http2Call(stream, "gRPC", headers(target, check, deadline), request(check.service()));
         var response = new GrpcProbe();
@@ -51,7 +51,7 @@ final class GrpcProbe implements Http2Call.Listener {
         String authority = check.tls()
                 .map(tls -> tls.name())
                 .filter(name -> !name.isEmpty())
-                .orElseGet(() -> target.asked().toString());
+                .orElseGet(() -> target.destination().toString());
         return new DefaultHttp2Headers()
                 .method("POST")
                 .scheme(check.tls().isPresent() ? "https" : "http")
@@ -61,7 +61,7 @@ final class GrpcProbe implements Http2Call.Listener {
                 .add("content-type", "application/grpc")
                 .add("user-agent", "quorumlb")
                 .add("grpc-accept-encoding", "gzip")
-                .add("grpc-timeout", deadline.leftMillis() + "m");
+                .add("grpc-timeout", deadline.remainingMillis() + "m");
     }
 
     private static byte[] request(String service) {
@@ -100,7 +100,7 @@ final class GrpcProbe implements Http2Call.Listener {
             case OK -> {
                 ServingStatus status = HealthCheckResponse.parseFrom(message()).getStatus();
                 yield new ProbeResult(
-                        status == ServingStatus.SERVING, "%s in %d ms".formatted(status, deadline.spentMillis()));
+                        status == ServingStatus.SERVING, "%s in %d ms".formatted(status, deadline.elapsedMillis()));
             }
             case UNIMPLEMENTED -> Prober.failed("no health service (UNIMPLEMENTED)");
             case NOT_FOUND -> Prober.failed("unknown service '%s' (NOT_FOUND)".formatted(service));

@@ -61,7 +61,7 @@ final class Http1Body {
         }
         for (long size = chunkSize(); size > 0; size = chunkSize()) {
             pass(size);
-            if (!search.isOpen()) {
+            if (!search.needsMore()) {
                 return;
             }
             var _ = line();
@@ -75,7 +75,7 @@ final class Http1Body {
 
     private void pass(long length) throws IOException {
         long left = length;
-        while (left > 0 && search.isOpen()) {
+        while (left > 0 && search.needsMore()) {
             byte[] part = new byte[(int) Math.min(left, available().remaining())];
             unread.get(part);
             search.add(part);

@@ -69,7 +69,7 @@ final class Http2Call {
         if (body.length > 0) {
             codec.send(new DefaultHttp2DataFrame(Unpooled.wrappedBuffer(body), true).stream(request));
         }
-        stream.write(codec.toSend());
+        stream.write(codec.takeOutbound());
         stream.beforeClose(this::goAway);
         stream.beforeClose(this::skipRest);
     }
@@ -124,9 +124,9 @@ final class Http2Call {
     }
 
     private void receive() throws IOException {
-        if (codec.trouble().isPresent()) {
+        if (codec.error().isPresent()) {
             throw new ProbeFailure(
-                    "not %s: %s".formatted(protocol, codec.trouble().get().getMessage()));
+                    "not %s: %s".formatted(protocol, codec.error().get().getMessage()));
         }
         try {
             flush();
@@ -148,7 +148,7 @@ final class Http2Call {
     }
 
     private void flush() throws IOException {
-        byte[] bytes = codec.toSend();
+        byte[] bytes = codec.takeOutbound();
         if (bytes.length > 0) {
             stream.write(bytes);
         }
@@ -161,7 +161,7 @@ final class Http2Call {
     }
 
     private void goAway() throws IOException {
-        if (codec.isOpen() && codec.trouble().isEmpty()) {
+        if (codec.isOpen() && codec.error().isEmpty()) {
             if (!ended) {
                 codec.send(new DefaultHttp2ResetFrame(Http2Error.CANCEL).stream(request));
             }

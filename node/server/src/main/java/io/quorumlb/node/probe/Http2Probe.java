@@ -2,7 +2,7 @@ package io.quorumlb.node.probe;
 
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.quorumlb.consensus.monitor.HttpAnswer;
+import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
@@ -20,23 +20,23 @@ final class Http2Probe implements Http2Call.Listener {
         this.search = new BodySearch(expectedText);
     }
 
-    static ProbeResult ask(ProbeStream stream, ProbeTarget target, MonitorCheck.Http check, Deadline deadline)
+    static ProbeResult run(ProbeStream stream, ProbeTarget target, MonitorCheck.Http check, Deadline deadline)
             throws IOException {
-        HttpAnswer wanted = check.answer();
+        ExpectedHttpResponse expectation = check.expected();
         var call = new Http2Call(stream, "HTTP/2", headers(target, check), new byte[0]);
-        var response = new Http2Probe(wanted.body());
+        var response = new Http2Probe(expectation.body());
         while (response.status < FINAL_MIN) {
             if (call.hasEnded()) {
                 throw new ProbeFailure("HTTP/2 response without a status");
             }
             call.read(response);
         }
-        String detail = "%d in %d ms".formatted(response.status, deadline.spentMillis());
-        boolean expected = wanted.statuses().has(response.status);
-        if (!expected || wanted.body().isEmpty()) {
+        String detail = "%d in %d ms".formatted(response.status, deadline.elapsedMillis());
+        boolean expected = expectation.statuses().contains(response.status);
+        if (!expected || expectation.body().isEmpty()) {
             return new ProbeResult(expected, detail);
         }
-        while (response.search.isOpen() && !call.hasEnded()) {
+        while (response.search.needsMore() && !call.hasEnded()) {
             call.read(response);
         }
         return response.search.result(detail);
@@ -44,9 +44,9 @@ final class Http2Probe implements Http2Call.Listener {
 
     private static Http2Headers headers(ProbeTarget target, MonitorCheck.Http check) {
         Http2Headers headers = new DefaultHttp2Headers(false)
-                .method(check.question().method().name())
+                .method(check.request().method().name())
                 .scheme(check.tls().isPresent() ? "https" : "http")
-                .path(check.question().path());
+                .path(check.request().path());
         HttpProbe.headers(target, check).forEach((original, value) -> {
             String name = original.toLowerCase(Locale.ROOT);
             switch (name) {

@@ -1,6 +1,6 @@
 package io.quorumlb.node.probe;
 
-import io.quorumlb.consensus.monitor.HttpAnswer;
+import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
 import io.quorumlb.consensus.monitor.MonitorCheck;
@@ -19,7 +19,7 @@ final class HttpProbe {
 
     private HttpProbe() {}
 
-    static ProbeResult ask(ProbeStream stream, ProbeTarget target, MonitorCheck.Http check, Deadline deadline)
+    static ProbeResult run(ProbeStream stream, ProbeTarget target, MonitorCheck.Http check, Deadline deadline)
             throws IOException {
         stream.write(request(target, check).getBytes(StandardCharsets.US_ASCII));
         // The request asks the server to close after its response.
@@ -32,11 +32,11 @@ final class HttpProbe {
                 throw new ProbeFailure("closed without a response");
             }
             switch (line.add(bytes, length)) {
-                case StatusLine.Reading.Open _ -> {
+                case StatusLine.ParseResult.Incomplete _ -> {
                     // Keep reading until the line is complete or the deadline passes.
                 }
-                case StatusLine.Reading.NotHttp _ -> throw notHttp1(bytes, length);
-                case StatusLine.Reading.Status(int code) -> {
+                case StatusLine.ParseResult.NotHttp _ -> throw notHttp1(bytes, length);
+                case StatusLine.ParseResult.Status(int code) -> {
                     return result(stream, check, code, line.received(), deadline);
                 }
             }
@@ -53,27 +53,27 @@ final class HttpProbe {
     private static ProbeResult result(
             ProbeStream stream, MonitorCheck.Http check, int code, byte[] received, Deadline deadline)
             throws IOException {
-        HttpAnswer wanted = check.answer();
-        String detail = "%d in %d ms".formatted(code, deadline.spentMillis());
-        if (!wanted.statuses().has(code)) {
+        ExpectedHttpResponse expectation = check.expected();
+        String detail = "%d in %d ms".formatted(code, deadline.elapsedMillis());
+        if (!expectation.statuses().contains(code)) {
             if (code == VERSION_NOT_SUPPORTED) {
                 throw new ProbeFailure(ProbeFailure.Kind.WANTS_HTTP_2, detail);
             }
             boolean wantsTls =
-                    check.tls().isEmpty() && code == BAD_REQUEST && WrongProtocol.asksForTls(received, received.length);
+                    check.tls().isEmpty() && code == BAD_REQUEST && WrongProtocol.demandsTls(received, received.length);
             return Prober.failed(wantsTls ? detail + ": " + WrongProtocol.TLS : detail);
         }
-        if (wanted.body().isEmpty()) {
+        if (expectation.body().isEmpty()) {
             return new ProbeResult(true, detail);
         }
-        var search = new BodySearch(wanted.body());
+        var search = new BodySearch(expectation.body());
         Http1Body.search(stream, code, received, search);
         return search.result(detail);
     }
 
     private static String request(ProbeTarget target, MonitorCheck.Http check) {
         StringBuilder request = new StringBuilder("%s %s HTTP/1.1\r\n"
-                .formatted(check.question().method(), check.question().path()));
+                .formatted(check.request().method(), check.request().path()));
         headers(target, check)
                 .forEach((name, value) ->
                         request.append(name).append(": ").append(value).append("\r\n"));
@@ -82,15 +82,15 @@ final class HttpProbe {
 
     /** Returns the request headers for any HTTP version, in the order in which they are sent. */
     static Map<String, String> headers(ProbeTarget target, MonitorCheck.Http check) {
-        HttpHeaders wanted = check.question().headers();
+        HttpHeaders configured = check.request().headers();
         Map<String, String> headers = new LinkedHashMap<>();
-        headers.put("Host", wanted.of("Host").orElseGet(() -> host(target, check)));
-        headers.put("User-Agent", wanted.of("User-Agent").orElse("quorumlb"));
-        headers.put("Accept", wanted.of("Accept").orElse("*/*"));
-        if (check.question().method() == HttpMethod.POST) {
+        headers.put("Host", configured.get("Host").orElseGet(() -> host(target, check)));
+        headers.put("User-Agent", configured.get("User-Agent").orElse("quorumlb"));
+        headers.put("Accept", configured.get("Accept").orElse("*/*"));
+        if (check.request().method() == HttpMethod.POST) {
             headers.put("Content-Length", "0");
         }
-        wanted.values().forEach((name, value) -> {
+        configured.values().forEach((name, value) -> {
             if (headers.keySet().stream().noneMatch(name::equalsIgnoreCase)) {
                 headers.put(name, value);
             }
@@ -100,11 +100,11 @@ final class HttpProbe {
 
     /** Returns the Host header that a browser would send for the TLS name, or the address if there is no name. */
     private static String host(ProbeTarget target, MonitorCheck.Http check) {
-        int port = target.asked().port();
+        int port = target.destination().port();
         return check.tls()
                 .map(tls -> tls.name())
                 .filter(name -> !name.isEmpty())
                 .map(name -> port == HTTPS_PORT ? name : name + ":" + port)
-                .orElseGet(() -> target.asked().toString());
+                .orElseGet(() -> target.destination().toString());
     }
 }

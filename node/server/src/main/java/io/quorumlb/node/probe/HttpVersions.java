@@ -36,7 +36,7 @@ final class HttpVersions {
 
     private record Key(int memberId, MemberKey address) {
         static Key of(ProbeTarget target) {
-            return new Key(target.memberId(), target.asked());
+            return new Key(target.memberId(), target.destination());
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 final class InlineCodec {
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private Optional<Throwable> trouble = Optional.empty();
+    private Optional<Throwable> error = Optional.empty();
 
     InlineCodec(ChannelHandler... handlers) {
         channel.config().setAllocator(new UnpooledByteBufAllocator(false, true));
@@ -25,8 +25,8 @@ final class InlineCodec {
         channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
             public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                if (trouble.isEmpty()) {
-                    trouble = Optional.of(cause);
+                if (error.isEmpty()) {
+                    error = Optional.of(cause);
                 }
             }
         });
@@ -44,7 +44,7 @@ final class InlineCodec {
         return channel.isOpen();
     }
 
-    /** Encodes an outbound message. If a codec rejects it, {@link #trouble} returns the error. */
+    /** Encodes an outbound message. If a codec rejects it, {@link #error} returns the error. */
     void send(Object message) {
         var _ = channel.writeAndFlush(message).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
@@ -55,7 +55,7 @@ final class InlineCodec {
     }
 
     /** Returns the outbound bytes produced since the last call. */
-    byte[] toSend() {
+    byte[] takeOutbound() {
         channel.runPendingTasks();
         var bytes = new ByteArrayOutputStream();
         for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
@@ -67,7 +67,7 @@ final class InlineCodec {
     }
 
     /** Returns the first error. */
-    Optional<Throwable> trouble() {
-        return trouble;
+    Optional<Throwable> error() {
+        return error;
     }
 }

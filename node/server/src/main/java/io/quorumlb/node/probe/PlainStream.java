@@ -46,7 +46,7 @@ final class PlainStream implements ProbeStream {
             throw new ProbeFailure("response is incomplete after %d KiB".formatted(READ_MAX / 1024));
         }
         try {
-            socket.setSoTimeout(deadline.leftMillis());
+            socket.setSoTimeout(deadline.remainingMillis());
             int length = socket.getInputStream().read(into);
             read += Math.max(0, length);
             ended = length < 0;

@@ -22,10 +22,10 @@ final class ProbeConnection implements ProbeStream, AutoCloseable {
     /**
      * Connects.
      *
-     * @throws UnsentException if nothing could be sent
+     * @throws LocalSendException if nothing could be sent
      */
     ProbeConnection(ProbeTarget target, Deadline deadline, GracefulCloser closer) throws IOException {
-        this.channel = Connection.open(target.source(), target.asked(), deadline);
+        this.channel = TcpConnector.open(target.source(), target.destination(), deadline);
         this.wire = new PlainStream(channel.socket(), deadline);
         this.closer = closer;
         this.stream = wire;

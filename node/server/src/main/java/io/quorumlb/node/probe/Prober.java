@@ -3,7 +3,7 @@ package io.quorumlb.node.probe;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.net.PlainText;
-import io.quorumlb.node.core.state.Attempt;
+import io.quorumlb.node.core.state.ProbeAttempt;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
 import io.quorumlb.node.probe.HttpVersions.Version;
@@ -44,22 +44,22 @@ public final class Prober {
      * <p>A failure on the path or at the member is a failed probe, with the reason as its detail. A failure before
      * anything was sent is a local error and does not count as a probe.
      */
-    public Attempt<ProbeResult> probe(ProbeTarget target) {
+    public ProbeAttempt<ProbeResult> probe(ProbeTarget target) {
         try {
-            return new Attempt.Made<>(
+            return new ProbeAttempt.Sent<>(
                     switch (target.monitor().check()) {
                         case MonitorCheck.Http http -> http(target, http);
                         case MonitorCheck.Grpc grpc -> grpc(target, grpc);
                         case MonitorCheck.Tls(ProbeTls tls) -> tls(target, tls);
                         case MonitorCheck.Tcp() -> tcp(target);
-                        case MonitorCheck.Udp udp -> UdpProbe.ask(target, udp, start(target));
+                        case MonitorCheck.Udp udp -> UdpProbe.run(target, udp, start(target));
                     });
-        } catch (UnsentException e) {
-            return new Attempt.NotMade<>(e.getMessage());
+        } catch (LocalSendException e) {
+            return new ProbeAttempt.NotSent<>(e.getMessage());
         } catch (TrustException e) {
-            return new Attempt.NotMade<>(e.getMessage());
+            return new ProbeAttempt.NotSent<>(e.getMessage());
         } catch (IOException e) {
-            return new Attempt.Made<>(failed(reason(e)));
+            return new ProbeAttempt.Sent<>(failed(reason(e)));
         }
     }
 
@@ -74,7 +74,7 @@ public final class Prober {
     private ProbeResult tcp(ProbeTarget target) throws IOException {
         Deadline deadline = start(target);
         try (var _ = new ProbeConnection(target, deadline, closer)) {
-            return new ProbeResult(true, "connected in %d ms".formatted(deadline.spentMillis()));
+            return new ProbeResult(true, "connected in %d ms".formatted(deadline.elapsedMillis()));
         }
     }
 
@@ -84,14 +84,14 @@ public final class Prober {
         try (var connection = new ProbeConnection(target, deadline, closer)) {
             try {
                 String version = connection.startTls(engine).version();
-                return new ProbeResult(true, "%s in %d ms".formatted(version, deadline.spentMillis()));
+                return new ProbeResult(true, "%s in %d ms".formatted(version, deadline.elapsedMillis()));
             } catch (IOException e) {
                 // TLS 1.3 rejects a client without a certificate after the handshake, TLS 1.2 during it.
                 if (connection.isExhausted() || !engines.requestedClientCertificate(engine)) {
                     throw e;
                 }
                 return new ProbeResult(
-                        true, "TLS up to the client certificate in %d ms".formatted(deadline.spentMillis()));
+                        true, "TLS up to the client certificate in %d ms".formatted(deadline.elapsedMillis()));
             }
         }
     }
@@ -113,7 +113,7 @@ public final class Prober {
             throws IOException {
         try (var connection = new ProbeConnection(target, deadline, closer)) {
             connection.startTls(engine);
-            return GrpcProbe.ask(connection, target, check, deadline);
+            return GrpcProbe.run(connection, target, check, deadline);
         }
     }
 
@@ -140,8 +140,8 @@ public final class Prober {
             ProbeStream stream, ProbeTarget target, MonitorCheck.Http check, Version version, Deadline deadline)
             throws IOException {
         ProbeResult result = switch (version) {
-            case HTTP_1_1 -> HttpProbe.ask(stream, target, check, deadline);
-            case HTTP_2 -> Http2Probe.ask(stream, target, check, deadline);
+            case HTTP_1_1 -> HttpProbe.run(stream, target, check, deadline);
+            case HTTP_2 -> Http2Probe.run(stream, target, check, deadline);
         };
         versions.record(target, version, result.success());
         return result;
@@ -154,7 +154,7 @@ public final class Prober {
     /** Tries a second connection if time is left. If that fails too, the first failure is the one reported. */
     private static ProbeResult retry(IOException first, Deadline deadline, SecondConnection second) throws IOException {
         try {
-            var _ = deadline.leftMillis();
+            var _ = deadline.remainingMillis();
             return second.probe();
         } catch (IOException e) {
             first.addSuppressed(e);

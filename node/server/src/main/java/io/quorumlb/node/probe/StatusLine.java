@@ -23,32 +23,32 @@ final class StatusLine {
             Pattern.compile("HTTP/1\\.[0-9][ \\t]+([1-5][0-9]{2})([^0-9].*)?", Pattern.DOTALL);
 
     /** The result of parsing the bytes received so far. */
-    sealed interface Reading {
+    sealed interface ParseResult {
         /** The line is not complete yet. */
-        record Open() implements Reading {}
+        record Incomplete() implements ParseResult {}
 
         /** The line is complete; {@code code} is 100..599. */
-        record Status(int code) implements Reading {}
+        record Status(int code) implements ParseResult {}
 
         /** The bytes cannot be the start of an HTTP/1 status line. */
-        record NotHttp() implements Reading {}
+        record NotHttp() implements ParseResult {}
     }
 
     private final StringBuilder text = new StringBuilder();
 
     /** Appends bytes and parses everything received so far. Data after the status line is ignored. */
-    Reading add(byte[] bytes, int length) {
+    ParseResult add(byte[] bytes, int length) {
         text.append(new String(bytes, 0, length, StandardCharsets.ISO_8859_1));
-        Reading reading = first();
-        while (reading instanceof Reading.Status(int code) && isInterim(code)) {
+        ParseResult result = parseFirstLine();
+        while (result instanceof ParseResult.Status(int code) && isInterim(code)) {
             Matcher headers = HEADERS_END.matcher(text);
             if (!headers.find()) {
-                return text.length() < INTERIM_MAX ? new Reading.Open() : new Reading.NotHttp();
+                return text.length() < INTERIM_MAX ? new ParseResult.Incomplete() : new ParseResult.NotHttp();
             }
             text.delete(0, headers.end());
-            reading = first();
+            result = parseFirstLine();
         }
-        return reading;
+        return result;
     }
 
     /** Returns the bytes received so far, starting at the final status line. */
@@ -60,15 +60,15 @@ final class StatusLine {
         return code < FINAL_MIN && code != SWITCHING_PROTOCOLS;
     }
 
-    private Reading first() {
+    private ParseResult parseFirstLine() {
         int end = text.indexOf("\n");
         if (end < 0) {
             String prefix = text.substring(0, Math.min(text.length(), START.length()));
             boolean possible = START.startsWith(prefix) && text.length() < LENGTH_MAX;
-            return possible ? new Reading.Open() : new Reading.NotHttp();
+            return possible ? new ParseResult.Incomplete() : new ParseResult.NotHttp();
         }
         boolean carriageReturn = end > 0 && text.charAt(end - 1) == '\r';
         Matcher line = LINE.matcher(text.substring(0, carriageReturn ? end - 1 : end));
-        return line.matches() ? new Reading.Status(Integer.parseInt(line.group(1))) : new Reading.NotHttp();
+        return line.matches() ? new ParseResult.Status(Integer.parseInt(line.group(1))) : new ParseResult.NotHttp();
     }
 }

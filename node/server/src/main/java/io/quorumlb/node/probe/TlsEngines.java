@@ -28,17 +28,17 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Creates the TLS engines of probes. Trusted CAs are reloaded in the background every ten minutes. Thread-safe. */
 final class TlsEngines {
-    private static final Duration FRESH = Duration.ofMinutes(10);
+    private static final Duration RELOAD_INTERVAL = Duration.ofMinutes(10);
     private static final int CONTEXTS_MAX = 1000;
 
     /** The system CA bundles of Debian, Alpine and Red Hat, including CAs added by an administrator. */
-    private static final List<Path> SYSTEM =
+    private static final List<Path> SYSTEM_CA_BUNDLES =
             List.of(Path.of("/etc/ssl/certs/ca-certificates.crt"), Path.of("/etc/pki/tls/certs/ca-bundle.crt"));
 
     private final NoClientCertificate keys = new NoClientCertificate();
     private final LoadingCache<Trust, SSLContext> contexts = Caffeine.newBuilder()
             .maximumSize(CONTEXTS_MAX)
-            .refreshAfterWrite(FRESH)
+            .refreshAfterWrite(RELOAD_INTERVAL)
             .build(this::create);
 
     /**
@@ -76,7 +76,7 @@ final class TlsEngines {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    new KeyManager[] {keys}, new TrustManager[] {new MemberCertificates(authorities(trust))}, null);
+                    new KeyManager[] {keys}, new TrustManager[] {new MemberTrustManager(trustManager(trust))}, null);
             // Sessions are never resumed, so that each probe tests a full handshake.
             context.getClientSessionContext().setSessionCacheSize(1);
             return context;
@@ -87,20 +87,20 @@ final class TlsEngines {
         }
     }
 
-    private static Optional<X509ExtendedTrustManager> authorities(Trust trust)
+    private static Optional<X509ExtendedTrustManager> trustManager(Trust trust)
             throws GeneralSecurityException, IOException {
         return switch (trust) {
-            case Trust.Anyone() -> Optional.empty();
-            case Trust.Authority(var certificates) ->
+            case Trust.AnyCertificate() -> Optional.empty();
+            case Trust.CustomCa(var certificates) ->
                 Optional.of(manager(Optional.of(
                         store(new ByteArrayInputStream(certificates.pem().getBytes(StandardCharsets.US_ASCII))))));
-            case Trust.SystemAuthorities() -> Optional.of(manager(system()));
+            case Trust.SystemCas() -> Optional.of(manager(systemTrustStore()));
         };
     }
 
     /** Returns the system's CAs; empty selects the JDK's default trust store. */
-    private static Optional<KeyStore> system() throws GeneralSecurityException, IOException {
-        for (Path file : SYSTEM) {
+    private static Optional<KeyStore> systemTrustStore() throws GeneralSecurityException, IOException {
+        for (Path file : SYSTEM_CA_BUNDLES) {
             if (Files.isReadable(file)) {
                 try (InputStream pem = Files.newInputStream(file)) {
                     return Optional.of(store(pem));

@@ -20,7 +20,7 @@ final class TlsStream implements ProbeStream {
     private final SslHandler tls;
     private final InlineCodec codec;
     private final byte[] buffer = new byte[BUFFER];
-    private ByteBuf clear = Unpooled.EMPTY_BUFFER;
+    private ByteBuf plaintext = Unpooled.EMPTY_BUFFER;
 
     private TlsStream(ProbeStream wire, SSLEngine engine) {
         this.wire = wire;
@@ -40,7 +40,7 @@ final class TlsStream implements ProbeStream {
         var stream = new TlsStream(wire, engine);
         stream.flush();
         while (!stream.tls.handshakeFuture().isDone()) {
-            stream.check(stream.codec.trouble());
+            stream.check(stream.codec.error());
             if (!stream.receive()) {
                 throw new ProbeFailure("closed during the TLS handshake");
             }
@@ -64,7 +64,7 @@ final class TlsStream implements ProbeStream {
 
     @Override
     public void write(byte[] bytes) throws IOException {
-        check(codec.trouble());
+        check(codec.error());
         if (!codec.isOpen() || tls.engine().isOutboundDone()) {
             throw new ProbeFailure("closed without a response");
         }
@@ -74,20 +74,20 @@ final class TlsStream implements ProbeStream {
 
     @Override
     public int read(byte[] into) throws IOException {
-        while (!clear.isReadable()) {
+        while (!plaintext.isReadable()) {
             Optional<Object> next = codec.next();
             if (next.isPresent()) {
-                clear = (ByteBuf) next.get();
+                plaintext = (ByteBuf) next.get();
                 continue;
             }
             // Data that arrived before an error is delivered first.
-            check(codec.trouble());
+            check(codec.error());
             if (!codec.isOpen() || tls.engine().isInboundDone() || !receive()) {
                 return -1;
             }
         }
-        int length = Math.min(into.length, clear.readableBytes());
-        clear.readBytes(into, 0, length);
+        int length = Math.min(into.length, plaintext.readableBytes());
+        plaintext.readBytes(into, 0, length);
         return length;
     }
 
@@ -107,34 +107,34 @@ final class TlsStream implements ProbeStream {
     }
 
     private void flush() throws IOException {
-        byte[] bytes = codec.toSend();
+        byte[] bytes = codec.takeOutbound();
         if (bytes.length > 0) {
             wire.write(bytes);
         }
     }
 
-    private void check(Optional<Throwable> trouble) throws ProbeFailure {
-        if (trouble.isPresent()) {
-            String words = words(trouble.get());
+    private void check(Optional<Throwable> error) throws ProbeFailure {
+        if (error.isPresent()) {
+            String message = describe(error.get());
             throw new ProbeFailure(
-                    isOfCertificate(trouble.get()) ? ProbeFailure.Kind.CERTIFICATE : ProbeFailure.Kind.OTHER,
-                    words.contains("no_application_protocol")
+                    isCertificateError(error.get()) ? ProbeFailure.Kind.CERTIFICATE : ProbeFailure.Kind.OTHER,
+                    message.contains("no_application_protocol")
                             ? "does not support %s over TLS"
                                     .formatted(String.join(
                                             " or ",
                                             tls.engine().getSSLParameters().getApplicationProtocols()))
-                            : words);
+                            : message);
         }
     }
 
-    private static boolean isOfCertificate(Throwable error) {
+    private static boolean isCertificateError(Throwable error) {
         return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
                 .anyMatch(CertificateException.class::isInstance);
     }
 
-    private static String words(Throwable trouble) {
-        Throwable last = trouble;
-        for (Throwable cause = trouble; cause != null; cause = cause.getCause()) {
+    private static String describe(Throwable error) {
+        Throwable last = error;
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (cause instanceof NotSslRecordException) {
                 return "responds in plain text, not TLS";
             }

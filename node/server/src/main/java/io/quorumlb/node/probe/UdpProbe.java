@@ -14,49 +14,49 @@ import java.net.SocketTimeoutException;
 /** Sends one datagram to a member from a dedicated port and checks the response. */
 final class UdpProbe {
     /** Enough for a jumbo frame; expected bytes beyond this limit are not found. */
-    private static final int ANSWER_BYTES_MAX = 9216;
+    private static final int RESPONSE_BYTES_MAX = 9216;
 
     private UdpProbe() {}
 
     /**
      * Runs one probe.
      *
-     * @throws UnsentException if the datagram cannot be sent
+     * @throws LocalSendException if the datagram cannot be sent
      * @throws IOException if the member's port or host is unreachable
      */
-    static ProbeResult ask(ProbeTarget target, MonitorCheck.Udp check, Deadline deadline) throws IOException {
+    static ProbeResult run(ProbeTarget target, MonitorCheck.Udp check, Deadline deadline) throws IOException {
         try (DatagramSocket socket = open(target)) {
             send(socket, target, check.payload().copy());
-            return answer(socket, check, deadline);
+            return readResponse(socket, check, deadline);
         }
     }
 
     private static DatagramSocket open(ProbeTarget target) throws IOException {
         try {
-            return new DatagramSocket(Connection.socketAddress(target.source(), 0));
+            return new DatagramSocket(TcpConnector.socketAddress(target.source(), 0));
         } catch (SocketException e) {
-            throw new UnsentException(target.source(), e);
+            throw new LocalSendException(target.source(), e);
         }
     }
 
     private static void send(DatagramSocket socket, ProbeTarget target, byte[] payload) throws IOException {
         try {
             // A connected socket receives only from the member, and also gets its ICMP errors.
-            socket.connect(Connection.socketAddress(
-                    target.asked().address(), target.asked().port()));
+            socket.connect(TcpConnector.socketAddress(
+                    target.destination().address(), target.destination().port()));
             socket.send(new DatagramPacket(payload, payload.length));
         } catch (IOException e) {
-            throw new UnsentException(target.source(), e);
+            throw new LocalSendException(target.source(), e);
         }
     }
 
-    private static ProbeResult answer(DatagramSocket socket, MonitorCheck.Udp check, Deadline deadline)
+    private static ProbeResult readResponse(DatagramSocket socket, MonitorCheck.Udp check, Deadline deadline)
             throws IOException {
-        DatagramPacket answer = new DatagramPacket(new byte[ANSWER_BYTES_MAX], ANSWER_BYTES_MAX);
+        DatagramPacket response = new DatagramPacket(new byte[RESPONSE_BYTES_MAX], RESPONSE_BYTES_MAX);
         long limitMillis = deadline.limit().toMillis();
         try {
-            socket.setSoTimeout(deadline.leftMillis());
-            socket.receive(answer);
+            socket.setSoTimeout(deadline.remainingMillis());
+            socket.receive(response);
         } catch (SocketTimeoutException _) {
             return switch (check.silence()) {
                 case Silence.FAILURE -> Prober.failed("no response within %d ms".formatted(limitMillis));
@@ -65,9 +65,9 @@ final class UdpProbe {
                             true, Observation.WEAK + "no response within %d ms counts as up".formatted(limitMillis));
             };
         }
-        if (!check.expect().occurIn(answer.getData(), answer.getLength())) {
-            return Prober.failed("the response of %d bytes lacks the expected content".formatted(answer.getLength()));
+        if (!check.expect().occurIn(response.getData(), response.getLength())) {
+            return Prober.failed("the response of %d bytes lacks the expected content".formatted(response.getLength()));
         }
-        return new ProbeResult(true, "%d bytes in %d ms".formatted(answer.getLength(), deadline.spentMillis()));
+        return new ProbeResult(true, "%d bytes in %d ms".formatted(response.getLength(), deadline.elapsedMillis()));
     }
 }

@@ -22,7 +22,7 @@ final class WrongProtocol {
     }
 
     /** Returns true if a plain-text response reports that TLS was expected, as nginx, Apache and Go do. */
-    static boolean asksForTls(byte[] bytes, int length) {
+    static boolean demandsTls(byte[] bytes, int length) {
         String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
         return text.contains("HTTPS") || text.contains("SSL-enabled");
     }

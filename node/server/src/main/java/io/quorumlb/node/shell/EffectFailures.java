@@ -57,24 +57,25 @@ final class EffectFailures {
     }
 
     private static Optional<NodeEvent> result(NodeEffect effect, String error) {
-        String ofSwitch = "internal error in the switch adapter: " + error;
+        String switchError = "internal error in the switch adapter: " + error;
         return Optional.ofNullable(
                 switch (effect) {
                     case NodeEffect.Probe(var target) ->
-                        new NodeEvent.ProbeNotMade(
+                        new NodeEvent.ProbeNotSent(
                                 target.memberId(),
                                 target.number(),
-                                "internal error in the probe of %s: %s".formatted(target.asked(), error));
-                    case NodeEffect.LookAtPath look ->
-                        new NodeEvent.PathNotLooked(
+                                "internal error in the probe of %s: %s".formatted(target.destination(), error));
+                    case NodeEffect.ProbePeerPath look ->
+                        new NodeEvent.PeerProbeNotSent(
                                 "internal error in the probe of node %s: %s".formatted(look.node(), error));
                     case NodeEffect.Propose(var command) ->
                         new NodeEvent.ProposalFinished(command, new ProposeOutcome.Unknown("internal error: " + error));
                     case NodeEffect.ReadBarrier _ -> new NodeEvent.BarrierFinished(false);
-                    case NodeEffect.ReadSwitch _, NodeEffect.ReadPools _ -> new NodeEvent.SwitchFailed(ofSwitch);
-                    case NodeEffect.ChangeSwitch _ -> new NodeEvent.ChangeUnconfirmed(ofSwitch);
-                    case NodeEffect.TakeFingerprint take -> new NodeEvent.FingerprintFailed(take.number(), ofSwitch);
-                    case NodeEffect.AskNeighbours(var questions) -> new NodeEvent.NeighboursNotAsked(questions);
+                    case NodeEffect.ReadSwitch _, NodeEffect.ReadPools _ -> new NodeEvent.SwitchFailed(switchError);
+                    case NodeEffect.ChangeSwitch _ -> new NodeEvent.ChangeUnconfirmed(switchError);
+                    case NodeEffect.TakeFingerprint take -> new NodeEvent.FingerprintFailed(take.number(), switchError);
+                    case NodeEffect.ResolveNeighbours(var questions) ->
+                        new NodeEvent.NeighbourRequestsNotSent(questions);
                     // The core does not wait for the others, and the announcer's queue delivers its own results.
                     default -> null;
                 });

@@ -1,15 +1,15 @@
 package io.quorumlb.node.shell;
 
-import io.quorumlb.consensus.log.GenerationLog;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.StateDigest;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.announce.AnnounceResult;
 import io.quorumlb.node.announce.Announcer;
-import io.quorumlb.node.core.state.Attempt;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.ProbeAttempt;
 import io.quorumlb.node.core.state.network.NetworkView;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
@@ -20,7 +20,7 @@ import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.NeighbourEntry;
-import io.quorumlb.ovs.packet.NeighbourQuestion;
+import io.quorumlb.ovs.packet.NeighbourRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
 public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("node");
     private static final int PROBES_IN_FLIGHT_MAX = 2000;
-    private static final int PATH_LOOKS_IN_FLIGHT_MAX = 256;
+    private static final int PATH_PROBES_IN_FLIGHT_MAX = 256;
 
     /** The core gives up on a probe this long after its timeout. */
     private static final Duration PROBE_OVERDUE = Duration.ofSeconds(2);
@@ -63,14 +63,14 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("effect-", 0).factory());
     private final Semaphore probes = new Semaphore(PROBES_IN_FLIGHT_MAX);
-    private final Semaphore pathLooks = new Semaphore(PATH_LOOKS_IN_FLIGHT_MAX);
+    private final Semaphore pathProbes = new Semaphore(PATH_PROBES_IN_FLIGHT_MAX);
     private final Semaphore corrections = new Semaphore(CORRECTIONS_IN_FLIGHT_MAX);
-    private final AtomicLong probesRefused = new AtomicLong();
+    private final AtomicLong probesRejected = new AtomicLong();
     private final AtomicLong framesFailed = new AtomicLong();
     private final ConcurrentMap<String, Long> events = new ConcurrentHashMap<>();
     private final AtomicBoolean readingNetwork = new AtomicBoolean();
     private final Ports ports;
-    private final Consumer<NodeEvent> answers;
+    private final Consumer<NodeEvent> results;
     private final EffectFailures failures;
 
     /** The core emits this effect only when the membership changes, so a failed one is retried here. */
@@ -83,25 +83,25 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
      * The adapters that perform I/O.
      *
      * @param prober runs one health probe; blocks
-     * @param pathLook probes another node's data path; blocks
+     * @param pathProber probes another node's data path; blocks
      * @param gossip sends a message to a peer; never blocks
      * @param log the Raft log
      * @param datapath the switch
      * @param network reads interfaces and neighbours; blocks; empty if they cannot be read
-     * @param questions sends ARP/ND requests and returns those that it could not send; blocks only briefly
+     * @param neighbourRequests sends ARP/ND requests and returns those that it could not send; blocks only briefly
      * @param corrections writes a kernel neighbour entry; blocks
      * @param groups sets the kernel's multicast groups; blocks
      * @param announcer announces and withdraws routes; blocks
      * @param nodes connects to the nodes at these addresses and disconnects from others; must not block
      */
     public record Ports(
-            Function<ProbeTarget, Attempt<ProbeResult>> prober,
-            Function<NodeEffect.LookAtPath, Attempt<Boolean>> pathLook,
+            Function<ProbeTarget, ProbeAttempt<ProbeResult>> prober,
+            Function<NodeEffect.ProbePeerPath, ProbeAttempt<Boolean>> pathProber,
             Consumer<NodeEffect.Gossip> gossip,
-            GenerationLog log,
+            ReplicatedLog log,
             Datapath datapath,
             Supplier<Optional<NetworkView>> network,
-            UnaryOperator<List<NeighbourQuestion>> questions,
+            UnaryOperator<List<NeighbourRequest>> neighbourRequests,
             Consumer<NeighbourEntry> corrections,
             Consumer<NodeEffect.JoinGroups> groups,
             Announcer announcer,
@@ -111,17 +111,17 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
      * Creates a performer.
      *
      * @param ports the adapters
-     * @param answers receives the result events
+     * @param results receives the result events
      */
-    public EffectPerformer(Ports ports, Consumer<NodeEvent> answers) {
+    public EffectPerformer(Ports ports, Consumer<NodeEvent> results) {
         this.ports = ports;
-        this.answers = answers;
-        this.failures = new EffectFailures(answers);
+        this.results = results;
+        this.failures = new EffectFailures(results);
     }
 
     /** Returns the number of probes skipped because too many were in flight. */
-    public long probesRefused() {
-        return probesRefused.get();
+    public long probesRejected() {
+        return probesRejected.get();
     }
 
     /** Returns the number of gateway announcements that the switch did not accept. */
@@ -171,55 +171,55 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             case NodeEffect.Propose(var command) ->
                 await(
                         effect,
-                        ports.log().propose(timed(command)),
-                        outcome -> answers.accept(new NodeEvent.ProposalFinished(command, outcome)));
+                        ports.log().propose(withWallClock(command)),
+                        outcome -> results.accept(new NodeEvent.ProposalFinished(command, outcome)));
             case NodeEffect.ReadBarrier _ ->
                 await(
                         effect,
                         ports.log().readBarrier(),
-                        caughtUp -> answers.accept(new NodeEvent.BarrierFinished(caughtUp)));
-            case NodeEffect.HandOver(var to, String _) -> {
+                        caughtUp -> results.accept(new NodeEvent.BarrierFinished(caughtUp)));
+            case NodeEffect.TransferLeadership(var to, String _) -> {
                 // The Raft log reports the new leader. If nothing changes, the core retries.
-                await(effect, ports.log().handOver(to), _ -> {});
+                await(effect, ports.log().transferLeadership(to), _ -> {});
             }
             case NodeEffect.ReadSwitch _ -> spawn(effect, this::readSwitch);
             case NodeEffect.ReadPools(var pools) -> spawn(effect, () -> readPools(pools));
             case NodeEffect.ChangeSwitch(FlowDelta delta) -> spawn(effect, () -> changeSwitch(delta));
-            case NodeEffect.DigestCommitted(long index, var state) ->
+            case NodeEffect.ComputeStateDigest(long index, var state) ->
                 spawn(
                         effect,
-                        () -> answers.accept(
-                                new NodeEvent.CommittedDigested(new CommittedDigest(index, StateDigest.of(state)))));
+                        () -> results.accept(
+                                new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(state)))));
             case NodeEffect.TakeFingerprint take -> spawn(effect, () -> takeFingerprint(take));
             case NodeEffect.SendFrames send -> spawn(effect, () -> sendFrames(send));
             case NodeEffect.ConnectNodes connect -> connect(connect);
-            case NodeEffect.TellAgain _ -> spawn(effect, this::tellAgain);
-            case NodeEffect.LookAtPath look -> lookAtPath(look);
+            case NodeEffect.ResendVipMarks _ -> spawn(effect, this::resendHandoverState);
+            case NodeEffect.ProbePeerPath pathProbe -> probePath(pathProbe);
             case NodeEffect.ReadNetwork _ -> {
                 readNetwork(effect);
                 Optional.ofNullable(unconnected.get()).ifPresent(this);
             }
-            case NodeEffect.AskNeighbours(var questions) -> ask(questions);
-            case NodeEffect.CorrectNeighbour correction -> correct(correction);
+            case NodeEffect.ResolveNeighbours(var neighbourRequests) -> sendNeighbourRequests(neighbourRequests);
+            case NodeEffect.CorrectNeighbour correction -> updateNeighbour(correction);
             case NodeEffect.JoinGroups join ->
                 spawn(effect, () -> ports.groups().accept(join));
             case NodeEffect.Announce(SortedSet<IpAddress> vips) ->
                 announce(effect, () -> ports.announcer().announce(vips));
             case NodeEffect.KeepAnnounced _ ->
-                announce(effect, () -> ports.announcer().keep());
+                announce(effect, () -> ports.announcer().renew());
             case NodeEffect.RestoreAnnounced _ ->
                 announce(effect, () -> ports.announcer().restore());
             case NodeEffect.Withdraw _ ->
                 announce(effect, () -> ports.announcer().withdraw());
-            case NodeEffect.Say say -> say(say);
+            case NodeEffect.LogEvent event -> logEvent(event);
         }
     }
 
-    private void say(NodeEffect.Say say) {
-        events.merge(say.code(), 1L, Long::sum);
-        switch (say.severity()) {
-            case INFO -> LOG.info("event={} {}", say.code(), say.message());
-            case WARNING -> LOG.warn("event={} {}", say.code(), say.message());
+    private void logEvent(NodeEffect.LogEvent event) {
+        events.merge(event.code(), 1L, Long::sum);
+        switch (event.severity()) {
+            case INFO -> LOG.info("event={} {}", event.code(), event.message());
+            case WARNING -> LOG.warn("event={} {}", event.code(), event.message());
         }
     }
 
@@ -232,15 +232,15 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     /**
      * Adds the wall clock, which is more accurate than the core's estimate from the last timed entry after a restart.
      */
-    private static Command timed(Command command) {
-        return command instanceof Command.PassTime pass ? pass.atLeast(System.currentTimeMillis()) : command;
+    private static Command withWallClock(Command command) {
+        return command instanceof Command.AdvanceClock pass ? pass.atLeast(System.currentTimeMillis()) : command;
     }
 
     private void probe(NodeEffect.Probe probe) {
         ProbeTarget target = probe.target();
         if (!probes.tryAcquire()) {
-            probesRefused.incrementAndGet();
-            answers.accept(new NodeEvent.ProbeNotMade(
+            probesRejected.incrementAndGet();
+            results.accept(new NodeEvent.ProbeNotSent(
                     target.memberId(),
                     target.number(),
                     "%d probes are in flight, which is the limit: shorten the monitors' timeouts or lengthen their intervals"
@@ -249,7 +249,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         }
         var ended = new CompletableFuture<Boolean>();
         Future<?> task = threads.submit(() -> {
-            guarded(probe, () -> answers.accept(probed(target)));
+            guarded(probe, () -> results.accept(runProbe(target)));
             ended.complete(true);
         });
         // A probe that hangs must not keep its permit from the other members.
@@ -263,12 +263,12 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                 });
     }
 
-    private NodeEvent probed(ProbeTarget target) {
+    private NodeEvent runProbe(ProbeTarget target) {
         return switch (ports.prober().apply(target)) {
-            case Attempt.Made<ProbeResult>(var result) ->
+            case ProbeAttempt.Sent<ProbeResult>(var result) ->
                 new NodeEvent.ProbeFinished(target.memberId(), target.number(), result);
-            case Attempt.NotMade<ProbeResult>(String trouble) ->
-                new NodeEvent.ProbeNotMade(target.memberId(), target.number(), trouble);
+            case ProbeAttempt.NotSent<ProbeResult>(String error) ->
+                new NodeEvent.ProbeNotSent(target.memberId(), target.number(), error);
         };
     }
 
@@ -280,9 +280,9 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
 
     private void callSwitch(SwitchCall call) {
         try {
-            answers.accept(call.make(ports.datapath()));
+            results.accept(call.make(ports.datapath()));
         } catch (DatapathException e) {
-            answers.accept(new NodeEvent.SwitchFailed(String.valueOf(e.getMessage())));
+            results.accept(new NodeEvent.SwitchFailed(String.valueOf(e.getMessage())));
         }
     }
 
@@ -297,18 +297,18 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     private void takeFingerprint(NodeEffect.TakeFingerprint take) {
         try {
             Fingerprint fingerprint = ports.datapath().fingerprint(take.source(), take.destination());
-            answers.accept(new NodeEvent.FingerprintTaken(take.number(), fingerprint));
+            results.accept(new NodeEvent.FingerprintTaken(take.number(), fingerprint));
         } catch (DatapathException e) {
-            answers.accept(new NodeEvent.FingerprintFailed(take.number(), e.getMessage()));
+            results.accept(new NodeEvent.FingerprintFailed(take.number(), e.getMessage()));
         }
     }
 
     private void changeSwitch(FlowDelta delta) {
         try {
             ports.datapath().install(delta);
-            answers.accept(new NodeEvent.SwitchChanged());
+            results.accept(new NodeEvent.SwitchChanged());
         } catch (DatapathException e) {
-            answers.accept(new NodeEvent.ChangeUnconfirmed(e.getMessage()));
+            results.accept(new NodeEvent.ChangeUnconfirmed(e.getMessage()));
         }
     }
 
@@ -325,30 +325,31 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     }
 
     /** Best effort: state that has been quiet for 30 s is sent again anyway. */
-    private void tellAgain() {
+    private void resendHandoverState() {
         try {
-            ports.datapath().tellAgain();
+            ports.datapath().reannounceConnections();
         } catch (DatapathException e) {
             LOG.debug("cannot resend to the other nodes: {}", e.getMessage());
         }
     }
 
-    private void lookAtPath(NodeEffect.LookAtPath look) {
-        if (!pathLooks.tryAcquire()) {
-            probesRefused.incrementAndGet();
-            answers.accept(new NodeEvent.PathNotLooked(
-                    "%d probes of other nodes are in flight, which is the limit".formatted(PATH_LOOKS_IN_FLIGHT_MAX)));
+    private void probePath(NodeEffect.ProbePeerPath pathProbe) {
+        if (!pathProbes.tryAcquire()) {
+            probesRejected.incrementAndGet();
+            results.accept(new NodeEvent.PeerProbeNotSent(
+                    "%d probes of other nodes are in flight, which is the limit".formatted(PATH_PROBES_IN_FLIGHT_MAX)));
             return;
         }
-        spawn(look, () -> {
+        spawn(pathProbe, () -> {
             try {
-                answers.accept(
-                        switch (ports.pathLook().apply(look)) {
-                            case Attempt.Made<Boolean>(var found) -> new NodeEvent.PathLooked(look.node(), found);
-                            case Attempt.NotMade<Boolean>(String trouble) -> new NodeEvent.PathNotLooked(trouble);
+                results.accept(
+                        switch (ports.pathProber().apply(pathProbe)) {
+                            case ProbeAttempt.Sent<Boolean>(var found) ->
+                                new NodeEvent.PeerPathProbed(pathProbe.node(), found);
+                            case ProbeAttempt.NotSent<Boolean>(String error) -> new NodeEvent.PeerProbeNotSent(error);
                         });
             } finally {
-                pathLooks.release();
+                pathProbes.release();
             }
         });
     }
@@ -358,7 +359,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         if (readingNetwork.compareAndSet(false, true)) {
             spawn(effect, () -> {
                 try {
-                    ports.network().get().ifPresent(view -> answers.accept(new NodeEvent.NetworkRead(view)));
+                    ports.network().get().ifPresent(view -> results.accept(new NodeEvent.NetworkRead(view)));
                 } finally {
                     readingNetwork.set(false);
                 }
@@ -366,15 +367,15 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         }
     }
 
-    private void ask(List<NeighbourQuestion> questions) {
-        List<NeighbourQuestion> unsent = ports.questions().apply(questions);
+    private void sendNeighbourRequests(List<NeighbourRequest> neighbourRequests) {
+        List<NeighbourRequest> unsent = ports.neighbourRequests().apply(neighbourRequests);
         if (!unsent.isEmpty()) {
-            answers.accept(new NodeEvent.NeighboursNotAsked(unsent));
+            results.accept(new NodeEvent.NeighbourRequestsNotSent(unsent));
         }
     }
 
     /** Skips the update at the limit. The core requests it again. */
-    private void correct(NodeEffect.CorrectNeighbour correction) {
+    private void updateNeighbour(NodeEffect.CorrectNeighbour correction) {
         if (corrections.tryAcquire()) {
             spawn(correction, () -> {
                 try {
@@ -393,20 +394,20 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         nextAnnouncement = Optional.of(new Announcement(effect, call));
         if (!announcing) {
             announcing = true;
-            threads.execute(this::announceWhatWaits);
+            threads.execute(this::drainAnnouncements);
         }
     }
 
-    private void announceWhatWaits() {
+    private void drainAnnouncements() {
         Optional<Announcement> call = takeAnnouncement();
         while (call.isPresent()) {
-            AnnounceResult result = announced(call.get());
-            answers.accept(new NodeEvent.AnnouncementRead(result.announced(), result.problem()));
+            AnnounceResult result = callAnnouncer(call.get());
+            results.accept(new NodeEvent.AnnouncementRead(result.announced(), result.problem()));
             call = takeAnnouncement();
         }
     }
 
-    private AnnounceResult announced(Announcement announcement) {
+    private AnnounceResult callAnnouncer(Announcement announcement) {
         try {
             return announcement.call().get();
         } catch (RuntimeException | Error e) {

@@ -27,7 +27,7 @@ public final class Inbox {
     private final BlockingQueue<NodeEvent> events = new LinkedBlockingQueue<>();
     private final Map<NodeId, AtomicInteger> gossipWaiting = new ConcurrentHashMap<>();
     private final AtomicInteger neighboursWaiting = new AtomicInteger();
-    private final AtomicLong refused = new AtomicLong();
+    private final AtomicLong dropped = new AtomicLong();
 
     /** Creates an empty inbox. */
     public Inbox() {}
@@ -36,7 +36,7 @@ public final class Inbox {
     public void deliver(NodeEvent event) {
         boolean full = switch (event) {
             case NodeEvent.GossipReceived(NodeId from, var _) -> full(waiting(from), GOSSIP_WAITING_MAX);
-            case NodeEvent.NeighboursHeard _ -> full(neighboursWaiting, NEIGHBOURS_WAITING_MAX);
+            case NodeEvent.NeighbourUpdates _ -> full(neighboursWaiting, NEIGHBOURS_WAITING_MAX);
             default -> false;
         };
         if (full) {
@@ -49,18 +49,18 @@ public final class Inbox {
         return gossipWaiting.computeIfAbsent(from, _ -> new AtomicInteger());
     }
 
-    private boolean full(AtomicInteger waiting, int most) {
-        if (waiting.incrementAndGet() <= most) {
+    private boolean full(AtomicInteger waiting, int limit) {
+        if (waiting.incrementAndGet() <= limit) {
             return false;
         }
         waiting.decrementAndGet();
-        refused.incrementAndGet();
+        dropped.incrementAndGet();
         return true;
     }
 
     /** Returns the number of gossip messages and neighbour updates dropped because the queue was full. */
-    public long refused() {
-        return refused.get();
+    public long dropped() {
+        return dropped.get();
     }
 
     /** Moves the queued events into the list. Adds a tick if none arrives within the given time. */
@@ -71,7 +71,7 @@ public final class Inbox {
         for (NodeEvent event : into) {
             if (event instanceof NodeEvent.GossipReceived(NodeId from, var _)) {
                 waiting(from).decrementAndGet();
-            } else if (event instanceof NodeEvent.NeighboursHeard) {
+            } else if (event instanceof NodeEvent.NeighbourUpdates) {
                 neighboursWaiting.decrementAndGet();
             }
         }

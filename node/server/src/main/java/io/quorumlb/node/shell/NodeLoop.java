@@ -26,7 +26,7 @@ public final class NodeLoop {
     private final Consumer<NodeEffect> performer;
     private final Consumer<Duration> stepTimes;
     private final LongSupplier nanoTime;
-    private final Heartbeat heartbeat;
+    private final PauseDetector pauseDetector;
 
     /**
      * Creates a loop without starting it.
@@ -49,16 +49,16 @@ public final class NodeLoop {
         this.performer = performer;
         this.stepTimes = stepTimes;
         this.nanoTime = nanoTime;
-        this.heartbeat = new Heartbeat(nanoTime);
+        this.pauseDetector = new PauseDetector(nanoTime);
     }
 
     /** Runs until the thread is interrupted, or the core throws on a broken invariant. */
     public void run() throws InterruptedException {
-        Thread beats = heartbeat.start();
+        Thread detectorThread = pauseDetector.start();
         try {
             loop();
         } finally {
-            beats.interrupt();
+            detectorThread.interrupt();
         }
     }
 
@@ -67,18 +67,18 @@ public final class NodeLoop {
         NodeState state = watch.current();
         while (true) {
             inbox.take(events, TICK);
-            Duration stoodStill = heartbeat.longestGap();
+            Duration pause = pauseDetector.longestGap();
             long start = nanoTime.getAsLong();
-            Step step = NodeCore.step(state, events, new MonotonicTime(start), stoodStill);
+            Step step = NodeCore.step(state, events, new MonotonicTime(start), pause);
             state = step.state();
             watch.publish(state);
             step.effects().forEach(performer);
-            noteTime(Duration.ofNanos(nanoTime.getAsLong() - start), events.size());
+            recordStepTime(Duration.ofNanos(nanoTime.getAsLong() - start), events.size());
             events.clear();
         }
     }
 
-    private void noteTime(Duration took, int events) {
+    private void recordStepTime(Duration took, int events) {
         stepTimes.accept(took);
         if (took.compareTo(SLOW_STEP) > 0) {
             LOG.warn("slow step took_ms={} events={}", took.toMillis(), events);

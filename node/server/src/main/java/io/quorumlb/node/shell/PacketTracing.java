@@ -15,27 +15,27 @@ import java.util.concurrent.Semaphore;
  * Thread-safe.
  */
 public final class PacketTracing {
-    private static final int AT_ONCE_MAX = 2;
+    private static final int CONCURRENT_MAX = 2;
 
     private final StateWatch watch;
-    private final Question question;
-    private final Semaphore free = new Semaphore(AT_ONCE_MAX);
+    private final Tracer tracer;
+    private final Semaphore permits = new Semaphore(CONCURRENT_MAX);
 
     /** Runs a trace on the switch. */
     @FunctionalInterface
-    public interface Question {
+    public interface Tracer {
         /**
          * Returns a packet's path.
          *
          * @throws DatapathException if the switch does not respond
          */
-        PacketPath ask(SwitchIntent intent, Tuple tuple) throws DatapathException;
+        PacketPath trace(SwitchIntent intent, Tuple tuple) throws DatapathException;
     }
 
     /** Creates a service that compares the switch's trace with the path predicted from the node's latest state. */
-    public PacketTracing(StateWatch watch, Question question) {
+    public PacketTracing(StateWatch watch, Tracer tracer) {
         this.watch = watch;
-        this.question = question;
+        this.tracer = tracer;
     }
 
     /** Returns the predicted and the traced path of the packet. Never throws; the result carries any error. */
@@ -52,16 +52,16 @@ public final class PacketTracing {
                 .mapToLong(SwitchIntent.ServedPool::generation)
                 .findFirst()
                 .orElse(0);
-        if (!free.tryAcquire()) {
+        if (!permits.tryAcquire()) {
             return new NodeTrace(
                     state.settings().self(),
                     generation,
                     Optional.of(predicted),
                     Optional.empty(),
-                    "%d traces are in progress, which is this node's limit".formatted(AT_ONCE_MAX));
+                    "%d traces are in progress, which is this node's limit".formatted(CONCURRENT_MAX));
         }
         try {
-            PacketPath found = question.ask(intent.get(), tuple);
+            PacketPath found = tracer.trace(intent.get(), tuple);
             return new NodeTrace(state.settings().self(), generation, Optional.of(predicted), Optional.of(found), "");
         } catch (DatapathException failed) {
             return new NodeTrace(
@@ -71,7 +71,7 @@ public final class PacketTracing {
                     Optional.empty(),
                     String.valueOf(failed.getMessage()));
         } finally {
-            free.release();
+            permits.release();
         }
     }
 }

@@ -58,7 +58,7 @@ public final class ChangeJournal {
     }
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition more = lock.newCondition();
+    private final Condition appended = lock.newCondition();
     private final Deque<Entry> entries = new ArrayDeque<>();
     private ClusterState last = ClusterState.empty();
     private long index;
@@ -75,7 +75,7 @@ public final class ChangeJournal {
             if (at == index + 1) {
                 List<ClusterChange> found = ClusterChanges.between(last, state);
                 if (!found.isEmpty()) {
-                    keep(new Entry(at, state.revision(), found, System.currentTimeMillis(), newWrite(last, state)));
+                    append(new Entry(at, state.revision(), found, System.currentTimeMillis(), newWrite(last, state)));
                 }
             } else {
                 // A snapshot: the individual changes are unknown.
@@ -85,7 +85,7 @@ public final class ChangeJournal {
             }
             index = at;
             last = state;
-            more.signalAll();
+            appended.signalAll();
         } finally {
             lock.unlock();
         }
@@ -98,7 +98,7 @@ public final class ChangeJournal {
                 .record(earlier.isEmpty() ? 1 : earlier.getLast().sequence() + 1);
     }
 
-    private void keep(Entry entry) {
+    private void append(Entry entry) {
         entries.addLast(entry);
         changes += entry.changes().size();
         while (entries.size() > ENTRIES_MAX || (changes > CHANGES_MAX && entries.size() > 1)) {
@@ -129,7 +129,7 @@ public final class ChangeJournal {
         lock.lockInterruptibly();
         try {
             while (after >= since && (entries.isEmpty() || entries.getLast().index() <= after) && left > 0) {
-                left = more.awaitNanos(left);
+                left = appended.awaitNanos(left);
             }
             List<Entry> found = new ArrayList<>();
             for (Entry entry : entries) {

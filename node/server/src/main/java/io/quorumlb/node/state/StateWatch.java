@@ -39,13 +39,13 @@ public final class StateWatch {
     /**
      * Waits until the current or a later state meets the condition. Returns false on timeout.
      *
-     * @param wanted evaluated on the waiting thread for each state that it sees
+     * @param condition evaluated on the waiting thread for each state that it sees
      * @param limit the timeout; zero or less checks only the current state
      */
-    public boolean await(Predicate<NodeState> wanted, Duration limit) throws InterruptedException {
+    public boolean await(Predicate<NodeState> condition, Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         NodeState seen = current;
-        while (!wanted.test(seen)) {
+        while (!condition.test(seen)) {
             if (!awaitOther(seen, end)) {
                 return false;
             }

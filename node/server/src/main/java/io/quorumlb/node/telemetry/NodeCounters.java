@@ -1,10 +1,10 @@
 package io.quorumlb.node.telemetry;
 
-import io.quorumlb.consensus.log.LogFigures;
-import io.quorumlb.node.core.report.NodeStanding;
+import io.quorumlb.consensus.log.LogStats;
+import io.quorumlb.node.core.report.NodeHealth;
+import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
-import io.quorumlb.node.core.report.PoolStanding;
-import io.quorumlb.node.core.report.ServiceStanding;
+import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.state.dataplane.TrafficView;
 import io.quorumlb.node.core.state.network.NeighbourView;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
@@ -33,7 +33,7 @@ import java.util.function.Supplier;
  * @param errorsForwarded ICMP errors forwarded to members and clients
  * @param pools the number of eligible members in each pool
  * @param services the status of each listener
- * @param standings the status of each pool and its members
+ * @param poolStatuses the status of each pool and its members
  * @param nodes the forwarding status of each node
  * @param tracked the number of conntrack entries
  * @param events operator events, by code; the set of codes is small and fixed
@@ -55,10 +55,10 @@ public record NodeCounters(
         LongSupplier packetsRejected,
         LongSupplier errorsForwarded,
         Supplier<List<PoolMembers>> pools,
-        Supplier<List<ServiceStanding>> services,
-        Supplier<List<PoolStanding>> standings,
-        Supplier<List<NodeStanding>> nodes,
+        Supplier<List<ServiceHealth>> services,
+        Supplier<List<PoolHealth>> poolStatuses,
+        Supplier<List<NodeHealth>> nodes,
         Supplier<TrackedConnections> tracked,
         Supplier<SortedMap<String, Long>> events,
-        Supplier<LogFigures> log,
+        Supplier<LogStats> log,
         LongSupplier lastCommitMillis) {}

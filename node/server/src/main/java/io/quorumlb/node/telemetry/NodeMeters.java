@@ -10,7 +10,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.quorumlb.node.core.state.Attempt;
+import io.quorumlb.node.core.state.ProbeAttempt;
 import io.quorumlb.node.core.state.dataplane.TrafficView;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
@@ -26,28 +26,28 @@ public final class NodeMeters implements AutoCloseable {
     private static final Duration[] STEP_BUCKETS = millis(1, 2, 5, 10, 20, 50, 100, 200, 500, 1000);
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
+    private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
     private final Supplier<Optional<NodeReport>> report;
     private final ReportMeters reportMeters;
     private final CounterMeters counterMeters;
     private final TrafficMeters trafficMeters;
     private final PoolMeters poolMeters;
     private final ServiceMeters serviceMeters;
-    private final StandingMeters standingMeters;
+    private final StatusMeters statusMeters;
     private final NodeCounters counters;
-    private final Timer goodProbes;
-    private final Timer badProbes;
+    private final Timer successfulProbes;
+    private final Timer failedProbes;
     private final Counter probesNotMade;
     private final Timer steps;
 
     /**
      * Registers the meters.
      *
-     * @param installation the node's identity and host resources
+     * @param environment the node's identity and host resources
      * @param report the node's current status report; empty before the first one
      * @param counters the counters of the node's components
      */
-    public NodeMeters(Installation installation, Supplier<Optional<NodeReport>> report, NodeCounters counters) {
+    public NodeMeters(NodeEnvironment environment, Supplier<Optional<NodeReport>> report, NodeCounters counters) {
         this.report = report;
         this.counters = counters;
         reportMeters = new ReportMeters(registry);
@@ -55,13 +55,13 @@ public final class NodeMeters implements AutoCloseable {
         trafficMeters = new TrafficMeters(registry);
         poolMeters = new PoolMeters(registry);
         serviceMeters = new ServiceMeters(registry);
-        standingMeters = new StandingMeters(registry);
-        InstallationMeters.register(registry, installation);
+        statusMeters = new StatusMeters(registry);
+        EnvironmentMeters.register(registry, environment);
         NeighbourMeters.register(registry, counters.neighbours(), counters.neighbourChanges());
-        LogMeters.register(registry, counters.log(), counters.lastCommitMillis());
+        RaftMeters.register(registry, counters.log(), counters.lastCommitMillis());
         TableMeters.register(registry);
-        goodProbes = probeTimer("success");
-        badProbes = probeTimer("failure");
+        successfulProbes = probeTimer("success");
+        failedProbes = probeTimer("failure");
         probesNotMade = Counter.builder("quorumlb.probes.not.made")
                 .description("Probes that could not be sent because of a local error, such as too many open files")
                 .register(registry);
@@ -74,7 +74,7 @@ public final class NodeMeters implements AutoCloseable {
         new ProcessorMetrics().bindTo(registry);
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
-        garbageCollection.bindTo(registry);
+        gcMetrics.bindTo(registry);
     }
 
     private Timer probeTimer(String result) {
@@ -86,21 +86,22 @@ public final class NodeMeters implements AutoCloseable {
     }
 
     /** Records the duration of one step of the event loop. */
-    public void stepTook(Duration time) {
+    public void recordStep(Duration time) {
         steps.record(time);
     }
 
     /** Wraps a prober to record the duration and result of each probe, and to count the probes that were not sent. */
-    public Function<ProbeTarget, Attempt<ProbeResult>> timing(Function<ProbeTarget, Attempt<ProbeResult>> prober) {
+    public Function<ProbeTarget, ProbeAttempt<ProbeResult>> instrument(
+            Function<ProbeTarget, ProbeAttempt<ProbeResult>> prober) {
         return target -> {
             long start = System.nanoTime();
-            Attempt<ProbeResult> attempt = prober.apply(target);
+            ProbeAttempt<ProbeResult> attempt = prober.apply(target);
             switch (attempt) {
-                case Attempt.Made<ProbeResult>(var result) -> {
-                    Timer timer = result.success() ? goodProbes : badProbes;
+                case ProbeAttempt.Sent<ProbeResult>(var result) -> {
+                    Timer timer = result.success() ? successfulProbes : failedProbes;
                     timer.record(Duration.ofNanos(System.nanoTime() - start));
                 }
-                case Attempt.NotMade<ProbeResult> _ -> probesNotMade.increment();
+                case ProbeAttempt.NotSent<ProbeResult> _ -> probesNotMade.increment();
             }
             return attempt;
         };
@@ -108,20 +109,20 @@ public final class NodeMeters implements AutoCloseable {
 
     /** Returns the current values in Prometheus text format 0.0.4. */
     public synchronized String scrape() {
-        reportMeters.show(report.get());
+        reportMeters.update(report.get());
         counterMeters.refresh();
         Optional<TrafficView> traffic = counters.traffic().get();
-        traffic.ifPresent(trafficMeters::show);
-        poolMeters.show(counters.pools().get(), counters.tracked().get());
-        serviceMeters.show(counters.services().get());
-        standingMeters.show(counters.standings().get(), counters.nodes().get(), traffic);
+        traffic.ifPresent(trafficMeters::update);
+        poolMeters.update(counters.pools().get(), counters.tracked().get());
+        serviceMeters.update(counters.services().get());
+        statusMeters.update(counters.poolStatuses().get(), counters.nodes().get(), traffic);
         return registry.scrape();
     }
 
     /** Removes the JVM's GC listeners. */
     @Override
     public void close() {
-        garbageCollection.close();
+        gcMetrics.close();
         registry.close();
     }
 

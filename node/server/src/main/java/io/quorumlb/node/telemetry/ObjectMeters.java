@@ -15,16 +15,16 @@ import java.util.function.Function;
  */
 final class ObjectMeters {
     private final MeterRegistry registry;
-    private final Map<Series, Kept> meters = new HashMap<>();
+    private final Map<Series, Registered> meters = new HashMap<>();
     private long scrape;
 
     /** A metric name and its labels. */
     private record Series(String name, Tags tags) {}
 
-    private record Kept(Meter meter, Shown shown) {}
+    private record Registered(Meter meter, Sample sample) {}
 
     /** A meter's value and the scrape that last updated it. */
-    private static final class Shown {
+    private static final class Sample {
         private volatile double value;
         private long scrape;
 
@@ -39,10 +39,10 @@ final class ObjectMeters {
 
     /** Sets a gauge for the current scrape. */
     void gauge(String name, String description, Tags tags, double value) {
-        show(
+        update(
                 new Series(name, tags),
                 value,
-                shown -> Gauge.builder(name, shown, Shown::value)
+                sample -> Gauge.builder(name, sample, Sample::value)
                         .description(description)
                         .tags(tags)
                         .register(registry));
@@ -50,33 +50,33 @@ final class ObjectMeters {
 
     /** Sets a counter for the current scrape. */
     void counter(String name, String description, Tags tags, long count) {
-        show(
+        update(
                 new Series(name, tags),
                 (double) count,
-                shown -> FunctionCounter.builder(name, shown, Shown::value)
+                sample -> FunctionCounter.builder(name, sample, Sample::value)
                         .description(description)
                         .tags(tags)
                         .register(registry));
     }
 
-    private void show(Series series, double value, Function<Shown, Meter> maker) {
-        Shown shown = meters.computeIfAbsent(series, _ -> {
-                    var made = new Shown();
-                    return new Kept(maker.apply(made), made);
+    private void update(Series series, double value, Function<Sample, Meter> factory) {
+        Sample sample = meters.computeIfAbsent(series, _ -> {
+                    var created = new Sample();
+                    return new Registered(factory.apply(created), created);
                 })
-                .shown();
-        shown.value = value;
-        shown.scrape = scrape;
+                .sample();
+        sample.value = value;
+        sample.scrape = scrape;
     }
 
     /** Ends a scrape and removes the meters that it did not update, because their objects are deleted. */
     void sweep() {
-        meters.values().removeIf(kept -> {
-            boolean gone = kept.shown().scrape != scrape;
-            if (gone) {
-                registry.remove(kept.meter());
+        meters.values().removeIf(registered -> {
+            boolean stale = registered.sample().scrape != scrape;
+            if (stale) {
+                registry.remove(registered.meter());
             }
-            return gone;
+            return stale;
         });
         scrape++;
     }

@@ -17,7 +17,7 @@ final class PoolMeters {
     }
 
     /** Updates the meters of these pools and removes those of all other pools. */
-    void show(List<PoolMembers> pools, TrackedConnections connections) {
+    void update(List<PoolMembers> pools, TrackedConnections connections) {
         for (PoolMembers members : pools) {
             Tags pool = Tags.of("pool", Integer.toString(members.pool().id()));
             meters.gauge("quorumlb.pool.members", "Configured members of the pool", pool, members.configured());

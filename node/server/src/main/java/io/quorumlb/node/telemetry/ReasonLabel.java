@@ -12,8 +12,8 @@ final class ReasonLabel {
     private ReasonLabel() {}
 
     /** Returns the message without probe durations, truncated to 300 characters. */
-    static String of(String sentence) {
-        String lasting = PROBE_TIME.matcher(sentence).replaceAll("");
-        return lasting.length() <= LENGTH_MAX ? lasting : lasting.substring(0, LENGTH_MAX - 3) + "...";
+    static String of(String message) {
+        String stable = PROBE_TIME.matcher(message).replaceAll("");
+        return stable.length() <= LENGTH_MAX ? stable : stable.substring(0, LENGTH_MAX - 3) + "...";
     }
 }

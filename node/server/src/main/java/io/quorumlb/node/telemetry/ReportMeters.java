@@ -27,7 +27,7 @@ final class ReportMeters {
 
     private final MeterRegistry registry;
     private final ObjectMeters objects;
-    private volatile Optional<NodeReport> shown = Optional.empty();
+    private volatile Optional<NodeReport> latest = Optional.empty();
 
     ReportMeters(MeterRegistry registry) {
         this.registry = registry;
@@ -71,7 +71,7 @@ final class ReportMeters {
         gauge(
                 "quorumlb.gateways",
                 "Gateway addresses verified as installed in the switch, including those taken over from other nodes",
-                report -> report.gateways().answersFor().size());
+                report -> report.gateways().servedGateways().size());
         counter(
                 "quorumlb.switch.restarts",
                 "Times that the switch was found empty after a restart",
@@ -91,13 +91,13 @@ final class ReportMeters {
     }
 
     /** Updates the meters from a report; an empty report keeps the previous values. */
-    void show(Optional<NodeReport> report) {
+    void update(Optional<NodeReport> report) {
         report.ifPresent(present -> {
-            shown = report;
+            latest = report;
             role("leader", present.leadership() instanceof Leadership.Leading);
             role("follower", present.leadership() instanceof Leadership.Following);
             role("searching", present.leadership() instanceof Leadership.Searching);
-            present.pools().forEach(this::show);
+            present.pools().forEach(this::update);
             present.peers()
                     .forEach((peer, age) -> objects.gauge(
                             "quorumlb.peer.age.seconds",
@@ -111,7 +111,7 @@ final class ReportMeters {
                             "1 while the BGP session is Established",
                             Tags.of("session", session.name()),
                             flag(session.established())));
-            show(present.certificates());
+            update(present.certificates());
             objects.sweep();
         });
     }
@@ -124,7 +124,7 @@ final class ReportMeters {
                 flag(present));
     }
 
-    private void show(PoolReport pool) {
+    private void update(PoolReport pool) {
         Tags tags = Tags.of("pool", Integer.toString(pool.poolId()));
         objects.gauge("quorumlb.pool.generation", "Generation of the pool that this node has applied", tags, (double)
                 pool.generation());
@@ -137,15 +137,15 @@ final class ReportMeters {
                 "quorumlb.pool.older.connections",
                 "1 while connections remain on the previous owners of reassigned slots",
                 tags,
-                flag(pool.older()));
+                flag(pool.hasOlderConnections()));
     }
 
-    private void show(CertificateReport certificates) {
-        end(
+    private void update(CertificateReport certificates) {
+        expiryGauge(
                 "quorumlb.certificate.not.after.seconds",
                 "Expiry of the node's API certificate, in Unix seconds",
                 certificates.clients());
-        end(
+        expiryGauge(
                 "quorumlb.peer.certificate.not.after.seconds",
                 "Expiry of the node's peer certificate, in Unix seconds",
                 certificates.peers());
@@ -158,8 +158,8 @@ final class ReportMeters {
         }
     }
 
-    private void end(String name, String description, Optional<Instant> end) {
-        end.ifPresent(time -> objects.gauge(name, description, Tags.empty(), (double) time.getEpochSecond()));
+    private void expiryGauge(String name, String description, Optional<Instant> expiry) {
+        expiry.ifPresent(time -> objects.gauge(name, description, Tags.empty(), (double) time.getEpochSecond()));
     }
 
     private void gauge(String name, String description, ToDoubleFunction<NodeReport> value) {
@@ -188,7 +188,7 @@ final class ReportMeters {
     }
 
     private double read(ToDoubleFunction<NodeReport> value) {
-        return shown.map(value::applyAsDouble).orElse(Double.NaN);
+        return latest.map(value::applyAsDouble).orElse(Double.NaN);
     }
 
     private static double seconds(Duration duration) {

@@ -2,8 +2,8 @@ package io.quorumlb.node.telemetry;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.quorumlb.node.core.report.ServiceStanding;
-import io.quorumlb.node.core.report.ServiceStanding.State;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealth.State;
 import java.util.List;
 
 /** Meters for the status of each listener, labelled by name. */
@@ -17,12 +17,12 @@ final class ServiceMeters {
     }
 
     /** Updates the meters of these listeners. A listener that is disabled or never had a member has no meters. */
-    void show(List<ServiceStanding> services) {
-        services.stream().filter(service -> service.state() != State.IDLE).forEach(this::show);
+    void update(List<ServiceHealth> services) {
+        services.stream().filter(service -> service.state() != State.IDLE).forEach(this::update);
         meters.sweep();
     }
 
-    private void show(ServiceStanding service) {
+    private void update(ServiceHealth service) {
         Tags tags = Tags.of(
                 "listener",
                 service.listener().name(),
@@ -47,7 +47,7 @@ final class ServiceMeters {
                 "quorumlb.service.members.wanted",
                 "Members that should receive the listener's traffic",
                 tags,
-                service.wanted());
+                service.desired());
         meters.gauge(
                 "quorumlb.service.nodes",
                 "Nodes that announce the listener's VIP and have verified its pool's table",

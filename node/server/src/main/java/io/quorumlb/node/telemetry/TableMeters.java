@@ -10,8 +10,8 @@ final class TableMeters {
     private TableMeters() {}
 
     static void register(MeterRegistry registry) {
-        register(registry, "found", _ -> TableCache.found());
-        register(registry, "built", _ -> TableCache.built());
+        register(registry, "found", _ -> TableCache.hits());
+        register(registry, "built", _ -> TableCache.misses());
     }
 
     private static void register(MeterRegistry registry, String result, ToDoubleFunction<String> count) {

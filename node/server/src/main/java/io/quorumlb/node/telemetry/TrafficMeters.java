@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Tags;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.node.core.state.dataplane.TrafficView;
-import io.quorumlb.ovs.pipeline.Count;
+import io.quorumlb.ovs.pipeline.PacketCount;
 import java.util.Locale;
 
 /**
@@ -23,15 +23,15 @@ final class TrafficMeters {
     }
 
     /** Updates the meters from the current counters. */
-    void show(TrafficView view) {
+    void update(TrafficView view) {
         view.listeners().forEach(of -> {
             Tags tags = tags(of.listener());
-            both(
+            packetAndByteCounters(
                     "quorumlb.listener",
                     "per listener and direction",
                     tags.and("direction", IN),
                     of.received().total());
-            both(
+            packetAndByteCounters(
                     "quorumlb.listener",
                     "per listener and direction",
                     tags.and("direction", OUT),
@@ -39,12 +39,12 @@ final class TrafficMeters {
         });
         view.members().forEach(of -> {
             Tags tags = tags(of.listener()).and("member", of.member().name(), "pool", pool(of));
-            both(
+            packetAndByteCounters(
                     "quorumlb.member",
                     "per listener, member and direction",
                     tags.and("direction", IN),
                     of.forwarded().total());
-            both(
+            packetAndByteCounters(
                     "quorumlb.member",
                     "per listener, member and direction",
                     tags.and("direction", OUT),
@@ -100,7 +100,7 @@ final class TrafficMeters {
         };
     }
 
-    private void both(String name, String of, Tags tags, Count count) {
+    private void packetAndByteCounters(String name, String of, Tags tags, PacketCount count) {
         meters.counter(name + ".packets", "Packets " + of, tags, count.packets());
         meters.counter(name + ".bytes", "Bytes " + of + ", including Ethernet headers", tags, count.bytes());
     }

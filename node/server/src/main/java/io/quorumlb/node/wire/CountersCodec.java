@@ -7,7 +7,7 @@ import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Traffic;
-import io.quorumlb.node.core.install.TrafficCounting;
+import io.quorumlb.node.core.install.TrafficCounters;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.dataplane.RatedCount;
 import io.quorumlb.node.core.state.dataplane.TrafficView;
@@ -36,13 +36,13 @@ public final class CountersCodec {
     /**
      * Returns this node's switch counters, or only a reason if the switch has not been read yet.
      *
-     * @param wanted the pool and listener to filter by; empty or unknown names are not an error
+     * @param filter the pool and listener to filter by; empty or unknown names are not an error
      */
-    public static NodeCounters toWire(NodeState state, GetCountersRequest wanted, MonotonicTime now) {
+    public static NodeCounters toWire(NodeState state, GetCountersRequest filter, MonotonicTime now) {
         var counters = NodeCounters.newBuilder()
                 .setNode(state.settings().self().value())
                 .setAnswered(true);
-        Optional<TrafficView> view = TrafficCounting.view(state, now);
+        Optional<TrafficView> view = TrafficCounters.view(state, now);
         if (view.isEmpty()) {
             return counters.setReason("the switch has not been read yet").build();
         }
@@ -50,45 +50,47 @@ public final class CountersCodec {
         TrafficView traffic = view.get();
         counters.setAgeMillis(WireField.millis(traffic.age())).setEchoed(toWire(traffic.echoed()));
         traffic.listeners().stream()
-                .filter(of -> isWanted(wanted.getListener(), of.listener().name()))
-                .forEach(of -> counters.addListeners(toWire(of, model)));
+                .filter(entry -> matches(filter.getListener(), entry.listener().name()))
+                .forEach(entry -> counters.addListeners(toWire(entry, model)));
         traffic.vips()
-                .forEach((vip, of) -> counters.addVips(VipCounters.newBuilder()
+                .forEach((vip, entry) -> counters.addVips(VipCounters.newBuilder()
                         .setVip(vip.toString())
-                        .setReceived(toWire(of.received()))
-                        .setReturned(toWire(of.returned()))));
-        if (wanted.getListenersOnly()) {
+                        .setReceived(toWire(entry.received()))
+                        .setReturned(toWire(entry.returned()))));
+        if (filter.getListenersOnly()) {
             return counters.build();
         }
         traffic.members().stream()
-                .filter(of -> isWanted(wanted.getListener(), of.listener().name()))
-                .filter(of -> isWanted(wanted.getPool(), name(model, of.member().poolId())))
-                .forEach(of -> counters.addMembers(toWire(of, model)));
-        traffic.drops().forEach(of -> counters.addDrops(toWire(of)));
+                .filter(entry -> matches(filter.getListener(), entry.listener().name()))
+                .filter(entry ->
+                        matches(filter.getPool(), poolName(model, entry.member().poolId())))
+                .forEach(entry -> counters.addMembers(toWire(entry, model)));
+        traffic.drops().forEach(entry -> counters.addDrops(toWire(entry)));
         traffic.leaving().stream()
-                .filter(of -> isWanted(wanted.getPool(), name(model, of.member().poolId())))
-                .forEach(of -> counters.addLeaving(LeavingMember.newBuilder()
-                        .setPool(name(model, of.member().poolId()))
-                        .setMemberId(of.member().id())
-                        .setMember(of.member().name())
-                        .setConnections(of.connections())));
+                .filter(entry ->
+                        matches(filter.getPool(), poolName(model, entry.member().poolId())))
+                .forEach(entry -> counters.addLeaving(LeavingMember.newBuilder()
+                        .setPool(poolName(model, entry.member().poolId()))
+                        .setMemberId(entry.member().id())
+                        .setMember(entry.member().name())
+                        .setConnections(entry.connections())));
         return counters.build();
     }
 
-    private static boolean isWanted(String wanted, String name) {
-        return wanted.isEmpty() || wanted.equals(name);
+    private static boolean matches(String filter, String name) {
+        return filter.isEmpty() || filter.equals(name);
     }
 
-    private static ListenerCounters toWire(TrafficView.OfListener of, Model model) {
-        Listener listener = of.listener();
+    private static ListenerCounters toWire(TrafficView.OfListener entry, Model model) {
+        Listener listener = entry.listener();
         return ListenerCounters.newBuilder()
                 .setListenerId(listener.id())
                 .setListener(listener.name())
                 .setVip(listener.vip().toString())
                 .setProtocol(ModelCodec.toWire(listener, model).getProtocol())
                 .setPorts(ports(listener.traffic()))
-                .setReceived(toWire(of.received()))
-                .setReturned(toWire(of.returned()))
+                .setReceived(toWire(entry.received()))
+                .setReturned(toWire(entry.returned()))
                 .build();
     }
 
@@ -100,30 +102,30 @@ public final class CountersCodec {
         };
     }
 
-    private static MemberCounters toWire(TrafficView.OfMember of, Model model) {
+    private static MemberCounters toWire(TrafficView.OfMember entry, Model model) {
         return MemberCounters.newBuilder()
-                .setListenerId(of.listener().id())
-                .setListener(of.listener().name())
-                .setPool(name(model, of.member().poolId()))
-                .setMemberId(of.member().id())
-                .setMember(of.member().name())
-                .setAddress(of.member().key().toString())
-                .setForwarded(toWire(of.forwarded()))
-                .setReturned(toWire(of.returned()))
+                .setListenerId(entry.listener().id())
+                .setListener(entry.listener().name())
+                .setPool(poolName(model, entry.member().poolId()))
+                .setMemberId(entry.member().id())
+                .setMember(entry.member().name())
+                .setAddress(entry.member().key().toString())
+                .setForwarded(toWire(entry.forwarded()))
+                .setReturned(toWire(entry.returned()))
                 .build();
     }
 
-    private static DropCounters toWire(TrafficView.OfDrop of) {
+    private static DropCounters toWire(TrafficView.OfDrop entry) {
         return DropCounters.newBuilder()
-                .setCause(DROP_CAUSE.toWire(of.drop().cause()))
-                .setTable(of.drop().table())
-                .setPool(of.pool())
-                .setMember(of.member())
-                .setDropped(toWire(of.dropped()))
+                .setCause(DROP_CAUSE.toWire(entry.drop().cause()))
+                .setTable(entry.drop().table())
+                .setPool(entry.pool())
+                .setMember(entry.member())
+                .setDropped(toWire(entry.dropped()))
                 .build();
     }
 
-    private static String name(Model model, int poolId) {
+    private static String poolName(Model model, int poolId) {
         return model.pools().find(poolId).map(Pool::name).orElse("");
     }
 

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * automatically.
  */
 public final class FieldChanges {
-    private final List<FieldChange> found = new ArrayList<>();
+    private final List<FieldChange> differences = new ArrayList<>();
 
     private FieldChanges() {}
 
@@ -28,42 +28,42 @@ public final class FieldChanges {
     public static List<FieldChange> between(Message before, Message after) {
         var changes = new FieldChanges();
         changes.compare("", before, after);
-        return List.copyOf(changes.found);
+        return List.copyOf(changes.differences);
     }
 
     /** Formats a change, for example {@code weight 100 -> 50}. */
     public static String text(FieldChange change) {
-        return "%s %s -> %s".formatted(change.getField(), shown(change.getBefore()), shown(change.getAfter()));
+        return "%s %s -> %s".formatted(change.getField(), orNone(change.getBefore()), orNone(change.getAfter()));
     }
 
-    private static String shown(String value) {
+    private static String orNone(String value) {
         return value.isEmpty() ? "(none)" : value;
     }
 
     private void compare(String path, Message before, Message after) {
         for (FieldDescriptor field : before.getDescriptorForType().getFields()) {
             Object old = before.getField(field);
-            Object wanted = after.getField(field);
+            Object updated = after.getField(field);
             boolean same =
-                    old.equals(wanted) && (!field.hasPresence() || before.hasField(field) == after.hasField(field));
+                    old.equals(updated) && (!field.hasPresence() || before.hasField(field) == after.hasField(field));
             if (!same && !field.isRepeated() && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                compare(path + field.getName() + ".", (Message) old, (Message) wanted);
+                compare(path + field.getName() + ".", (Message) old, (Message) updated);
             } else if (!same
-                    && before instanceof HealthMonitor was
-                    && after instanceof HealthMonitor is
+                    && before instanceof HealthMonitor oldMonitor
+                    && after instanceof HealthMonitor newMonitor
                     && field.getNumber() == HealthMonitor.HEADERS_FIELD_NUMBER) {
-                if (!was.getHeadersMap().equals(is.getHeadersMap())) {
-                    found.add(FieldChange.newBuilder()
+                if (!oldMonitor.getHeadersMap().equals(newMonitor.getHeadersMap())) {
+                    differences.add(FieldChange.newBuilder()
                             .setField(path + field.getName())
-                            .setBefore(headers(was.getHeadersMap(), was.getHeadersMap()))
-                            .setAfter(headers(is.getHeadersMap(), was.getHeadersMap()))
+                            .setBefore(headers(oldMonitor.getHeadersMap(), oldMonitor.getHeadersMap()))
+                            .setAfter(headers(newMonitor.getHeadersMap(), oldMonitor.getHeadersMap()))
                             .build());
                 }
             } else if (!same) {
-                found.add(FieldChange.newBuilder()
+                differences.add(FieldChange.newBuilder()
                         .setField(path + field.getName())
                         .setBefore(text(before, field, old))
-                        .setAfter(text(after, field, wanted))
+                        .setAfter(text(after, field, updated))
                         .build());
             }
         }
@@ -96,14 +96,14 @@ public final class FieldChanges {
             case MapEntry<?, ?> entry -> entry.getKey() + "=" + entry.getValue();
             case Message part ->
                 part.getAllFields().values().stream().map(FieldChanges::text).collect(Collectors.joining(":"));
-            case EnumValueDescriptor word -> word(word);
+            case EnumValueDescriptor constant -> enumName(constant);
             case ByteString bytes -> Base64.getEncoder().encodeToString(bytes.toByteArray());
             case Integer number -> Integer.toUnsignedString(number);
             default -> value.toString();
         };
     }
 
-    private static String word(EnumValueDescriptor value) {
+    private static String enumName(EnumValueDescriptor value) {
         String type = value.getType().getName().replaceAll("(?<=[a-z])(?=[A-Z])", "_") + "_";
         return value.getName().substring(type.length()).toLowerCase(Locale.ROOT);
     }

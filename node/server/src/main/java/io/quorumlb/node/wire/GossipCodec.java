@@ -41,22 +41,23 @@ public final class GossipCodec {
                 stamps("wanted", message.getWantedList()));
     }
 
-    static GossipBeat toWire(Heartbeat beat) {
+    static GossipBeat toWire(Heartbeat heartbeat) {
         var message = GossipBeat.newBuilder()
-                .setOwner(beat.owner().value())
-                .setIncarnation(beat.incarnation())
-                .setSequence(beat.sequence())
-                .setVersion(beat.version())
-                .setAgeMillis(WireField.millis(beat.age()))
-                .setReadBackAgeMillis(WireField.millis(beat.readBackAge()));
-        beat.bounds()
+                .setOwner(heartbeat.owner().value())
+                .setIncarnation(heartbeat.incarnation())
+                .setSequence(heartbeat.sequence())
+                .setVersion(heartbeat.version())
+                .setAgeMillis(WireField.millis(heartbeat.age()))
+                .setReadBackAgeMillis(WireField.millis(heartbeat.readBackAge()));
+        heartbeat
+                .bounds()
                 .forEach((interval, age) -> message.addBounds(AgeBound.newBuilder()
                         .setIntervalMillis(WireField.millis(interval))
                         .setAgeMillis(WireField.millis(age))));
-        ReportCodec.toWire(beat.peers()).forEach(message::addPeers);
+        ReportCodec.toWire(heartbeat.peers()).forEach(message::addPeers);
         try {
             return message.mergeUnknownFields(
-                            UnknownFieldSet.parseFrom(beat.extra().copy()))
+                            UnknownFieldSet.parseFrom(heartbeat.extra().copy()))
                     .build();
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("a heartbeat's stored unknown fields are unparsable", e);
@@ -91,7 +92,7 @@ public final class GossipCodec {
                 WireField.number("delta.version", message.getVersion()),
                 WireField.number("delta.whole", message.getWhole()),
                 message.getEntriesList().stream()
-                        .map(entry -> ContentCodec.fromWire(owner, entry))
+                        .map(entry -> GossipEntryCodec.fromWire(owner, entry))
                         .toList());
     }
 

@@ -41,24 +41,24 @@ public final class GossipParts {
         /** Returns the message to send, with the time since it was built added to all ages. */
         public GossipRequest toWire(Caller caller, Duration waited) {
             var message = rest.toBuilder().setCaller(caller);
-            beats.forEach(beat -> message.addBeats(GossipCodec.toWire(beat.older(waited))));
+            beats.forEach(beat -> message.addBeats(GossipCodec.toWire(beat.agedBy(waited))));
             return message.build();
         }
     }
 
     private GossipParts(GossipMessage message, int bytesMax) {
         this.bytesMax = bytesMax;
-        this.beats = message.beats();
+        this.beats = message.heartbeats();
         this.current = GossipRequest.newBuilder();
         message.held().forEach(stamp -> current.addHeld(GossipCodec.toWire(stamp)));
-        message.wanted().forEach(stamp -> current.addWanted(GossipCodec.toWire(stamp)));
+        message.requested().forEach(stamp -> current.addWanted(GossipCodec.toWire(stamp)));
         this.bytes = new Part(beats, current.build())
                         .toWire(Caller.getDefaultInstance(), Duration.ZERO)
                         .getSerializedSize()
                 + FRAME_BYTES;
         this.filled = !beats.isEmpty()
                 || !message.held().isEmpty()
-                || !message.wanted().isEmpty();
+                || !message.requested().isEmpty();
     }
 
     /** Splits the message into one or more parts of at most {@link #BYTES_MAX} bytes. */
@@ -77,7 +77,7 @@ public final class GossipParts {
         GossipDelta.Builder open = open(delta, delta.base());
         long reached = delta.base();
         for (RecordEntry entry : delta.entries()) {
-            GossipEntry wire = ContentCodec.toWire(entry);
+            GossipEntry wire = GossipEntryCodec.toWire(entry);
             int size = CodedOutputStream.computeMessageSize(GossipDelta.ENTRIES_FIELD_NUMBER, wire);
             if (bytes + size > bytesMax && filled) {
                 if (open.getEntriesCount() > 0) {
@@ -100,7 +100,7 @@ public final class GossipParts {
                 .setOwner(delta.owner().value())
                 .setIncarnation(delta.incarnation())
                 .setBase(base)
-                .setWhole(delta.whole());
+                .setWhole(delta.finalVersion());
     }
 
     private void close() {

@@ -10,11 +10,11 @@ public final class MembershipCodec {
 
     /** Returns the membership that this node has applied. */
     public static GetMembershipResponse toWire(NodeState state) {
-        var answer = GetMembershipResponse.newBuilder()
+        var response = GetMembershipResponse.newBuilder()
                 .setIndex(state.appliedIndex())
                 .setIdentity(state.settings().identity())
-                .setCaughtUp(state.log().caughtUp() && !state.log().searches());
-        state.cluster().nodes().members().values().forEach(node -> answer.addNodes(NodesCodec.toWire(node)));
-        return answer.build();
+                .setCaughtUp(state.log().caughtUp() && !state.log().isLeaderless());
+        state.cluster().nodes().members().values().forEach(node -> response.addNodes(NodesCodec.toWire(node)));
+        return response.build();
     }
 }

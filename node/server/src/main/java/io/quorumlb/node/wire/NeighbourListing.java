@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /** Builds the response to ListNeighbours: the MAC addresses that the responding node forwards to. */
 public final class NeighbourListing {
-    private static final WireEnum<NeighbourView.Source, NeighbourSource> SOURCE = WireEnum.withUnsaid(
+    private static final WireEnum<NeighbourView.Source, NeighbourSource> SOURCE = WireEnum.withOmitted(
             NeighbourView.Source.class, NeighbourSource.class, NeighbourView.Source.NOBODY, "a neighbour source");
 
     private static final WireEnum<NeighbourView.State, NeighbourState> STATE =
@@ -63,8 +63,8 @@ public final class NeighbourListing {
                 .setSource(SOURCE.toWire(view.source()))
                 .setState(STATE.toWire(view.state()))
                 .setOtherMac(view.other().map(MacAddress::toString).orElse(""))
-                .setSinceMillis(RecordCodec.millis(view.since()));
-        view.confirmed().ifPresent(age -> message.setConfirmedMillis(RecordCodec.millis(age)));
+                .setSinceMillis(ObservationCodec.millis(view.since()));
+        view.confirmed().ifPresent(age -> message.setConfirmedMillis(ObservationCodec.millis(age)));
         return message;
     }
 }

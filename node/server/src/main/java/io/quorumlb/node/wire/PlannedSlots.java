@@ -26,26 +26,26 @@ public final class PlannedSlots {
     /**
      * Returns each member's slots before and after the plan, sorted by name; unchanged if the plan commits nothing.
      *
-     * @param present the pool's current generation; empty before the first
+     * @param current the pool's current generation; empty before the first
      * @param planned the state that the plan was made from
      * @param name maps a member ID to its name
      */
     public static List<MemberSlots> of(
-            Optional<PoolGeneration> present, ClusterState planned, Plan plan, IntFunction<String> name) {
-        SortedMap<Integer, Integer> before = slots(present);
+            Optional<PoolGeneration> current, ClusterState planned, Plan plan, IntFunction<String> name) {
+        SortedMap<Integer, Integer> before = slots(current);
         if (!(plan instanceof Plan.Commit commit)) {
-            return listed(before, before, _ -> Movement.Share.NONE, name, planned.model());
+            return toWire(before, before, _ -> Movement.Share.NONE, name, planned.model());
         }
         Optional<PoolGeneration> next = StateMachine.apply(planned, commit.command())
                 .state()
                 .generation(commit.command().poolId());
-        return listed(before, slots(next), commit.movement()::of, name, planned.model());
+        return toWire(before, slots(next), commit.movement()::of, name, planned.model());
     }
 
     /** Returns the slots that the members of a deleted pool lose. */
-    public static List<MemberSlots> gone(Optional<PoolGeneration> present, IntFunction<String> name) {
-        SortedMap<Integer, Integer> before = slots(present);
-        return listed(
+    public static List<MemberSlots> ofDeletedPool(Optional<PoolGeneration> current, IntFunction<String> name) {
+        SortedMap<Integer, Integer> before = slots(current);
+        return toWire(
                 before,
                 new TreeMap<>(),
                 id -> new Movement.Share(0, before.getOrDefault(id, 0), 0),
@@ -69,7 +69,7 @@ public final class PlannedSlots {
         return slots;
     }
 
-    private static List<MemberSlots> listed(
+    private static List<MemberSlots> toWire(
             SortedMap<Integer, Integer> before,
             SortedMap<Integer, Integer> after,
             IntFunction<Movement.Share> shares,

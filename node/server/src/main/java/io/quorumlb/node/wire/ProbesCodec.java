@@ -22,14 +22,14 @@ public final class ProbesCodec {
     private static void fill(NodeProbes.Builder message, ProbeView view) {
         view.health().ifPresent(health -> message.setHealth(WireEnums.HEALTH.toWire(health)));
         view.since().ifPresent(since -> message.setSinceMillis(Math.max(0, since.toMillis())));
-        message.setSuspicion(RecordCodec.SUSPICION.toWire(view.suspicion()))
+        message.setSuspicion(ObservationCodec.SUSPICION.toWire(view.suspicion()))
                 .setStreak(view.streak())
                 .setStreakSuccess(view.streakSuccess());
         view.results()
                 .forEach(result -> message.addResults(ProbeOutcome.newBuilder()
                         .setAgeMillis(Math.max(0, result.age().toMillis()))
                         .setSuccess(result.success())
-                        .setTookMillis(RecordCodec.millis(result.took()))
+                        .setTookMillis(ObservationCodec.millis(result.took()))
                         .setDetail(result.detail())
                         .setWeak(result.weak())));
     }

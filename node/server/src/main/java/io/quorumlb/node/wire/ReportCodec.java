@@ -31,12 +31,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Converts node status reports, with the same conventions as {@link RecordCodec}. */
+/** Converts node status reports, with the same conventions as {@link ObservationCodec}. */
 public final class ReportCodec {
     private static final String KNOWN = "a value that this version knows";
 
     private static final WireEnum<PeerTls, io.quorumlb.proto.v1.PeerTls> PEER_TLS =
-            WireEnum.withUnsaid(PeerTls.class, io.quorumlb.proto.v1.PeerTls.class, PeerTls.OFF, KNOWN);
+            WireEnum.withOmitted(PeerTls.class, io.quorumlb.proto.v1.PeerTls.class, PeerTls.OFF, KNOWN);
 
     private static final WireEnum<InstallState, io.quorumlb.proto.v1.InstallState> INSTALL_STATE =
             WireEnum.of(InstallState.class, io.quorumlb.proto.v1.InstallState.class, KNOWN);
@@ -54,10 +54,10 @@ public final class ReportCodec {
                 .setRoutes(RouteReportCodec.toWire(report.routes()))
                 .setWantsOut(report.wantsOut())
                 .setWantsIn(report.wantsIn())
-                .addAllAnswering(report.gateways().answering().stream()
+                .addAllAnswering(report.gateways().responding().stream()
                         .map(NodeId::value)
                         .toList())
-                .addAllAnswersFor(report.gateways().answersFor().stream()
+                .addAllAnswersFor(report.gateways().servedGateways().stream()
                         .map(IpAddress::toString)
                         .toList())
                 .setCertificateEndSeconds(seconds(report.certificates().clients()))
@@ -132,11 +132,11 @@ public final class ReportCodec {
 
     private static GatewayReport gateways(io.quorumlb.proto.v1.NodeReport message) {
         SortedMap<String, IpAddress> addresses = new TreeMap<>();
-        for (SegmentAddress own : WireField.distinct(
+        for (SegmentAddress local : WireField.distinct(
                 "report.segment_addresses.segment", message.getSegmentAddressesList(), SegmentAddress::getSegment)) {
             addresses.put(
-                    own.getSegment(),
-                    WireField.parse("report.segment_addresses.address", own.getAddress(), IpAddress::parse));
+                    local.getSegment(),
+                    WireField.parse("report.segment_addresses.address", local.getAddress(), IpAddress::parse));
         }
         SortedSet<NodeId> answering = new TreeSet<>();
         message.getAnsweringList()
@@ -208,7 +208,7 @@ public final class ReportCodec {
         return SwitchFingerprint.newBuilder()
                 .setTable(known.table().hex())
                 .setDatapath(known.datapath().map(Digest::hex).orElse(""))
-                .setTrouble(known.trouble())
+                .setTrouble(known.datapathError())
                 .build();
     }
 
@@ -253,8 +253,8 @@ public final class ReportCodec {
                 .setDetail(report.detail())
                 .addAllHolds(report.holds().stream().map(ReportCodec::toWire).toList())
                 .setFailOpenDigest(report.failOpen().map(Digest::hex).orElse(""))
-                .setComingDigest(report.coming().map(Digest::hex).orElse(""))
-                .setOlderConnections(report.older())
+                .setComingDigest(report.upgradeDigest().map(Digest::hex).orElse(""))
+                .setOlderConnections(report.hasOlderConnections())
                 .build();
     }
 

@@ -1,7 +1,7 @@
 package io.quorumlb.node.wire;
 
 import com.google.protobuf.Message;
-import io.quorumlb.consensus.model.Configured;
+import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -30,12 +30,12 @@ import java.util.function.Function;
  */
 public final class RevisionChanges {
     /** Fields that identify an object or that the cluster assigns. */
-    private static final SortedSet<String> GIVEN =
+    private static final SortedSet<String> IGNORED_FIELDS =
             new TreeSet<>(List.of("id", "name", "revision", "upgrade.revision", "upgrade.until_millis"));
 
     private final Configuration before;
     private final Configuration after;
-    private final List<ObjectChange> found = new ArrayList<>();
+    private final List<ObjectChange> result = new ArrayList<>();
 
     private RevisionChanges(Configuration before, Configuration after) {
         this.before = before;
@@ -49,22 +49,22 @@ public final class RevisionChanges {
         Model now = after.model();
         changes.add(ObjectKind.SEGMENT, old.segments(), now.segments(), (segment, _) -> ModelCodec.toWire(segment));
         changes.add(ObjectKind.POOL, old.pools(), now.pools(), (pool, _) -> ModelCodec.toWire(pool));
-        changes.members();
+        changes.addMembers();
         changes.add(
                 ObjectKind.LOAD_BALANCER,
                 old.loadBalancers(),
                 now.loadBalancers(),
-                (owner, _) -> LoadBalancerCodec.toWire(owner));
+                (loadBalancer, _) -> LoadBalancerCodec.toWire(loadBalancer));
         changes.add(ObjectKind.LISTENER, old.listeners(), now.listeners(), ModelCodec::toWire);
-        return List.copyOf(changes.found);
+        return List.copyOf(changes.result);
     }
 
-    private <T extends Configured> void add(
+    private <T extends ConfigObject> void add(
             ObjectKind kind, IdMap<T> old, IdMap<T> now, BiFunction<T, Model, Message> message) {
         for (int id : now.changedSince(old)) {
             add(
                     kind,
-                    Configured::name,
+                    ConfigObject::name,
                     Optional.ofNullable(old.get(id)),
                     Optional.ofNullable(now.get(id)),
                     message,
@@ -73,7 +73,7 @@ public final class RevisionChanges {
     }
 
     /** Adds the member changes. A retired member counts as deleted, and timer changes are reported as member fields. */
-    private void members() {
+    private void addMembers() {
         IdMap<Member> old = before.model().members();
         IdMap<Member> now = after.model().members();
         SortedSet<Integer> ids = new TreeSet<>(now.changedSince(old));
@@ -82,11 +82,11 @@ public final class RevisionChanges {
             ids.addAll(after.timers().members().keySet());
         }
         for (int id : ids) {
-            Optional<Member> was = Optional.ofNullable(old.get(id)).filter(member -> !member.retired());
-            Optional<Member> is = Optional.ofNullable(now.get(id)).filter(member -> !member.retired());
-            boolean copy = is.or(() -> was).filter(this::copied).isPresent();
+            Optional<Member> previous = Optional.ofNullable(old.get(id)).filter(member -> !member.retired());
+            Optional<Member> current = Optional.ofNullable(now.get(id)).filter(member -> !member.retired());
+            boolean copy = current.or(() -> previous).filter(this::isLinkedCopy).isPresent();
             if (copy
-                    && (is.isEmpty()
+                    && (current.isEmpty()
                             || before.timers().of(id).equals(after.timers().of(id)))) {
                 // The change is reported for the source pool's member.
                 continue;
@@ -94,17 +94,17 @@ public final class RevisionChanges {
             add(
                     ObjectKind.MEMBER,
                     this::path,
-                    copy ? is : was,
-                    is,
+                    copy ? current : previous,
+                    current,
                     ModelCodec::toWire,
-                    is.isPresent()
+                    current.isPresent()
                             ? timers(before.timers().of(id), after.timers().of(id))
                             : List.of());
         }
     }
 
     /** Returns true if the member belongs to a linked pool, or did until that pool was deleted. */
-    private boolean copied(Member member) {
+    private boolean isLinkedCopy(Member member) {
         return after.model()
                 .pools()
                 .find(member.poolId())
@@ -121,21 +121,21 @@ public final class RevisionChanges {
     private <T> void add(
             ObjectKind kind,
             Function<T, String> name,
-            Optional<T> was,
-            Optional<T> is,
+            Optional<T> previous,
+            Optional<T> current,
             BiFunction<T, Model, Message> message,
-            List<FieldChange> more) {
-        Optional<Message> old = was.map(object -> message.apply(object, before.model()));
-        Optional<Message> now = is.map(object -> message.apply(object, after.model()));
+            List<FieldChange> extraFields) {
+        Optional<Message> old = previous.map(object -> message.apply(object, before.model()));
+        Optional<Message> now = current.map(object -> message.apply(object, after.model()));
         Optional<Message> any = old.or(() -> now);
         if (any.isEmpty()) {
             return;
         }
         Message none = any.get().getDefaultInstanceForType();
         List<FieldChange> fields = new ArrayList<>(FieldChanges.between(old.orElse(none), now.orElse(none)));
-        fields.removeIf(field -> GIVEN.contains(field.getField())
+        fields.removeIf(field -> IGNORED_FIELDS.contains(field.getField())
                 || (kind == ObjectKind.MEMBER && field.getField().equals("pool")));
-        fields.addAll(more);
+        fields.addAll(extraFields);
         ChangeVerb verb = old.isEmpty()
                 ? ChangeVerb.CHANGE_VERB_CREATE
                 : now.isEmpty() ? ChangeVerb.CHANGE_VERB_DELETE : ChangeVerb.CHANGE_VERB_SET;
@@ -144,13 +144,13 @@ public final class RevisionChanges {
         }
         var change = ObjectChange.newBuilder()
                 .setKind(WireEnums.OBJECT_KIND.toWire(kind))
-                .setName(is.or(() -> was).map(name).orElse(""))
+                .setName(current.or(() -> previous).map(name).orElse(""))
                 .setVerb(verb)
                 .addAllFields(fields);
         if (verb == ChangeVerb.CHANGE_VERB_SET) {
             change.addAllDetails(fields.stream().map(FieldChanges::text).toList());
         }
-        found.add(change.build());
+        result.add(change.build());
     }
 
     private static List<FieldChange> timers(MemberTimers before, MemberTimers after) {

@@ -52,14 +52,14 @@ public final class TraceCodec {
         var message = io.quorumlb.proto.v1.NodeTrace.newBuilder()
                 .setNode(trace.node().value())
                 .setGeneration(trace.generation())
-                .setTrouble(trace.trouble());
+                .setTrouble(trace.error());
         trace.predicted().ifPresent(path -> message.setPredicted(toWire(path)));
-        trace.found().ifPresent(path -> message.setFound(toWire(path)));
-        trace.found().or(trace::predicted).ifPresent(path -> name(path, model, message));
+        trace.traced().ifPresent(path -> message.setFound(toWire(path)));
+        trace.traced().or(trace::predicted).ifPresent(path -> addNames(path, model, message));
         return message.build();
     }
 
-    private static void name(PacketPath path, Model model, io.quorumlb.proto.v1.NodeTrace.Builder message) {
+    private static void addNames(PacketPath path, Model model, io.quorumlb.proto.v1.NodeTrace.Builder message) {
         path.listener()
                 .ifPresent(
                         id -> model.listeners().find(id).ifPresent(listener -> message.setListener(listener.name())));

@@ -1,6 +1,6 @@
 package io.quorumlb.node.wire;
 
-import io.quorumlb.consensus.machine.Pools;
+import io.quorumlb.consensus.machine.PoolEdits;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -21,7 +21,7 @@ import java.util.TreeSet;
 
 /** Describes the effect of a different algorithm or slot count on a pool. */
 public final class UpgradeCodec {
-    private static final int ALL = 100;
+    private static final int PERCENT = 100;
 
     private UpgradeCodec() {}
 
@@ -32,8 +32,9 @@ public final class UpgradeCodec {
      * @param pool the pool before the request
      * @param nodes each node's progress, if the upgrade is pending
      */
-    public static PoolUpgradePlan toWire(UpgradePlan plan, Model after, Pool pool, List<PoolUpgrades.Standing> nodes) {
-        int sets = after.listenersOf(pool.id()).stream()
+    public static PoolUpgradePlan toWire(
+            UpgradePlan plan, Model after, Pool pool, List<PoolUpgrades.NodeProgress> nodes) {
+        int flowsPerSlot = after.listenersOf(pool.id()).stream()
                         .anyMatch(listener -> listener.whenEmpty() instanceof EmptyPolicy.FailOpen)
                 ? 2
                 : 1;
@@ -44,16 +45,16 @@ public final class UpgradeCodec {
                         plan.after().definition().version()))
                 .setSlotsBefore(plan.before().slots())
                 .setSlots(plan.after().slots())
-                .setWhole(plan.finest())
+                .setWhole(plan.resolution())
                 .setMoved(plan.movement().moved())
                 .setKept(sum(plan.kept()))
-                .setBroken(plan.breaks())
+                .setBroken(plan.brokenSlots())
                 .addAllMembers(members(plan, after))
-                .setRowsBefore(sets * plan.before().slots())
-                .setRows(sets * plan.after().slots())
-                .setAllRows(Math.toIntExact(
-                        Pools.slots(after) + (long) sets * (plan.after().slots() - counted(after, pool))))
-                .setAllRowsMax((int) Pools.SLOTS_MAX);
+                .setRowsBefore(flowsPerSlot * plan.before().slots())
+                .setRows(flowsPerSlot * plan.after().slots())
+                .setAllRows(Math.toIntExact(PoolEdits.slots(after)
+                        + (long) flowsPerSlot * (plan.after().slots() - countedSlots(after, pool))))
+                .setAllRowsMax((int) PoolEdits.SLOTS_MAX);
         if (pool.upgrade().isPresent()) {
             message.setUpgrade(ModelCodec.toWire(pool).getUpgrade());
             nodes.forEach(node -> message.addNodes(UpgradingNode.newBuilder()
@@ -65,7 +66,7 @@ public final class UpgradeCodec {
     }
 
     /** While an upgrade is pending, the larger of the two tables counts against the slot limit. */
-    private static int counted(Model after, Pool pool) {
+    private static int countedSlots(Model after, Pool pool) {
         return after.pools()
                 .find(pool.id())
                 .map(next -> Math.max(
@@ -103,7 +104,7 @@ public final class UpgradeCodec {
     }
 
     /** Returns a message with the share of connections that would break and the command that forces the upgrade. */
-    public static String breaking(String pool, PoolUpgradePlan plan) {
+    public static String breakageMessage(String pool, PoolUpgradePlan plan) {
         String algorithm = plan.getAlgorithm() == plan.getAlgorithmBefore()
                 ? ""
                 : " --algorithm " + plan.getAlgorithm().getNumber();
@@ -111,7 +112,7 @@ public final class UpgradeCodec {
                 .formatted(
                         plan.getSlots(),
                         plan.getSlotsBefore(),
-                        Math.max(1, Math.round((double) ALL * plan.getBroken() / plan.getWhole())),
+                        Math.max(1, Math.round((double) PERCENT * plan.getBroken() / plan.getWhole())),
                         pool,
                         pool,
                         plan.getSlots(),

@@ -52,12 +52,12 @@ class JoinOffersTest {
 
     @Test
     void anOfferIsServedOnceAndAudited() {
-        offers.keep(offer("n4"));
+        offers.put(offer("n4"));
         assertEquals(8443, offers.port());
         assertArrayEquals(new byte[] {7}, offers.take(NAME, CLIENT).orElseThrow());
         assertTrue(offers.take(NAME, CLIENT).isEmpty());
         assertEquals(List.of("OfferJoin n4 OK", "FetchJoinOffer n4 OK", "FetchJoinOffer n4 NOT_FOUND"), audit);
-        offers.keep(offer("n4"));
+        offers.put(offer("n4"));
         assertTrue(offers.take(NAME, CLIENT).isEmpty(), "a retried call does not revive it");
     }
 
@@ -65,20 +65,20 @@ class JoinOffersTest {
     @ParameterizedTest
     @ValueSource(strings = {"n4", ""})
     void anOfferEndsWhenItsNodeIsRemoved(String node) {
-        offers.keep(offer(node));
+        offers.put(offer(node));
         nodes.remove(N4);
         assertTrue(offers.take(NAME, CLIENT).isEmpty());
     }
 
     @Test
     void anOfferEndsWhenItsNodeIsReplaced() {
-        offers.keep(offer("n4"));
+        offers.put(offer("n4"));
         nodes.put(N4, awaited(2));
         assertTrue(offers.take(NAME, CLIENT).isEmpty());
     }
 
     @Test
     void anOfferForAnUnknownNodeIsRejected() {
-        assertThrows(IllegalArgumentException.class, () -> offers.keep(offer("n5")));
+        assertThrows(IllegalArgumentException.class, () -> offers.put(offer("n5")));
     }
 }

@@ -6,7 +6,7 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.raft.FreePorts;
 import io.quorumlb.consensus.raft.LogStart;
@@ -30,7 +30,7 @@ import java.util.function.BooleanSupplier;
 final class LogNode implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    final List<RefusedPeer> refused = new CopyOnWriteArrayList<>();
+    final List<RejectedPeer> refused = new CopyOnWriteArrayList<>();
     private final AtomicInteger looks = new AtomicInteger();
     private final PeerAccess peers;
     private final RatisLog log;
@@ -62,7 +62,7 @@ final class LogNode implements AutoCloseable {
                         Duration.ofMillis(300),
                         Duration.ofMillis(600),
                         LogStart.FOUND),
-                peers.log(addresses),
+                peers.raftTls(addresses),
                 refused::add,
                 this::heard);
     }
@@ -80,7 +80,7 @@ final class LogNode implements AutoCloseable {
         switch (event) {
             case LogEvent.Advanced(long _, var state) -> revision = state.revision();
             case LogEvent.LeadershipChanged(var now) -> leadership = now;
-            case LogEvent.DiskPaced _ -> {
+            case LogEvent.DiskLatencyChanged _ -> {
                 // A busy machine.
             }
             case LogEvent.Failed failed -> throw new IllegalStateException(failed.toString());

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.PeerRefusal;
+import io.quorumlb.consensus.model.PeerRejectionReason;
 import io.quorumlb.consensus.model.PeerTls;
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.RejectedPeer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ class LogOverTlsTest {
     }
 
     private static Optional<PeerSettings> settings(String alias, PeerTls tls) {
-        return tls.taken()
+        return tls.acceptsTls()
                 ? Optional.of(new PeerSettings(ca.certificate(alias), ca.key(alias), ca.certificate("ca"), tls))
                 : Optional.empty();
     }
@@ -178,7 +178,7 @@ class LogOverTlsTest {
         commit(2);
     }
 
-    private static boolean impostor(RefusedPeer refused) {
-        return refused.reason() == PeerRefusal.IMPOSTOR;
+    private static boolean impostor(RejectedPeer refused) {
+        return refused.reason() == PeerRejectionReason.IMPOSTOR;
     }
 }

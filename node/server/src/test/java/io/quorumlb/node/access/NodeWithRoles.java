@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
-import io.quorumlb.node.api.GuardedNode;
+import io.quorumlb.node.api.SecuredNode;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
 import io.quorumlb.proto.v1.ListAuditRecordsRequest;
@@ -45,7 +45,7 @@ final class NodeWithRoles implements AutoCloseable {
 
     final TestCa ca;
     private final Path directory;
-    final GuardedNode node;
+    final SecuredNode node;
     final HttpClient client;
 
     /** Starts the node; its files, and those of the authority, are in the directory. */
@@ -59,7 +59,7 @@ final class NodeWithRoles implements AutoCloseable {
                 .issue("admin", "CN=anna, OU=quorumlb-admin");
         install("one");
         Files.writeString(directory.resolve("tokens"), "dashboard viewer %s\n".formatted(sha256(TOKEN)));
-        node = new GuardedNode(new AccessSettings.Secured(
+        node = new SecuredNode(new AccessSettings.Secured(
                 directory.resolve("node.crt"),
                 directory.resolve("node.key"),
                 ca.certificate("ca"),

@@ -8,9 +8,9 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.PeerRefusal;
+import io.quorumlb.consensus.model.PeerRejectionReason;
 import io.quorumlb.consensus.model.PeerTls;
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.RejectedPeer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,7 +47,7 @@ class PeerPortsTest {
     @TempDir
     private Path directory;
 
-    private final List<RefusedPeer> refused = new CopyOnWriteArrayList<>();
+    private final List<RejectedPeer> refused = new CopyOnWriteArrayList<>();
     private LogNode log;
     private PeerAccess peers;
     private Server gossip;
@@ -73,7 +73,8 @@ class PeerPortsTest {
         addresses = LogNode.addresses();
         log = new LogNode(N1, N1, addresses, directory, Optional.of(settings));
         peers = PeerAccess.open(Optional.of(settings), N1, new TreeSet<>(addresses.keySet()), _ -> {}, refused::add);
-        gossip = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), peers.port())
+        gossip = NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), peers.serverCredentials())
                 .addService(new HealthStatusManager().getHealthService())
                 .build()
                 .start();
@@ -102,8 +103,8 @@ class PeerPortsTest {
                 port.equals("raft") ? Integer.parseInt(raft.substring(raft.indexOf(':') + 1)) : gossip.getPort());
     }
 
-    private RefusedPeer told(String port) {
-        List<RefusedPeer> heard = port.equals("raft") ? log.refused : refused;
+    private RejectedPeer told(String port) {
+        List<RejectedPeer> heard = port.equals("raft") ? log.refused : refused;
         LogNode.await("a refusal at port " + port, () -> !heard.isEmpty());
         return heard.removeFirst();
     }
@@ -112,15 +113,17 @@ class PeerPortsTest {
     @ValueSource(strings = {"raft", "peer"})
     void strangersAreRefusedCountedAndNamed(String port) throws Exception {
         TlsCaller.plainText(address(port));
-        assertRefused(port, PeerRefusal.PLAIN_TEXT, "it speaks plain text, this node takes TLS only");
+        assertRefused(port, PeerRejectionReason.PLAIN_TEXT, "it speaks plain text, this node takes TLS only");
         TlsCaller.refused(address(port), ca, Optional.empty());
-        assertRefused(port, PeerRefusal.CERTIFICATE, "Empty client certificate chain");
+        assertRefused(port, PeerRejectionReason.CERTIFICATE, "Empty client certificate chain");
         TlsCaller.refused(address(port), other, Optional.of("stranger"));
-        assertRefused(port, PeerRefusal.CERTIFICATE, "its certificate 'CN=n2,OU=quorumlb-node' is not trusted: ");
+        assertRefused(
+                port, PeerRejectionReason.CERTIFICATE, "its certificate 'CN=n2,OU=quorumlb-node' is not trusted: ");
         TlsCaller.refused(address(port), ca, Optional.of("ended"));
-        assertRefused(port, PeerRefusal.CERTIFICATE, "its certificate 'CN=n2,OU=quorumlb-node' is not trusted: ");
+        assertRefused(
+                port, PeerRejectionReason.CERTIFICATE, "its certificate 'CN=n2,OU=quorumlb-node' is not trusted: ");
         TlsCaller.refused(address(port), ca, Optional.of("client"));
-        assertRefused(port, PeerRefusal.CERTIFICATE, "its certificate says no node's name: ");
+        assertRefused(port, PeerRejectionReason.CERTIFICATE, "its certificate says no node's name: ");
     }
 
     /** The other port is where it asks whether it may join. */
@@ -129,7 +132,7 @@ class PeerPortsTest {
         TlsCaller.refused(address("raft"), ca, Optional.of("n9"));
         assertRefused(
                 "raft",
-                PeerRefusal.CERTIFICATE,
+                PeerRejectionReason.CERTIFICATE,
                 "its certificate is that of node 'n9', which is none of the nodes [n1, n2, n3]");
     }
 
@@ -138,11 +141,11 @@ class PeerPortsTest {
     void whoEndsTheHandshakeItselfIsNoStranger(String port) throws Exception {
         TlsCaller.distrusting(address(port), ca, "n2");
         TlsCaller.plainText(address(port));
-        assertRefused(port, PeerRefusal.PLAIN_TEXT, "it speaks plain text, this node takes TLS only");
+        assertRefused(port, PeerRejectionReason.PLAIN_TEXT, "it speaks plain text, this node takes TLS only");
     }
 
-    private void assertRefused(String port, PeerRefusal reason, String message) {
-        RefusedPeer told = told(port);
+    private void assertRefused(String port, PeerRejectionReason reason, String message) {
+        RejectedPeer told = told(port);
         assertEquals(reason, told.reason(), told::toString);
         assertEquals(port, told.port());
         assertTrue(told.address().startsWith("127.0.0.1:"), told::toString);

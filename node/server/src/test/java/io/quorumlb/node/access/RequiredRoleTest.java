@@ -86,7 +86,7 @@ class RequiredRoleTest {
         SortedMap<String, String> is = new TreeMap<>();
         methods()
                 .forEach(method ->
-                        is.put(method.getName(), RequiredRole.of(method).word()));
+                        is.put(method.getName(), RequiredRole.of(method).displayName()));
         assertEquals(is, said);
     }
 }

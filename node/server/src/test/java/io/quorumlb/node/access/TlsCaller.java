@@ -81,8 +81,8 @@ final class TlsCaller {
         return socket;
     }
 
-    private static CurrentKey key(TestCa ca, String alias) throws IOException, GeneralSecurityException {
-        return new CurrentKey(ServerIdentity.of(
+    private static ReloadingKeyManager key(TestCa ca, String alias) throws IOException, GeneralSecurityException {
+        return new ReloadingKeyManager(ServerIdentity.of(
                 Pem.certificates(Files.readAllBytes(ca.certificate(alias))),
                 Pem.key(Files.readAllBytes(ca.key(alias))),
                 Pem.certificates(Files.readAllBytes(ca.certificate(alias)))));

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 class AddedNetworkTest {
     @Test
     void networkWithoutALocalAddressIsRejected() throws IOException, InterruptedException {
-        try (LoneSite site = LoneSite.serving()) {
+        try (StandaloneCluster site = StandaloneCluster.serving()) {
             var rejected = assertThrows(
                     StatusRuntimeException.class,
-                    () -> site.apply(LoneSite.changed(
+                    () -> site.apply(StandaloneCluster.changed(
                             wanted -> wanted.getSegmentsBuilder(0).setPrefix6("fd00:77::/64"))));
             assertEquals(Status.Code.INVALID_ARGUMENT, rejected.getStatus().getCode());
             String message = String.valueOf(rejected.getMessage());

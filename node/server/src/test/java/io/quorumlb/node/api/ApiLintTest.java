@@ -28,7 +28,7 @@ class ApiLintTest {
 
     @BeforeEach
     void copy() throws IOException {
-        NodeProgram.assumeInstalled();
+        NodeJsProgram.assumeInstalled();
         Files.createDirectories(copy.resolve(FILES));
         Files.createDirectories(copy.resolve("scripts"));
         for (Path file :
@@ -50,22 +50,22 @@ class ApiLintTest {
 
     @Test
     void theApiIsAsItShouldBe() throws Exception {
-        NodeProgram lint = lint();
+        NodeJsProgram lint = lint();
         assertEquals(0, lint.status(), lint.output());
     }
 
     @Test
     void anotherNumberOfAFieldIsABreakUntilItIsAccepted() throws Exception {
         change("string request_id = 1;", "string request_id = 19;");
-        NodeProgram broken = lint();
+        NodeJsProgram broken = lint();
         assertEquals(1, broken.status(), broken.output());
         assertTrue(
                 broken.output().contains("field \"1\" with name \"request_id\" on message \"WriteOptions\""),
                 broken::output);
-        NodeProgram accepted = lint("--accept");
+        NodeJsProgram accepted = lint("--accept");
         assertEquals(0, accepted.status(), accepted.output());
         assertTrue(accepted.output().contains("this breaks clients of before, and is accepted"), accepted::output);
-        assertEquals(new NodeProgram(0, ""), lint());
+        assertEquals(new NodeJsProgram(0, ""), lint());
     }
 
     @Test
@@ -74,7 +74,7 @@ class ApiLintTest {
         Files.copy(ROOT.resolve("proto/released/format-1.binpb"), released.resolve("format-1.binpb"));
         assertEquals(0, lint().status());
         change("string request_id = 1;", "string request_id = 19;");
-        NodeProgram refused = lint("--accept");
+        NodeJsProgram refused = lint("--accept");
         assertEquals(1, refused.status(), refused.output());
         assertTrue(refused.output().contains("breaks what was released (format-1.binpb)"), refused::output);
     }
@@ -82,7 +82,7 @@ class ApiLintTest {
     @Test
     void whatIsAddedBreaksNobody() throws Exception {
         change("string request_id = 1;", "string request_id = 1;\n  string other_id = 19;");
-        NodeProgram grown = lint();
+        NodeJsProgram grown = lint();
         assertEquals(0, grown.status(), grown.output());
         assertTrue(grown.output().contains("the API has grown"), grown::output);
     }
@@ -90,14 +90,14 @@ class ApiLintTest {
     @Test
     void styleIsChecked() throws Exception {
         change("string request_id = 1;", "string request_id = 1;\n  string otherId = 19;");
-        NodeProgram lint = lint();
+        NodeJsProgram lint = lint();
         assertTrue(
                 lint.status() != 0 && lint.output().contains("\"otherId\" should be lower_snake_case"), lint::output);
     }
 
     @Test
     void wrongArgumentsAreSaid() throws Exception {
-        NodeProgram lint = lint("--accpt");
+        NodeJsProgram lint = lint("--accpt");
         assertEquals(64, lint.status(), lint.output());
         assertTrue(lint.output().contains("do not understand '--accpt'"), lint::output);
     }
@@ -109,8 +109,8 @@ class ApiLintTest {
         Files.writeString(file, text.replace(before, after));
     }
 
-    private NodeProgram lint(String... arguments) throws IOException, InterruptedException {
-        return NodeProgram.run(new ProcessBuilder(Stream.concat(
+    private NodeJsProgram lint(String... arguments) throws IOException, InterruptedException {
+        return NodeJsProgram.run(new ProcessBuilder(Stream.concat(
                         Stream.of(copy.resolve("scripts").resolve("lint-api").toString()), Stream.of(arguments))
                 .toList()));
     }

@@ -1,9 +1,9 @@
 package io.quorumlb.node.api;
 
 import static io.quorumlb.node.api.CallAssertions.refused;
-import static io.quorumlb.node.api.LoneSite.SITE;
-import static io.quorumlb.node.api.LoneSite.changed;
-import static io.quorumlb.node.api.LoneSite.said;
+import static io.quorumlb.node.api.StandaloneCluster.SITE;
+import static io.quorumlb.node.api.StandaloneCluster.changed;
+import static io.quorumlb.node.api.StandaloneCluster.said;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.Status.Code;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Applying a manifest never silently overwrites a concurrent write. */
 @Tag("slow")
 class ApplyConflictsTest {
-    private final LoneSite site = new LoneSite();
+    private final StandaloneCluster site = new StandaloneCluster();
 
     ApplyConflictsTest() throws IOException {
         // Only the field initializers throw.
@@ -144,8 +144,8 @@ class ApplyConflictsTest {
     @Test
     void aNodeThatDoesNotCatchUpSaysSo() {
         var _ = site.apply(SITE);
-        site.node.log.answer(_ -> new ProposeOutcome.Committed(
-                new Outcome.Refused(Outcome.Cause.CHANGED, "expected_revision", "the configuration is at revision 9")));
+        site.node.log.answer(_ -> new ProposeOutcome.Committed(new Outcome.Rejected(
+                Outcome.Cause.CHANGED, "expected_revision", "the configuration is at revision 9")));
         refused(Code.UNAVAILABLE, "has applied revision 1 only", () -> site.apply(SITE));
     }
 

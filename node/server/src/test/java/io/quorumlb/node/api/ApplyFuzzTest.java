@@ -67,7 +67,7 @@ class ApplyFuzzTest {
     @MethodSource("examples")
     void anExampleIsAppliedAndExported(Path example) throws IOException {
         Site site = site(example);
-        try (LoneNode node = LoneNode.leading()) {
+        try (StandaloneNode node = StandaloneNode.leading()) {
             ApplyResponse response =
                     node.api().apply(ApplyRequest.newBuilder().setSite(site).build());
             assertEquals(
@@ -82,7 +82,7 @@ class ApplyFuzzTest {
         }
     }
 
-    private static void comesBack(LoneNode node) {
+    private static void comesBack(StandaloneNode node) {
         ExportResponse exported = node.api().export(ExportRequest.getDefaultInstance());
         ApplyResponse again = node.api()
                 .apply(ApplyRequest.newBuilder()
@@ -105,7 +105,7 @@ class ApplyFuzzTest {
         List<Site> sites = examples().stream().map(ApplyFuzzTest::site).toList();
         int done = 0;
         int refused = 0;
-        try (LoneNode node = LoneNode.leading()) {
+        try (StandaloneNode node = StandaloneNode.leading()) {
             for (int i = 0; i < 150; i++) {
                 Site bent = (Site) bent(sites.get(random.nextInt(sites.size())), random, 1 + random.nextInt(2));
                 ClusterState before = node.watch.current().cluster();

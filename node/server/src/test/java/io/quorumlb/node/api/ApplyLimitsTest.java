@@ -30,7 +30,7 @@ class ApplyLimitsTest {
         }
         Outcome outcome = StateMachine.apply(node.cluster(), LargeManifest.batch(node, site.build()))
                 .outcome();
-        var refused = assertInstanceOf(Outcome.Refused.class, outcome);
+        var refused = assertInstanceOf(Outcome.Rejected.class, outcome);
         assertEquals(Outcome.Cause.LIMIT, refused.cause());
         assertTrue(refused.message().contains(expected), refused::message);
     }

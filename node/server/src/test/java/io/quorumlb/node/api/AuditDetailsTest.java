@@ -26,14 +26,14 @@ import org.junit.jupiter.api.Test;
 /** Each write has an audit record of its own, with the object and its old and new values. */
 @Tag("slow")
 class AuditDetailsTest {
-    private final LoneSite site = LoneSite.serving();
-    private final GuardedNode node = new GuardedNode(new AccessSettings.Open(), site.node, (_, _) -> {});
+    private final StandaloneCluster site = StandaloneCluster.serving();
+    private final SecuredNode node = new SecuredNode(new AccessSettings.Open(), site.node, (_, _) -> {});
     private final Channel channel = node.channel(InsecureChannelCredentials.create());
 
     AuditDetailsTest() throws IOException, InterruptedException {
         var _ = site.node.commit(new Command.SetFeatureLevel(2));
-        var _ = site.node.commit(new Command.FoundCluster(
-                List.of(new ClusterNode(LoneNode.N1, Ipv4Address.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
+        var _ = site.node.commit(new Command.BootstrapCluster(List.of(
+                new ClusterNode(StandaloneNode.N1, Ipv4Address.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
         assertTrue(site.node.watch.await(
                 state -> !state.cluster().nodes().members().isEmpty()
                         && state.leader().isPresent(),

@@ -64,17 +64,19 @@ class ControlEndpointTest {
             .setTimeoutMillis(15_000)
             .build();
 
-    private final LoneNode node = LoneNode.leading();
+    private final StandaloneNode node = StandaloneNode.leading();
     private final ControlServiceGrpc.ControlServiceBlockingStub api = node.api();
 
     ControlEndpointTest() throws IOException {
-        assertEquals(1, api.createSegment(Site.SEGMENT).getId());
-        assertEquals(1, api.createPool(Site.POOL).getId(), "the id of the request is ignored");
-        assertEquals(1, api.createMember(Site.member("be1", "10.20.0.2:8080")).getId());
-        CreateMemberResponse second = api.createMember(Site.member("be2", "10.20.0.3:8080"));
+        assertEquals(1, api.createSegment(SampleRequests.SEGMENT).getId());
+        assertEquals(1, api.createPool(SampleRequests.POOL).getId(), "the id of the request is ignored");
+        assertEquals(
+                1,
+                api.createMember(SampleRequests.member("be1", "10.20.0.2:8080")).getId());
+        CreateMemberResponse second = api.createMember(SampleRequests.member("be2", "10.20.0.3:8080"));
         assertEquals(2, second.getId());
         assertEquals(4, second.getRevision());
-        assertEquals(1, api.createListener(Site.LISTENER).getId());
+        assertEquals(1, api.createListener(SampleRequests.LISTENER).getId());
     }
 
     @AfterEach
@@ -102,15 +104,21 @@ class ControlEndpointTest {
     @Test
     void whatWasWrittenIsListed() {
         assertEquals(
-                Site.SEGMENT.getSegment().toBuilder().setId(1).setRevision(1).build(),
+                SampleRequests.SEGMENT.getSegment().toBuilder()
+                        .setId(1)
+                        .setRevision(1)
+                        .build(),
                 api.listSegments(ListSegmentsRequest.getDefaultInstance()).getSegments(0));
         assertEquals(
-                Site.POOL.getPool().toBuilder().setId(1).setRevision(2).build(),
+                SampleRequests.POOL.getPool().toBuilder()
+                        .setId(1)
+                        .setRevision(2)
+                        .build(),
                 api.listPools(ListPoolsRequest.getDefaultInstance()).getPools(0).toBuilder()
                         .clearGuards()
                         .build());
         assertEquals(
-                Site.LISTENER.getListener().toBuilder()
+                SampleRequests.LISTENER.getListener().toBuilder()
                         .setId(1)
                         .setRevision(5)
                         .setHash(HashFields.HASH_FIELDS_FIVE_TUPLE)
@@ -118,7 +126,7 @@ class ControlEndpointTest {
                 api.listListeners(ListListenersRequest.getDefaultInstance()).getListeners(0));
         assertEquals(5, api.listPools(ListPoolsRequest.getDefaultInstance()).getRevision());
         assertEquals(
-                Site.member("be2", "10.20.0.3:8080").getMember().toBuilder()
+                SampleRequests.member("be2", "10.20.0.3:8080").getMember().toBuilder()
                         .setId(2)
                         .setRevision(4)
                         .setAdmin(AdminState.ADMIN_STATE_ENABLED)

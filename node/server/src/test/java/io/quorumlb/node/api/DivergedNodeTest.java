@@ -17,9 +17,9 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.node.gossip.HandLog;
 import io.quorumlb.node.gossip.PeerLinks;
-import io.quorumlb.node.gossip.PeerTally;
+import io.quorumlb.node.gossip.PeerStatistics;
+import io.quorumlb.node.gossip.ScriptedLog;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.BackupRequest;
@@ -43,14 +43,14 @@ import org.junit.jupiter.api.function.Executable;
 class DivergedNodeTest {
     private static final String DIFFERENCE = "what is committed differs: after log entry 7";
 
-    private final HandLog log = new HandLog();
+    private final ScriptedLog log = new ScriptedLog();
 
     private static NodeState leader(String difference) throws IOException {
-        try (LoneNode node = LoneNode.leading()) {
+        try (StandaloneNode node = StandaloneNode.leading()) {
             var now = new MonotonicTime(System.nanoTime());
             var step = new StepContext(node.watch.current(), now);
             step.log = step.log.with(new Leadership.Leading(1), now);
-            step.committed = step.committed.judged(difference);
+            step.committed = step.committed.withMismatch(difference);
             return step.state();
         }
     }
@@ -76,7 +76,7 @@ class DivergedNodeTest {
                 watch.current().settings(),
                 new TreeMap<>(),
                 _ -> InsecureChannelCredentials.create(),
-                new PeerTally(_ -> {}),
+                new PeerStatistics(_ -> {}),
                 System::nanoTime)) {
             var endpoint = new ControlEndpoint(
                     watch,

@@ -1,10 +1,10 @@
 package io.quorumlb.node.api;
 
 import static io.quorumlb.node.api.CallAssertions.refused;
-import static io.quorumlb.node.api.LoneSite.SITE;
-import static io.quorumlb.node.api.LoneSite.changed;
-import static io.quorumlb.node.api.LoneSite.member;
-import static io.quorumlb.node.api.LoneSite.said;
+import static io.quorumlb.node.api.StandaloneCluster.SITE;
+import static io.quorumlb.node.api.StandaloneCluster.changed;
+import static io.quorumlb.node.api.StandaloneCluster.member;
+import static io.quorumlb.node.api.StandaloneCluster.said;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** A dry run predicts the effect of a manifest and changes nothing. */
 @Tag("slow")
 class DryRunTest {
-    private final LoneSite site = new LoneSite();
+    private final StandaloneCluster site = new StandaloneCluster();
 
     DryRunTest() throws IOException {
         // Only the field initializers throw.

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Defaults and error details as a gRPC client receives them. */
 @Tag("slow")
 class ErrorDetailsTest {
-    private static Status rejection(LoneNode node, int invalidPools) {
+    private static Status rejection(StandaloneNode node, int invalidPools) {
         var request = ApplyRequest.newBuilder();
         for (int i = 0; i < invalidPools; i++) {
             request.getSiteBuilder().addPoolsBuilder().setName("p" + i).setSlots(3);
@@ -36,7 +36,7 @@ class ErrorDetailsTest {
 
     @Test
     void reflectionDescribesTheServiceAndEveryDetailType() throws Exception {
-        try (LoneNode node = LoneNode.leading()) {
+        try (StandaloneNode node = StandaloneNode.leading()) {
             List<String> symbols = new ArrayList<>(List.of(ControlServiceGrpc.SERVICE_NAME));
             for (Any detail : rejection(node, 1).getDetailsList()) {
                 symbols.add(detail.getTypeUrl().substring(detail.getTypeUrl().indexOf('/') + 1));
@@ -56,7 +56,7 @@ class ErrorDetailsTest {
 
     @Test
     void longErrorListIsTruncatedToFitTheTrailers() throws Exception {
-        try (LoneNode node = LoneNode.leading()) {
+        try (StandaloneNode node = StandaloneNode.leading()) {
             var violations =
                     rejection(node, 500).getDetails(1).unpack(BadRequest.class).getFieldViolationsList();
 
@@ -67,7 +67,7 @@ class ErrorDetailsTest {
 
     @Test
     void createPoolNeedsOnlyAName() throws Exception {
-        try (LoneNode node = LoneNode.leading()) {
+        try (StandaloneNode node = StandaloneNode.leading()) {
             var _ = node.api()
                     .createPool(CreatePoolRequest.newBuilder()
                             .setPool(Pool.newBuilder().setName("web"))

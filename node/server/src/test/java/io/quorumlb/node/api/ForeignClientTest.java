@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 /** Clients that know the API by its .proto files alone, in another language: the programs of {@code verify/js-client}. */
 @Tag("slow")
 class ForeignClientTest {
-    private LoneNode node;
+    private StandaloneNode node;
     private String endpoint;
 
     @BeforeEach
     void start() throws IOException {
-        NodeProgram.assumeInstalled();
-        node = LoneNode.leading();
+        NodeJsProgram.assumeInstalled();
+        node = StandaloneNode.leading();
         endpoint = "127.0.0.3:" + node.server.apiPort();
     }
 
@@ -34,7 +34,7 @@ class ForeignClientTest {
 
     @Test
     void aWholeOrchestrationLeavesNothingBehind() throws Exception {
-        NodeProgram client = NodeProgram.run("orchestrate.js", "--endpoint", endpoint);
+        NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", endpoint);
         assertEquals(0, client.status(), client.output());
         for (String step : List.of(
                 "make it at once: revision 1, proven",
@@ -51,9 +51,9 @@ class ForeignClientTest {
 
     @Test
     void itNamesTheStepThatFailsAndLeavesAloneWhatIsNotItsOwn() throws Exception {
-        var _ = node.api().createSegment(Site.SEGMENT);
-        var _ = node.api().createPool(Site.POOL);
-        NodeProgram client = NodeProgram.run("orchestrate.js", "--endpoint", endpoint, "--pool", "web");
+        var _ = node.api().createSegment(SampleRequests.SEGMENT);
+        var _ = node.api().createPool(SampleRequests.POOL);
+        NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", endpoint, "--pool", "web");
         assertEquals(1, client.status(), client.output());
         assertTrue(
                 client.output().contains("step 'ask what would be made' failed: something is there"), client.output());
@@ -63,7 +63,7 @@ class ForeignClientTest {
     @Test
     void itTakesBackWhatItMadeWhenAStepFails() throws Exception {
         node.membersAnswer = false;
-        NodeProgram client = NodeProgram.run("orchestrate.js", "--endpoint", endpoint, "--patience", "1");
+        NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", endpoint, "--patience", "1");
         assertEquals(1, client.status(), client.output());
         assertTrue(client.output().matches("(?s).*orchestrate: step '(make|wait)[^']*' failed: .*"), client.output());
         assertTrue(client.output().contains("delete it all"), client.output());
@@ -72,16 +72,16 @@ class ForeignClientTest {
 
     @Test
     void wrongArgumentsAreSaid() throws Exception {
-        NodeProgram noPort = NodeProgram.run("orchestrate.js", "--endpoint", "nowhere");
+        NodeJsProgram noPort = NodeJsProgram.run("orchestrate.js", "--endpoint", "nowhere");
         assertEquals(64, noPort.status(), noPort.output());
         assertTrue(noPort.output().contains("endpoint is 'nowhere', must be HOST:PORT"), noPort.output());
-        NodeProgram half = NodeProgram.run("bench.js", "--key", "k");
+        NodeJsProgram half = NodeJsProgram.run("bench.js", "--key", "k");
         assertEquals(64, half.status(), half.output());
         assertTrue(half.output().contains("--cert and --key belong together"), half.output());
-        NodeProgram nothing = NodeProgram.run("orchestrate.js", "--ca", "/nowhere/ca.crt");
+        NodeJsProgram nothing = NodeJsProgram.run("orchestrate.js", "--ca", "/nowhere/ca.crt");
         assertEquals(64, nothing.status(), nothing.output());
         assertTrue(nothing.output().contains("no such file or directory, open '/nowhere/ca.crt'"), nothing.output());
-        NodeProgram rate = NodeProgram.run("bench.js", "--rate", "0");
+        NodeJsProgram rate = NodeJsProgram.run("bench.js", "--rate", "0");
         assertEquals(64, rate.status(), rate.output());
         assertTrue(rate.output().contains("rate is '0', must be 1..1000"), rate.output());
     }
@@ -89,7 +89,7 @@ class ForeignClientTest {
     /** That it runs and cleans up; how fast is another matter, so its status is not looked at. */
     @Test
     void theLoadIsMeasuredAndTakenAway() throws Exception {
-        NodeProgram bench = NodeProgram.run(
+        NodeJsProgram bench = NodeJsProgram.run(
                 "bench.js",
                 "--endpoint",
                 endpoint,

@@ -1,7 +1,7 @@
 package io.quorumlb.node.api;
 
 import static io.quorumlb.node.api.CallAssertions.refused;
-import static io.quorumlb.node.api.LoneSite.hold;
+import static io.quorumlb.node.api.StandaloneCluster.hold;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 /** A pool's generation history: listing, diffing and rolling back. */
 @Tag("slow")
 class GenerationHistoryTest {
-    private final LoneSite site = LoneSite.serving();
+    private final StandaloneCluster site = StandaloneCluster.serving();
     private final ControlServiceGrpc.ControlServiceBlockingStub api = site.api();
 
     GenerationHistoryTest() throws IOException, InterruptedException {
@@ -153,7 +153,8 @@ class GenerationHistoryTest {
                 .build());
         var _ = api.drainMember(
                 DrainMemberRequest.newBuilder().setPool("web").setMember("be2").build());
-        long changed = api.createMember(Site.member("be3", "10.20.0.4:8080")).getRevision();
+        long changed =
+                api.createMember(SampleRequests.member("be3", "10.20.0.4:8080")).getRevision();
         RollbackPoolResponse plan = api.rollbackPool(back(good).setDryRun(true).build());
         assertEquals(changed, plan.getRevision(), "a dry run writes nothing");
         assertEquals(

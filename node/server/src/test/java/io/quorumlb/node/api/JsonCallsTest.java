@@ -30,11 +30,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Calls a node's API through its JSON port. */
 class JsonCallsTest {
-    private final LoneNode node = LoneNode.leading();
+    private final StandaloneNode node = StandaloneNode.leading();
     private final HttpEndpoint json = HttpEndpoint.start(
             new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1"))),
             0,
-            new JsonGateway(node.control.bindService(), new HostNames(new TreeSet<>(), HostNames.Others.REFUSED)));
+            new JsonGateway(
+                    node.control.bindService(), new HostNames(new TreeSet<>(), HostNames.UnknownNames.REJECTED)));
     private final HttpClient client = HttpClient.newHttpClient();
 
     JsonCallsTest() throws IOException {
@@ -82,9 +83,12 @@ class JsonCallsTest {
     void theSameAnswersAsOverGrpc() throws Exception {
         assertEquals(
                 200,
-                call("CreateSegment", JsonFormat.printer().print(Site.SEGMENT)).statusCode());
+                call("CreateSegment", JsonFormat.printer().print(SampleRequests.SEGMENT))
+                        .statusCode());
         assertEquals(
-                200, call("CreatePool", JsonFormat.printer().print(Site.POOL)).statusCode());
+                200,
+                call("CreatePool", JsonFormat.printer().print(SampleRequests.POOL))
+                        .statusCode());
         ListPoolsResponse overGrpc = node.api().listPools(ListPoolsRequest.getDefaultInstance());
         assertEquals("web", overGrpc.getPools(0).getName());
         ListPoolsResponse.Builder overJson = ListPoolsResponse.newBuilder();

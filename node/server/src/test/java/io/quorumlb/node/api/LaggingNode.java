@@ -13,13 +13,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** A second API on the Raft log of a {@link LoneNode}. Its state is frozen until the test publishes a new one. */
+/** A second API on the Raft log of a {@link StandaloneNode}. Its state is frozen until the test publishes a new one. */
 final class LaggingNode implements AutoCloseable {
     final StateWatch watch;
     final ManagedChannel channel;
     private final Server server;
 
-    LaggingNode(LoneNode leader, ChangeJournal journal) throws IOException {
+    LaggingNode(StandaloneNode leader, ChangeJournal journal) throws IOException {
         watch = new StateWatch(leader.watch.current());
         var control = new ControlEndpoint(
                 watch,

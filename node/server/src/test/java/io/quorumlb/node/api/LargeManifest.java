@@ -1,15 +1,15 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.consensus.machine.Applied;
+import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.StateMachine;
-import io.quorumlb.consensus.manifest.SiteDiff;
-import io.quorumlb.consensus.manifest.SitePlan;
+import io.quorumlb.consensus.manifest.ManifestDiff;
+import io.quorumlb.consensus.manifest.ManifestPlan;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.LabelSelector;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -83,7 +83,7 @@ enum LargeManifest {
     }
 
     static Pool.Builder pool(String name) {
-        return LoneSite.SITE.getPools(0).toBuilder().setName(name);
+        return StandaloneCluster.SITE.getPools(0).toBuilder().setName(name);
     }
 
     static Member.Builder member(String pool, String name, int port) {
@@ -97,7 +97,7 @@ enum LargeManifest {
     /** Returns a segment, the pool {@code web} with one member, and {@code size} rounds of this shape's objects. */
     Site of(int size) {
         Site.Builder site = Site.newBuilder()
-                .addAllSegments(LoneSite.SITE.getSegmentsList())
+                .addAllSegments(StandaloneCluster.SITE.getSegmentsList())
                 .addPools(pool("web"))
                 .addMembers(member("web", "be1", 8080));
         for (int i = 1; i <= size; i++) {
@@ -111,7 +111,7 @@ enum LargeManifest {
         ClusterState cluster = StateMachine.apply(
                         ClusterState.empty(), new Command.SetFeatureLevel(FeatureLevel.known()))
                 .state();
-        return with(NodeState.initial(LoneNode.settings(List.of(LoneNode.N1)), NOW), cluster);
+        return with(NodeState.initial(StandaloneNode.settings(List.of(StandaloneNode.N1)), NOW), cluster);
     }
 
     static NodeState with(NodeState node, ClusterState cluster) {
@@ -122,14 +122,17 @@ enum LargeManifest {
 
     /** Returns the batch that {@code Apply} with pruning proposes. */
     static Command.Batch batch(NodeState node, Site site) {
-        return ((SitePlan.Changes) SiteDiff.between(
-                        Sites.of(site, node), node.cluster().model(), SiteDiff.Absent.DELETED, LabelSelector.ALL))
+        return ((ManifestPlan.Changes) ManifestDiff.between(
+                        ManifestCodec.fromWire(site, node),
+                        node.cluster().model(),
+                        ManifestDiff.Absent.DELETED,
+                        LabelSelector.ALL))
                 .batch();
     }
 
     private static NodeState apply(NodeState node, Site site) {
-        Applied applied = StateMachine.apply(node.cluster(), batch(node, site));
-        if (applied.outcome() instanceof Outcome.Refused refused) {
+        ApplyResult applied = StateMachine.apply(node.cluster(), batch(node, site));
+        if (applied.outcome() instanceof Outcome.Rejected refused) {
             throw new AssertionError(refused.message());
         }
         return with(node, applied.state());
@@ -142,7 +145,7 @@ enum LargeManifest {
             NodeState empty = emptyNode();
             return () -> {
                 NodeState node = apply(apply(empty, site), site);
-                var _ = ServiceStandings.of(node, NOW);
+                var _ = ServiceHealthEvaluator.of(node, NOW);
                 var _ = apply(node, Site.getDefaultInstance());
             };
         };

@@ -34,12 +34,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ListingTest {
     private static final int MEMBERS = 25;
 
-    private final LoneNode node = LoneNode.leading();
+    private final StandaloneNode node = StandaloneNode.leading();
 
     ListingTest() throws IOException {
         var site = io.quorumlb.proto.v1.Site.newBuilder()
-                .addSegments(Site.SEGMENT.getSegment())
-                .addPools(Site.POOL.getPool());
+                .addSegments(SampleRequests.SEGMENT.getSegment())
+                .addPools(SampleRequests.POOL.getPool());
         for (int i = 0; i < MEMBERS; i++) {
             site.addMembers(member(i).putLabels("parity", i % 2 == 0 ? "even" : "odd"));
         }
@@ -208,13 +208,15 @@ class ListingTest {
     }
 
     private static HealthMonitor probed() {
-        return Site.POOL.getPool().getMonitor();
+        return SampleRequests.POOL.getPool().getMonitor();
     }
 
     @Test
     void monitorsAreListedByTheirPools() {
         for (int i = 0; i < 4; i++) {
-            var pool = Site.POOL.getPool().toBuilder().setName("p" + i).putLabels("half", i < 2 ? "first" : "second");
+            var pool = SampleRequests.POOL.getPool().toBuilder()
+                    .setName("p" + i)
+                    .putLabels("half", i < 2 ? "first" : "second");
             node.api().createPool(CreatePoolRequest.newBuilder().setPool(pool).build());
         }
         var request = ListHealthMonitorsRequest.newBuilder().setPageSize(2);

@@ -37,12 +37,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Writes to single objects: labels, weights, monitors, load balancers, and object revision preconditions. */
 class ObjectWritesTest {
-    private final LoneNode node = LoneNode.leading();
+    private final StandaloneNode node = StandaloneNode.leading();
 
     ObjectWritesTest() throws IOException {
         var site = io.quorumlb.proto.v1.Site.newBuilder()
-                .addSegments(Site.SEGMENT.getSegment())
-                .addPools(Site.POOL.getPool())
+                .addSegments(SampleRequests.SEGMENT.getSegment())
+                .addPools(SampleRequests.POOL.getPool())
                 .addMembers(wanted("be1").putLabels("parity", "odd"));
         var _ = node.api().apply(ApplyRequest.newBuilder().setSite(site).build());
     }
@@ -168,7 +168,8 @@ class ObjectWritesTest {
                 "pools[web] was last changed by revision 2, 1 was expected",
                 () -> node.api()
                         .setHealthMonitor(
-                                set.setMonitor(Site.POOL.getPool().getMonitor()).build()));
+                                set.setMonitor(SampleRequests.POOL.getPool().getMonitor())
+                                        .build()));
         set.clearOptions();
         assertEquals(
                 2,
@@ -189,7 +190,7 @@ class ObjectWritesTest {
                 "pool 'wbe' does not exist",
                 () -> node.api()
                         .setHealthMonitor(set.setPool("wbe")
-                                .setMonitor(Site.POOL.getPool().getMonitor())
+                                .setMonitor(SampleRequests.POOL.getPool().getMonitor())
                                 .build()));
     }
 

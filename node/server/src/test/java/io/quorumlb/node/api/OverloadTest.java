@@ -90,7 +90,7 @@ class OverloadTest {
                 "--sun-misc-unsafe-memory-access=allow",
                 "-cp",
                 System.getProperty("java.class.path"),
-                PulsingNode.class.getName(),
+                LatencyProbeNode.class.getName(),
                 directory.toString()));
         process = new ProcessBuilder(command)
                 .redirectError(directory.resolve("errors").toFile())

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 /** A node rejects a read rather than return less than it has already reported. */
 @Tag("slow")
 class ReadConsistencyTest {
-    private final LoneSite site = LoneSite.serving();
+    private final StandaloneCluster site = StandaloneCluster.serving();
 
     ReadConsistencyTest() throws IOException, InterruptedException {
         var _ = site.node.commit(new Command.SetFeatureLevel(2));
-        var _ = site.node.commit(new Command.FoundCluster(
-                List.of(new ClusterNode(LoneNode.N1, Ipv4Address.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
+        var _ = site.node.commit(new Command.BootstrapCluster(List.of(
+                new ClusterNode(StandaloneNode.N1, Ipv4Address.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
         assertTrue(site.node.watch.await(
                 state -> !state.cluster().nodes().members().isEmpty()
                         && state.leader().isPresent(),

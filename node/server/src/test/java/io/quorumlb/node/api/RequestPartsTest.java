@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Requests within the size limit that would expand to many times that size in memory, and malformed requests. */
 class RequestPartsTest {
-    private final LoneNode node = LoneNode.leading();
+    private final StandaloneNode node = StandaloneNode.leading();
 
     RequestPartsTest() throws IOException {
         // Only the field initializers throw.

@@ -36,7 +36,7 @@ class WriteRetryTest {
             "monitor { type: MONITOR_TYPE_TCP interval_millis: 100 timeout_millis: 50 rise: 1 fall: 1 }";
     private static final String BE1 = "pool: 'web' member: 'be1' ";
 
-    private final LoneSite site = LoneSite.serving();
+    private final StandaloneCluster site = StandaloneCluster.serving();
     private final List<Write> writes = new ArrayList<>();
 
     private record Write(String method, String request, NodeState before, Message first) {}
@@ -52,8 +52,8 @@ class WriteRetryTest {
 
     private void raiseLevel() throws InterruptedException {
         var _ = site.node.commit(new Command.SetFeatureLevel(2));
-        var _ = site.node.commit(new Command.FoundCluster(
-                List.of(new ClusterNode(LoneNode.N1, Ipv4Address.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
+        var _ = site.node.commit(new Command.BootstrapCluster(List.of(
+                new ClusterNode(StandaloneNode.N1, Ipv4Address.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
         assertTrue(site.node.watch.await(
                 state -> !state.cluster().nodes().members().isEmpty()
                         && state.leader().isPresent(),

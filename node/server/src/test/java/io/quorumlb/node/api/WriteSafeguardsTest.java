@@ -21,7 +21,7 @@ class WriteSafeguardsTest {
     private static final String POOL =
             "site { pools { name: 'shop' slots: 256 min_eligible: %d labels { key: 'team' value: '%s' } monitor { type: MONITOR_TYPE_TCP interval_millis: 100 timeout_millis: 50 rise: 1 fall: 1 } } } label_selector: 'team=%2$s' ";
 
-    private final LoneSite site = LoneSite.serving();
+    private final StandaloneCluster site = StandaloneCluster.serving();
 
     WriteSafeguardsTest() throws IOException, InterruptedException {
         // Only the field initializers throw.

@@ -28,7 +28,7 @@ class OpenConnectionsTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = loops.serving(
+        server = loops.bootstrap(
                         NettyServerBuilder.forAddress(
                                 new InetSocketAddress(HERE, 0), InsecureServerCredentials.create()),
                         new ConnectionLimits(6, 4),

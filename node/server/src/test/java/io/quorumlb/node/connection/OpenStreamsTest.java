@@ -28,7 +28,7 @@ class OpenStreamsTest {
 
     private final EventLoops loops = new EventLoops("test-io-", 1);
     private final List<RawCalls> clients = new ArrayList<>();
-    private final Server server = loops.serving(
+    private final Server server = loops.bootstrap(
                     NettyServerBuilder.forAddress(new InetSocketAddress(HERE, 0), InsecureServerCredentials.create()),
                     new ConnectionLimits(50, 50),
                     8 * MIB)

@@ -48,22 +48,22 @@ class AlertsTest {
         String rules = Files.readString(OBSERVE.resolve("alerts.yaml"));
         Path atOnce =
                 Files.writeString(directory.resolve("alerts.yaml"), rules.replaceAll("(?m)^( +for:) \\w+$", "$1 0s"));
-        var faults = new PlantedFaults();
+        var faults = new FaultyClusters();
         SortedMap<NodeId, Supplier<String>> none = faults.none();
-        FAULTS.put("quorumlb-bgp", faults.lostSession(Site.N2));
-        FAULTS.put("quorumlb-certificate", faults.certificateThatEnds(Site.N1));
-        FAULTS.put("quorumlb-clock", faults.wrongClock(Site.N2));
+        FAULTS.put("quorumlb-bgp", faults.lostSession(ClusterFixture.N2));
+        FAULTS.put("quorumlb-certificate", faults.certificateThatEnds(ClusterFixture.N1));
+        FAULTS.put("quorumlb-clock", faults.wrongClock(ClusterFixture.N2));
         FAULTS.put("quorumlb-digest", faults.otherTable());
-        FAULTS.put("quorumlb-disk", faults.fullDisk(Site.N3));
+        FAULTS.put("quorumlb-disk", faults.fullDisk(ClusterFixture.N3));
         FAULTS.put("quorumlb-drained", faults.drainedMember());
-        FAULTS.put("quorumlb-maintenance", faults.maintainedNode(Site.N3));
+        FAULTS.put("quorumlb-maintenance", faults.maintainedNode(ClusterFixture.N3));
         FAULTS.put("quorumlb-member", faults.deadMember());
         FAULTS.put("quorumlb-members", faults.noMemberLeft());
         FAULTS.put("quorumlb-minority", faults.oneNodeLeft());
-        SortedMap<NodeId, Supplier<String>> withoutN3 = faults.deadNode(Site.N3);
+        SortedMap<NodeId, Supplier<String>> withoutN3 = faults.deadNode(ClusterFixture.N3);
         FAULTS.put("quorumlb-node", withoutN3);
         FAULTS.put("quorumlb-silence", new TreeMap<>());
-        FAULTS.put("quorumlb-unseen", PlantedFaults.without(Site.N2, none));
+        FAULTS.put("quorumlb-unseen", FaultyClusters.without(ClusterFixture.N2, none));
         FAULTS.put("quorumlb-whole", none);
         SortedMap<String, SortedMap<NodeId, Supplier<String>>> before = new TreeMap<>();
         FAULTS.keySet().forEach(job -> before.put(job, none));
@@ -71,7 +71,8 @@ class AlertsTest {
         whole = prometheus.alerts();
         FAULTS.forEach(prometheus::serve);
         planted = prometheus.alerts();
-        prometheus.serve("quorumlb-certificate", PlantedFaults.without(Site.N1, FAULTS.get("quorumlb-certificate")));
+        prometheus.serve(
+                "quorumlb-certificate", FaultyClusters.without(ClusterFixture.N1, FAULTS.get("quorumlb-certificate")));
         prometheus.serve("quorumlb-disk", withoutN3);
         silent = prometheus.alerts();
     }

@@ -1,17 +1,17 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.consensus.log.LogFigures;
+import io.quorumlb.consensus.log.LogStats;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.node.core.install.TrafficCounting;
-import io.quorumlb.node.core.report.NodeStandings;
+import io.quorumlb.node.core.install.TrafficCounters;
+import io.quorumlb.node.core.report.NodeHealthEvaluator;
+import io.quorumlb.node.core.report.PoolHealthEvaluator;
 import io.quorumlb.node.core.report.PoolMembers;
-import io.quorumlb.node.core.report.PoolStandings;
 import io.quorumlb.node.core.report.ReportBuilder;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.node.telemetry.Installation;
 import io.quorumlb.node.telemetry.NodeCounters;
+import io.quorumlb.node.telemetry.NodeEnvironment;
 import io.quorumlb.node.telemetry.NodeMeters;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import java.io.File;
@@ -30,7 +30,7 @@ final class MetricsPages {
     private static final double MILLIS_PER_SECOND = 1e3;
     private static final Pattern CLOCK = Pattern.compile("(?m)^quorumlb_clock_seconds .*$");
 
-    private static final LogFigures LOG = new LogFigures(10, Duration.ofMillis(20), 5, Duration.ofMillis(30), 1, 0, 0);
+    private static final LogStats LOG = new LogStats(10, Duration.ofMillis(20), 5, Duration.ofMillis(30), 1, 0, 0);
 
     /** Returns the page of each node that runs. */
     SortedMap<NodeId, Supplier<String>> of(SimCluster cluster) {
@@ -52,7 +52,7 @@ final class MetricsPages {
     Supplier<String> of(SimCluster cluster, NodeId id, File disk, Duration ahead) {
         NodeState state = cluster.node(id).state();
         MonotonicTime now = cluster.now();
-        var tracked = new TrackedConnections(new TreeMap<>(Map.of(Site.WEB, 12L)));
+        var tracked = new TrackedConnections(new TreeMap<>(Map.of(ClusterFixture.WEB, 12L)));
         var counters = new NodeCounters(
                 TreeMap::new,
                 () -> 0,
@@ -63,21 +63,21 @@ final class MetricsPages {
                 () -> 0,
                 () -> state.neighbours(now),
                 state::neighbourChanges,
-                () -> TrafficCounting.view(state, now),
+                () -> TrafficCounters.view(state, now),
                 () -> 0,
                 () -> 0,
                 () -> 0,
                 () -> PoolMembers.of(state.cluster()),
-                () -> ServiceStandings.of(state, now),
-                () -> PoolStandings.of(state, now),
-                () -> NodeStandings.of(state, now),
+                () -> ServiceHealthEvaluator.of(state, now),
+                () -> PoolHealthEvaluator.of(state, now),
+                () -> NodeHealthEvaluator.of(state, now),
                 () -> tracked,
                 TreeMap::new,
                 () -> LOG,
                 () -> 1_700_000_000_000L);
         InstantSource wall = () -> Instant.now().plus(ahead);
         try (var meters = new NodeMeters(
-                new Installation(id, "1.0", disk, wall),
+                new NodeEnvironment(id, "1.0", disk, wall),
                 () -> Optional.of(ReportBuilder.report(state, now)),
                 counters)) {
             String page = meters.scrape();

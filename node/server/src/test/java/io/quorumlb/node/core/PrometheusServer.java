@@ -88,7 +88,7 @@ final class PrometheusServer implements AutoCloseable {
                 """.formatted(rules));
         for (String job : jobs.keySet()) {
             configuration.append("- job_name: %s%n  static_configs:%n".formatted(job));
-            Site.NODES.forEach(node ->
+            ClusterFixture.NODES.forEach(node ->
                     configuration.append("  - {targets: ['%s:%d'], labels: {instance: %s, __metrics_path__: %s}}%n"
                             .formatted(
                                     loopback.getHostAddress(),
@@ -137,7 +137,7 @@ final class PrometheusServer implements AutoCloseable {
 
     /** From now on the nodes of a job answer these pages; who has none does not answer. */
     void serve(String job, SortedMap<NodeId, Supplier<String>> byNode) {
-        Site.NODES.forEach(node -> {
+        ClusterFixture.NODES.forEach(node -> {
             Supplier<String> page = byNode.get(node);
             if (page == null) {
                 pages.remove(path(job, node));
@@ -162,7 +162,7 @@ final class PrometheusServer implements AutoCloseable {
         await(
                 "every page is scraped",
                 () -> rows("up == 1 and timestamp(up) * 1000 > " + served) == pages.size()
-                        && rows("timestamp(up) * 1000 > " + served) == jobs * Site.NODES.size());
+                        && rows("timestamp(up) * 1000 > " + served) == jobs * ClusterFixture.NODES.size());
         // Rules see what was there up to an interval ago.
         Instant scraped = Instant.now().plus(INTERVAL);
         await(

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.report.ServiceStandings;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.network.RouteExports;
@@ -27,14 +27,17 @@ class QuorumAndRouteFindingsTest {
 
     /** Returns the findings that n1 collects from the running nodes. */
     private List<Finding> findings() {
-        NodeState n1 = cluster.node(Site.N1).state();
-        List<Diagnosis.Answer> answers = cluster.nodes().stream()
+        NodeState n1 = cluster.node(ClusterFixture.N1).state();
+        List<Diagnosis.NodeResponse> answers = cluster.nodes().stream()
                 .filter(node -> !node.frozen)
-                .map(node -> new Diagnosis.Answer(
-                        node.self, Doctor.withoutSurroundings(node.state(), cluster.now()), 0, Long.MAX_VALUE))
+                .map(node -> new Diagnosis.NodeResponse(
+                        node.self, Doctor.examineStateOnly(node.state(), cluster.now()), 0, Long.MAX_VALUE))
                 .toList();
         return Diagnosis.of(
-                        Site.N1, ClusterViews.of(n1, cluster.now()), ServiceStandings.of(n1, cluster.now()), answers)
+                        ClusterFixture.N1,
+                        ClusterViews.of(n1, cluster.now()),
+                        ServiceHealthEvaluator.of(n1, cluster.now()),
+                        answers)
                 .getFindingsList();
     }
 
@@ -46,8 +49,8 @@ class QuorumAndRouteFindingsTest {
 
     @Test
     void lostQuorumIsTheFirstError() {
-        cluster.node(Site.N2).frozen = true;
-        cluster.node(Site.N3).frozen = true;
+        cluster.node(ClusterFixture.N2).frozen = true;
+        cluster.node(ClusterFixture.N3).frozen = true;
         cluster.log.loseLeader();
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of("no-quorum", "service-degraded"), codes());
@@ -67,8 +70,8 @@ class QuorumAndRouteFindingsTest {
 
     @Test
     void nodeCutOffFromTheLeaderIsNotALostQuorum() {
-        cluster.log.cutOff.add(Site.N3);
-        cluster.node(Site.N3).deliver(new NodeEvent.LeadershipChanged(new Leadership.Searching(9)));
+        cluster.log.cutOff.add(ClusterFixture.N3);
+        cluster.node(ClusterFixture.N3).deliver(new NodeEvent.LeadershipChanged(new Leadership.Searching(9)));
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of("n3 no-leader"), codes());
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.maglev.Digest;
@@ -12,8 +12,8 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.report.ClusterView;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
-import io.quorumlb.node.core.report.ServiceStanding;
-import io.quorumlb.node.core.report.ServiceStanding.State;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealth.State;
 import io.quorumlb.node.core.state.record.CertificateReport;
 import io.quorumlb.node.core.state.record.GatewayReport;
 import io.quorumlb.node.core.state.record.NodeRecord;
@@ -53,8 +53,8 @@ class DiagnosisTest {
     private final SortedMap<NodeId, Integer> levels = new TreeMap<>();
     private final SortedMap<NodeId, PeerTls> tls = new TreeMap<>();
     private final SortedMap<NodeId, Long> clocks = new TreeMap<>();
-    private final SortedMap<NodeId, List<Judgement>> local = new TreeMap<>();
-    private final List<ServiceStanding> services = new ArrayList<>();
+    private final SortedMap<NodeId, List<DoctorFinding>> local = new TreeMap<>();
+    private final List<ServiceHealth> services = new ArrayList<>();
     private SortedMap<NodeId, Duration> leaderHears = heard(Duration.ZERO, Duration.ZERO);
 
     private static SortedMap<NodeId, String> all(String text) {
@@ -109,7 +109,7 @@ class DiagnosisTest {
     }
 
     private DiagnoseResponse diagnosed() {
-        List<Diagnosis.Answer> answers = new ArrayList<>();
+        List<Diagnosis.NodeResponse> answers = new ArrayList<>();
         for (NodeId node : List.of(N1, N2, N3)) {
             var examination = Examination.newBuilder()
                     .setNode(node.value())
@@ -118,7 +118,7 @@ class DiagnosisTest {
                     .setWallMillis(clocks.getOrDefault(node, NOW));
             local.getOrDefault(node, List.of())
                     .forEach(judgement -> examination.addFindings(FindingCodec.toWire(judgement)));
-            answers.add(new Diagnosis.Answer(node, examination.build(), NOW - 100, NOW + 100));
+            answers.add(new Diagnosis.NodeResponse(node, examination.build(), NOW - 100, NOW + 100));
         }
         return Diagnosis.of(N1, view(), services, answers);
     }
@@ -143,13 +143,13 @@ class DiagnosisTest {
     @Test
     void whatAllNodesFindOfTheServiceIsSaidOnceAndOfTheCluster() {
         String sentence = "pool web has nobody for the clients of web-http: 0 of its 4 members take traffic";
-        List.of(N1, N2, N3).forEach(node -> local.put(node, LocalJudge.ofService(List.of(sentence))));
+        List.of(N1, N2, N3).forEach(node -> local.put(node, HostChecks.ofService(List.of(sentence))));
         assertEquals(List.of(" pool-empty: " + sentence), found());
     }
 
     private void service(String name, State state, int serving, String... reasons) {
-        var listener = Plain.listener(0, name, Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 1);
-        services.add(new ServiceStanding(listener, state, serving, 4, 3, List.of(reasons), 0));
+        var listener = TestObjects.listener(0, name, Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 1);
+        services.add(new ServiceHealth(listener, state, serving, 4, 3, List.of(reasons), 0));
     }
 
     @Test
@@ -239,27 +239,27 @@ class DiagnosisTest {
         leaderHears = heard(Duration.ofSeconds(6), Duration.ofMillis(5001));
         String deaf = "n1 deaf-leader: the leader hears 1 of 3 voters, a majority is 2";
         assertEquals(List.of(deaf), found());
-        local.put(N1, List.of(new Judgement("n1", FindingCode.DEAF_LEADER, "said by itself")));
+        local.put(N1, List.of(new DoctorFinding("n1", FindingCode.DEAF_LEADER, "said by itself")));
         assertEquals(List.of("n1 deaf-leader: said by itself"), found());
     }
 
     @Test
     void aBlindNodeIsNamedOnceAlthoughTheLeaderSaysItToo() {
-        local.put(N1, List.of(new Judgement("n3", FindingCode.BLIND_NODE, "n3 sees nobody")));
-        local.put(N3, List.of(new Judgement("n3", FindingCode.BLIND_NODE, "I see nobody")));
+        local.put(N1, List.of(new DoctorFinding("n3", FindingCode.BLIND_NODE, "n3 sees nobody")));
+        local.put(N3, List.of(new DoctorFinding("n3", FindingCode.BLIND_NODE, "I see nobody")));
         assertEquals(List.of("n3 blind-node: n3 sees nobody"), found());
     }
 
     @Test
     void theWorstComesFirstByNodeAndWithinIt() {
         programs.put(N3, "2");
-        local.put(N1, List.of(new Judgement("n1", FindingCode.FOREIGN_FLOWS, "a")));
+        local.put(N1, List.of(new DoctorFinding("n1", FindingCode.FOREIGN_FLOWS, "a")));
         local.put(
                 N3,
                 List.of(
-                        new Judgement("n3", FindingCode.FOREIGN_FLOWS, "b"),
-                        new Judgement("n3", FindingCode.OFFLOAD_ON, "c"),
-                        new Judgement("n3", FindingCode.OFFLOAD_ON, "d")));
+                        new DoctorFinding("n3", FindingCode.FOREIGN_FLOWS, "b"),
+                        new DoctorFinding("n3", FindingCode.OFFLOAD_ON, "c"),
+                        new DoctorFinding("n3", FindingCode.OFFLOAD_ON, "d")));
         assertEquals(
                 List.of(" mixed-versions", "n3 offload-on", "n3 offload-on", "n3 foreign-flows", "n1 foreign-flows"),
                 found().stream()
@@ -269,7 +269,7 @@ class DiagnosisTest {
 
     @Test
     void whoDidNotAnswerIsNamedWithTheReason() {
-        var answer = new Diagnosis.Answer(
+        var answer = new Diagnosis.NodeResponse(
                 N2, Examination.newBuilder().setReason("no answer in time").build(), NOW, NOW);
         assertEquals(
                 List.of(UnexaminedNode.newBuilder()

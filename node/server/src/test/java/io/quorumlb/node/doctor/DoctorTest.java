@@ -40,8 +40,8 @@ class DoctorTest {
 
     private final AtomicReference<Instant> wall = new AtomicReference<>(Instant.parse("2030-01-02T03:04:05Z"));
 
-    private Doctor.Places places(Callable<List<String>> differences) {
-        return new Doctor.Places(
+    private Doctor.Sources places(Callable<List<String>> differences) {
+        return new Doctor.Sources(
                 new TreeSet<>(List.of("lo")),
                 new TreeSet<>(),
                 new TreeSet<>(),
@@ -59,7 +59,7 @@ class DoctorTest {
                 "1.2");
     }
 
-    private Doctor doctor(Doctor.Places places) {
+    private Doctor doctor(Doctor.Sources places) {
         var settings = new NodeSettings(
                 "site",
                 N1,

@@ -1,19 +1,19 @@
 package io.quorumlb.node.gossip;
 
-import static io.quorumlb.node.gossip.Peer.N1;
-import static io.quorumlb.node.gossip.Peer.N2;
-import static io.quorumlb.node.gossip.Peer.N3;
+import static io.quorumlb.node.gossip.LoopbackPeer.N1;
+import static io.quorumlb.node.gossip.LoopbackPeer.N2;
+import static io.quorumlb.node.gossip.LoopbackPeer.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.PeerRefusal;
+import io.quorumlb.consensus.model.PeerRejectionReason;
 import io.quorumlb.consensus.model.PeerTls;
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.node.access.PeerAccess;
 import io.quorumlb.node.access.PeerSettings;
 import io.quorumlb.node.access.TestCa;
-import io.quorumlb.node.wire.Messages;
+import io.quorumlb.node.wire.GossipMessages;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -41,16 +41,16 @@ class GossipOverTlsTest {
 
     private static TestCa ca;
 
-    private final List<RefusedPeer> refusedByN1 = new CopyOnWriteArrayList<>();
-    private final List<RefusedPeer> refusedByN2 = new CopyOnWriteArrayList<>();
+    private final List<RejectedPeer> refusedByN1 = new CopyOnWriteArrayList<>();
+    private final List<RejectedPeer> refusedByN2 = new CopyOnWriteArrayList<>();
 
     @BeforeAll
     static void authority() throws IOException {
         ca = TestCa.ofNodes(made, List.of("n1", "n2", "n3"));
     }
 
-    private static PeerAccess access(NodeId node, PeerTls tls, List<RefusedPeer> refused) throws IOException {
-        Optional<PeerSettings> settings = tls.taken()
+    private static PeerAccess access(NodeId node, PeerTls tls, List<RejectedPeer> refused) throws IOException {
+        Optional<PeerSettings> settings = tls.acceptsTls()
                 ? Optional.of(
                         new PeerSettings(ca.certificate(node.value()), ca.key(node.value()), ca.certificate("ca"), tls))
                 : Optional.empty();
@@ -60,7 +60,12 @@ class GossipOverTlsTest {
     private static PeerLinks links(PeerAccess access, InetSocketAddress n2) {
         SortedMap<NodeId, InetSocketAddress> addresses = new TreeMap<>();
         addresses.put(N2, n2);
-        return new PeerLinks(Peer.settings(N1), addresses, access::toward, new PeerTally(_ -> {}), System::nanoTime);
+        return new PeerLinks(
+                LoopbackPeer.settings(N1),
+                addresses,
+                access::channelCredentials,
+                new PeerStatistics(_ -> {}),
+                System::nanoTime);
     }
 
     private static void await(BooleanSupplier condition) {
@@ -84,9 +89,9 @@ class GossipOverTlsTest {
     void nodesThatAreAtMostOneStepApartHearEachOther(PeerTls first, PeerTls second) throws Exception {
         try (PeerAccess n1 = access(N1, first, refusedByN1);
                 PeerAccess n2 = access(N2, second, refusedByN2);
-                Peer peer = Peer.n2(n2.port());
+                LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
                 PeerLinks links = links(n1, peer.address())) {
-            links.send(N2, Messages.of(Messages.beat(N1, 7, 1)));
+            links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 1)));
             assertEquals(1, peer.hearsBeat().sequence());
         }
         assertEquals(List.of(), refusedByN1);
@@ -97,10 +102,10 @@ class GossipOverTlsTest {
     void plainTextIsRefusedWhereTlsIsRequired() throws Exception {
         try (PeerAccess n1 = access(N1, PeerTls.OFF, refusedByN1);
                 PeerAccess n2 = access(N2, PeerTls.REQUIRE, refusedByN2);
-                Peer peer = Peer.n2(n2.port());
+                LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
                 PeerLinks links = links(n1, peer.address())) {
             await(() -> !refusedByN2.isEmpty());
-            assertEquals(PeerRefusal.PLAIN_TEXT, refusedByN2.getFirst().reason());
+            assertEquals(PeerRejectionReason.PLAIN_TEXT, refusedByN2.getFirst().reason());
             assertTrue(links.connected().isEmpty());
         }
     }
@@ -109,7 +114,7 @@ class GossipOverTlsTest {
     void anotherNodeAtTheAddressOfOneIsNotTakenForIt() throws Exception {
         try (PeerAccess n1 = access(N1, PeerTls.REQUIRE, refusedByN1);
                 PeerAccess n3 = access(N3, PeerTls.REQUIRE, refusedByN2);
-                Peer peer = Peer.n2(n3.port());
+                LoopbackPeer peer = LoopbackPeer.n2(n3.serverCredentials());
                 PeerLinks links = links(n1, peer.address())) {
             await(() -> !refusedByN1.isEmpty());
             assertEquals(
@@ -123,14 +128,14 @@ class GossipOverTlsTest {
     void whoSaysItIsAnotherNodeThanItsCertificateIsRefused() throws Exception {
         try (PeerAccess n3 = access(N3, PeerTls.REQUIRE, refusedByN1);
                 PeerAccess n2 = access(N2, PeerTls.REQUIRE, refusedByN2);
-                Peer peer = Peer.n2(n2.port());
+                LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
                 PeerLinks links = links(n3, peer.address())) {
             await(() -> !peer.refused.isEmpty());
-            RefusedPeer told = peer.refused.getFirst();
-            assertEquals(PeerRefusal.IMPOSTOR, told.reason());
+            RejectedPeer told = peer.refused.getFirst();
+            assertEquals(PeerRejectionReason.IMPOSTOR, told.reason());
             assertEquals("the caller says it is node 'n1', its certificate is that of node 'n3'", told.message());
             assertTrue(told.address().startsWith("127.0.0.1:"), told::toString);
-            assertTrue(peer.tally.counters().refused().getOrDefault(PeerRefusal.IMPOSTOR, 0L) > 0);
+            assertTrue(peer.tally.counters().rejected().getOrDefault(PeerRejectionReason.IMPOSTOR, 0L) > 0);
             assertTrue(links.connected().isEmpty());
             assertTrue(peer.heardNothing());
         }
@@ -145,7 +150,7 @@ class GossipOverTlsTest {
         try (PeerAccess n1 = PeerAccess.open(
                         Optional.of(settings), N1, new TreeSet<>(List.of(N1, N2, N3)), _ -> {}, refusedByN1::add);
                 PeerAccess n2 = access(N2, PeerTls.REQUIRE, refusedByN2);
-                Peer peer = Peer.n2(n2.port());
+                LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
                 PeerLinks links = links(n1, peer.address())) {
             await(() -> !links.connected().isEmpty());
             TestCa next = TestCa.ofNodes(own, List.of("n1"));
@@ -153,7 +158,7 @@ class GossipOverTlsTest {
             Files.copy(next.key("n1"), key, StandardCopyOption.REPLACE_EXISTING);
             Files.copy(next.certificate("ca"), trusted, StandardCopyOption.REPLACE_EXISTING);
             await(() -> {
-                links.send(N2, Messages.of(Messages.beat(N1, 7, 1)));
+                links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 1)));
                 return !refusedByN1.isEmpty();
             });
             assertTrue(refusedByN1.getFirst().message().contains("is not trusted"), refusedByN1::toString);

@@ -1,8 +1,8 @@
 package io.quorumlb.node.gossip;
 
-import static io.quorumlb.node.gossip.Peer.N1;
-import static io.quorumlb.node.gossip.Peer.N2;
-import static io.quorumlb.node.gossip.Peer.N3;
+import static io.quorumlb.node.gossip.LoopbackPeer.N1;
+import static io.quorumlb.node.gossip.LoopbackPeer.N2;
+import static io.quorumlb.node.gossip.LoopbackPeer.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LeaderRoutesTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
-    private static final LinkTimes PATIENT = new LinkTimes(
+    private static final LinkTimeouts PATIENT = new LinkTimeouts(
             LIMIT, Duration.ofMillis(50), LIMIT.multipliedBy(2), Duration.ofMillis(50), LIMIT.multipliedBy(2), LIMIT);
 
     private static final ProposeOutcome DONE = new ProposeOutcome.Committed(new Outcome.Done(3, 9));
@@ -51,10 +51,10 @@ class LeaderRoutesTest {
                     Optional.empty()),
             new Command.DeletePool("web"));
 
-    private final HandLog own = new HandLog();
-    private final Peer leader = Peer.n2(0);
-    private final Peer third = Peer.n3();
-    private final Valve direct = new Valve(leader.address());
+    private final ScriptedLog own = new ScriptedLog();
+    private final LoopbackPeer leader = LoopbackPeer.n2(0);
+    private final LoopbackPeer third = LoopbackPeer.n3();
+    private final StallingProxy direct = new StallingProxy(leader.address());
     private final PeerLinks links = links(N1, direct.address(), third.address());
     private final PeerLinks linksOfThird = links(N3, leader.address(), third.address());
     private volatile Leadership known = new Leadership.Following(1, N2);
@@ -64,7 +64,7 @@ class LeaderRoutesTest {
         own.answer(_ -> ASK_N2);
         leader.log.answer(_ -> DONE);
         third.log.answer(_ -> ASK_N2);
-        third.leader = linksOfThird.forOthers();
+        third.leader = linksOfThird.relayCalls();
         await(links, N2);
         await(links, N3);
         await(linksOfThird, N2);
@@ -106,7 +106,7 @@ class LeaderRoutesTest {
     @Test
     void aLeaderThatRefusesConnectionsIsReachedOverTheThirdNode() throws IOException, InterruptedException {
         int closed;
-        try (Peer gone = Peer.n2(0)) {
+        try (LoopbackPeer gone = LoopbackPeer.n2(0)) {
             closed = gone.port();
         }
         var nowhere = new InetSocketAddress(InetAddress.getLoopbackAddress(), closed);
@@ -135,7 +135,7 @@ class LeaderRoutesTest {
     @Test
     void aNodeOfBeforeSaysThatItDoesNotLead() throws InterruptedException {
         direct.shut();
-        third.leader = NoWay.forOthers();
+        third.leader = UnreachableLeader.forOthers();
         assertInstanceOf(ProposeOutcome.Unknown.class, propose(Duration.ofSeconds(3)), "the leader may have heard it");
         assertEquals(1, third.log.proposed().size());
     }
@@ -150,7 +150,7 @@ class LeaderRoutesTest {
                 (to, _) -> {
                     throw new AssertionError("n3 passes on to " + to);
                 },
-                NoWay.forOthers().handOver());
+                UnreachableLeader.forOthers().transferLeadership());
         assertEquals(NOBODY, propose(LIMIT));
     }
 
@@ -167,13 +167,13 @@ class LeaderRoutesTest {
     @Test
     void aLeadershipIsGivenAwayOverWhicheverWayThereIs() throws InterruptedException {
         leader.log.lead();
-        assertEquals("", routes.handOver(N2, Optional.of(N3), LIMIT));
+        assertEquals("", routes.transferLeadership(N2, Optional.of(N3), LIMIT));
         direct.shut();
-        assertEquals("", routes.handOver(N2, Optional.empty(), LIMIT));
+        assertEquals("", routes.transferLeadership(N2, Optional.empty(), LIMIT));
         assertEquals(List.of(Optional.of(N3), Optional.empty()), leader.log.handedOver());
         assertEquals(List.of(), third.log.handedOver());
-        third.leader = NoWay.forOthers();
-        String trouble = routes.handOver(N2, Optional.empty(), LIMIT);
+        third.leader = UnreachableLeader.forOthers();
+        String trouble = routes.transferLeadership(N2, Optional.empty(), LIMIT);
         assertTrue(trouble.startsWith("leader n2") && trouble.endsWith("nor another node for it"), trouble);
     }
 
@@ -181,7 +181,7 @@ class LeaderRoutesTest {
         return routes.propose(WRITE, System.nanoTime() + limit.toNanos());
     }
 
-    private static List<RequestId> requests(Peer peer) {
+    private static List<RequestId> requests(LoopbackPeer peer) {
         return peer.log.proposed().stream()
                 .map(command -> ((Command.Requested) command).origin().request())
                 .distinct()
@@ -193,10 +193,10 @@ class LeaderRoutesTest {
         addresses.put(N2, n2);
         addresses.put(N3, n3);
         return new PeerLinks(
-                Peer.settings(self),
+                LoopbackPeer.settings(self),
                 addresses,
                 _ -> InsecureChannelCredentials.create(),
-                new PeerTally(_ -> {}),
+                new PeerStatistics(_ -> {}),
                 System::nanoTime,
                 PATIENT);
     }

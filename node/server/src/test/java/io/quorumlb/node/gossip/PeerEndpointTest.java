@@ -1,6 +1,6 @@
 package io.quorumlb.node.gossip;
 
-import static io.quorumlb.node.gossip.Peer.N1;
+import static io.quorumlb.node.gossip.LoopbackPeer.N1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,9 +13,9 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.PeerRefusal;
+import io.quorumlb.consensus.model.PeerRejectionReason;
 import io.quorumlb.consensus.wire.EntryCodec;
-import io.quorumlb.node.wire.Messages;
+import io.quorumlb.node.wire.GossipMessages;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.GossipBeat;
 import io.quorumlb.proto.v1.GossipDelta;
@@ -41,17 +41,17 @@ class PeerEndpointTest {
             Caller.newBuilder().setClusterId("site").setNode("n1").build();
     private static final LogEntry ENTRY = EntryCodec.toWire(new Command.DeletePool("web"));
 
-    private final Peer peer;
+    private final LoopbackPeer peer;
     private final ManagedChannel channel;
 
     PeerEndpointTest() throws IOException {
-        peer = Peer.n2(0);
+        peer = LoopbackPeer.n2(0);
         channel = NettyChannelBuilder.forAddress(peer.address()).usePlaintext().build();
     }
 
     @BeforeEach
     void answers() {
-        assertEquals(Status.Code.OK, gossip(GOOD, Messages.wireBeat(N1, 1)));
+        assertEquals(Status.Code.OK, gossip(GOOD, GossipMessages.wireBeat(N1, 1)));
         assertEquals(1, peer.tally.counters().received());
     }
 
@@ -70,10 +70,11 @@ class PeerEndpointTest {
         "site,'',UNLISTED",
         "site,'n\n1',UNLISTED"
     })
-    void aStrangerIsRefusedAndCounted(String cluster, String node, PeerRefusal reason) throws InterruptedException {
+    void aStrangerIsRefusedAndCounted(String cluster, String node, PeerRejectionReason reason)
+            throws InterruptedException {
         Caller stranger =
                 Caller.newBuilder().setClusterId(cluster).setNode(node).build();
-        var beat = Messages.wireBeat(N1, 2);
+        var beat = GossipMessages.wireBeat(N1, 2);
         assertEquals(Status.Code.PERMISSION_DENIED, gossip(stranger, beat));
         assertEquals(Status.Code.PERMISSION_DENIED, propose(stranger, ENTRY));
         assertEquals(2, refused(reason));
@@ -84,47 +85,47 @@ class PeerEndpointTest {
 
     @Test
     void theCallerOfEveryMessageIsChecked() throws InterruptedException {
-        var beat = Messages.wireBeat(N1, 2);
+        var beat = GossipMessages.wireBeat(N1, 2);
         GossipRequest good =
                 GossipRequest.newBuilder().setCaller(GOOD).addBeats(beat).build();
         GossipRequest anonymous = GossipRequest.newBuilder().addBeats(beat).build();
         assertEquals(Status.Code.PERMISSION_DENIED, gossip(List.of(good, anonymous, good)));
-        assertEquals(1, refused(PeerRefusal.OTHER_CLUSTER));
+        assertEquals(1, refused(PeerRejectionReason.OTHER_CLUSTER));
         assertEquals(2, peer.tally.counters().received());
     }
 
     @Test
     void aMalformedBeatIsRefusedWithItsMessage() {
-        var good = Messages.wireBeat(N1, 2);
+        var good = GossipMessages.wireBeat(N1, 2);
         assertEquals(
                 Status.Code.INVALID_ARGUMENT,
                 gossip(GOOD, good, good.toBuilder().clearOwner().build()));
-        assertEquals(1, refused(PeerRefusal.MALFORMED));
+        assertEquals(1, refused(PeerRejectionReason.MALFORMED));
         assertEquals(1, peer.tally.counters().received());
     }
 
     @Test
     void aRecordOfANodeThatIsNotKnownHereEndsNothing() {
         // The sender may have heard of a newcomer first.
-        var stranger = Messages.wireBeat(new NodeId("n9"), 2);
+        var stranger = GossipMessages.wireBeat(new NodeId("n9"), 2);
         assertEquals(Status.Code.OK, gossip(GOOD, stranger));
-        assertEquals(0, refused(PeerRefusal.UNLISTED));
+        assertEquals(0, refused(PeerRejectionReason.UNLISTED));
     }
 
     @Test
     void aProposalThatCannotBeReadIsRefused() {
         assertEquals(Status.Code.INVALID_ARGUMENT, propose(GOOD, LogEntry.getDefaultInstance()));
-        assertEquals(1, refused(PeerRefusal.MALFORMED));
+        assertEquals(1, refused(PeerRejectionReason.MALFORMED));
         assertEquals(List.of(), peer.log.proposed());
     }
 
     @Test
     void aMessageOverTheLimitIsRefusedAndTheNextIsServed() {
-        var huge = Messages.wireBeat(N1, 2).toBuilder()
+        var huge = GossipMessages.wireBeat(N1, 2).toBuilder()
                 .setOwner("x".repeat(PeerEndpoint.MESSAGE_BYTES_MAX))
                 .build();
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, gossip(GOOD, huge));
-        assertEquals(Status.Code.OK, gossip(GOOD, Messages.wireBeat(N1, 3)));
+        assertEquals(Status.Code.OK, gossip(GOOD, GossipMessages.wireBeat(N1, 3)));
     }
 
     /** What waits for the loop is counted, not weighed. */
@@ -141,7 +142,7 @@ class PeerEndpointTest {
         GossipRequest message =
                 GossipRequest.newBuilder().setCaller(GOOD).addDeltas(delta).build();
         assertEquals(Status.Code.INVALID_ARGUMENT, gossip(List.of(message)));
-        assertEquals(1, refused(PeerRefusal.MALFORMED));
+        assertEquals(1, refused(PeerRejectionReason.MALFORMED));
     }
 
     /** What is said of it is kept, and told the stranger, in headers of limited length. */
@@ -151,11 +152,11 @@ class PeerEndpointTest {
                 .setClusterId("x".repeat(1 << 20))
                 .setNode("y".repeat(1 << 20))
                 .build();
-        assertEquals(Status.Code.PERMISSION_DENIED, gossip(stranger, Messages.wireBeat(N1, 2)));
+        assertEquals(Status.Code.PERMISSION_DENIED, gossip(stranger, GossipMessages.wireBeat(N1, 2)));
     }
 
-    private long refused(PeerRefusal reason) {
-        return new TreeMap<>(peer.tally.counters().refused()).getOrDefault(reason, 0L);
+    private long refused(PeerRejectionReason reason) {
+        return new TreeMap<>(peer.tally.counters().rejected()).getOrDefault(reason, 0L);
     }
 
     private Status.Code propose(Caller caller, LogEntry entry) {

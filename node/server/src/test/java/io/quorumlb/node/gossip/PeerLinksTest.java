@@ -1,8 +1,8 @@
 package io.quorumlb.node.gossip;
 
-import static io.quorumlb.node.gossip.Peer.N1;
-import static io.quorumlb.node.gossip.Peer.N2;
-import static io.quorumlb.node.gossip.Peer.N3;
+import static io.quorumlb.node.gossip.LoopbackPeer.N1;
+import static io.quorumlb.node.gossip.LoopbackPeer.N2;
+import static io.quorumlb.node.gossip.LoopbackPeer.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -13,11 +13,11 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.PeerRefusal;
+import io.quorumlb.consensus.model.PeerRejectionReason;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.record.GossipMessage;
 import io.quorumlb.node.core.state.record.Heartbeat;
-import io.quorumlb.node.wire.Messages;
+import io.quorumlb.node.wire.GossipMessages;
 import io.quorumlb.proto.v1.GetCountersRequest;
 import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeTrace;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PeerLinksTest {
     private static final Command COMMAND = new Command.DeletePool("web");
-    private static final LinkTimes TIMES = new LinkTimes(
+    private static final LinkTimeouts TIMES = new LinkTimeouts(
             Duration.ofSeconds(3),
             Duration.ofMillis(50),
             Duration.ofMillis(1500),
@@ -50,24 +50,24 @@ class PeerLinksTest {
             Duration.ofMillis(2000));
 
     /** For answers that come: the first call of a process loads classes, perhaps on a busy machine. */
-    private static final LinkTimes PATIENT = new LinkTimes(
+    private static final LinkTimeouts PATIENT = new LinkTimeouts(
             TIMES.connect(),
-            TIMES.period(),
-            TIMES.answer(),
+            TIMES.pingInterval(),
+            TIMES.response(),
             TIMES.backoff(),
             Duration.ofSeconds(10),
             Duration.ofSeconds(10));
 
-    private final PeerTally tally = new PeerTally(_ -> {});
+    private final PeerStatistics tally = new PeerStatistics(_ -> {});
 
     @Test
     void messagesArriveAsTheyWereSentButOlder() throws Exception {
-        Heartbeat sent = Messages.beat(N1, 7, 1).older(Duration.ofMillis(40));
-        try (Peer peer = Peer.n2(0);
+        Heartbeat sent = GossipMessages.beat(N1, 7, 1).agedBy(Duration.ofMillis(40));
+        try (LoopbackPeer peer = LoopbackPeer.n2(0);
                 PeerLinks links = links(peer.address())) {
-            links.send(N2, Messages.of(sent));
+            links.send(N2, GossipMessages.of(sent));
             Heartbeat heard = peer.hearsBeat();
-            assertEquals(sent, heard.older(sent.age().minus(heard.age())));
+            assertEquals(sent, heard.agedBy(sent.age().minus(heard.age())));
             assertTrue(heard.age().compareTo(sent.age()) >= 0, "age " + heard.age());
         }
     }
@@ -75,15 +75,15 @@ class PeerLinksTest {
     @Test
     void theLatestMessageWaitsForAPeerThatIsDownAndAges() throws Exception {
         int port;
-        try (Peer gone = Peer.n2(0)) {
+        try (LoopbackPeer gone = LoopbackPeer.n2(0)) {
             port = gone.port();
         }
         long before = System.nanoTime();
         try (PeerLinks links = links(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
-            links.send(N2, Messages.of(Messages.beat(N1, 7, 1)));
-            links.send(N2, Messages.of(Messages.beat(N1, 7, 2)));
+            links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 1)));
+            links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 2)));
             long after = System.nanoTime();
-            try (Peer peer = Peer.n2(port)) {
+            try (LoopbackPeer peer = LoopbackPeer.n2(port)) {
                 Heartbeat heard = peer.hearsBeat();
                 assertEquals(2, heard.sequence());
                 Duration bound = Duration.ofNanos(System.nanoTime() - before).plusMillis(1);
@@ -100,15 +100,15 @@ class PeerLinksTest {
     void aSlowPeerGetsTheLatestAndTheRestIsDropped() throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
         int messages = 2000;
-        GossipMessage bulk = Messages.large(N3, 500);
-        try (Peer peer = Peer.n2(_ -> awaitUninterruptibly(busy));
+        GossipMessage bulk = GossipMessages.large(N3, 500);
+        try (LoopbackPeer peer = LoopbackPeer.n2(_ -> awaitUninterruptibly(busy));
                 PeerLinks links = links(peer.address())) {
             await("connected", () -> !links.connected().isEmpty());
             for (int sequence = 1; sequence < messages; sequence++) {
                 links.send(N2, bulk);
             }
-            Heartbeat last = Messages.beat(N1, 7, messages);
-            links.send(N2, Messages.of(last));
+            Heartbeat last = GossipMessages.beat(N1, 7, messages);
+            links.send(N2, GossipMessages.of(last));
             PeerCounters counters = tally.counters();
             assertTrue(counters.dropped() > messages / 2, "dropped " + counters.dropped());
             busy.countDown();
@@ -125,24 +125,24 @@ class PeerLinksTest {
     void aPeerSaysWhatItCountedAndOnlyForItself() throws Exception {
         Duration limit = Duration.ofSeconds(20);
         var wanted = GetCountersRequest.newBuilder().setPool("web").build();
-        Peer peer = Peer.n2(0);
+        LoopbackPeer peer = LoopbackPeer.n2(0);
         try (PeerLinks links = links(peer.address())) {
             await("connected", () -> links.connected().contains(N2));
             NodeCounters counters =
-                    links.ask(N2, PeerQuestion.counters(wanted), limit).get(30, TimeUnit.SECONDS);
+                    links.call(N2, PeerRequest.counters(wanted), limit).get(30, TimeUnit.SECONDS);
             assertEquals("n2", counters.getNode());
             assertTrue(counters.getAnswered());
             assertEquals("web", counters.getMembers(0).getPool());
             peer.close();
             await("lost", () -> links.connected().isEmpty());
             NodeCounters none =
-                    links.ask(N2, PeerQuestion.counters(wanted), limit).get(30, TimeUnit.SECONDS);
+                    links.call(N2, PeerRequest.counters(wanted), limit).get(30, TimeUnit.SECONDS);
             assertEquals("n2", none.getNode());
             assertFalse(none.getAnswered());
             assertEquals("not connected", none.getReason());
             assertEquals(
                     "there is no way to it",
-                    links.ask(N3, PeerQuestion.counters(wanted), limit)
+                    links.call(N3, PeerRequest.counters(wanted), limit)
                             .get(30, TimeUnit.SECONDS)
                             .getReason());
         } finally {
@@ -155,35 +155,35 @@ class PeerLinksTest {
         Duration limit = Duration.ofSeconds(20);
         var packet = TracedPacket.newBuilder().setSourceAddress("10.40.0.9").build();
         CountDownLatch busy = new CountDownLatch(1);
-        Peer peer = Peer.n2(0);
+        LoopbackPeer peer = LoopbackPeer.n2(0);
         try (PeerLinks links = links(peer.address())) {
             await("connected", () -> links.connected().contains(N2));
-            NodeTrace trace = links.ask(N2, PeerQuestion.trace(packet), limit).get(30, TimeUnit.SECONDS);
+            NodeTrace trace = links.call(N2, PeerRequest.trace(packet), limit).get(30, TimeUnit.SECONDS);
             assertEquals("n2", trace.getNode());
             assertEquals("10.40.0.9", trace.getMember());
             peer.tracer = _ -> {
                 throw new IllegalArgumentException("packet.protocol 0 is outside 1..255");
             };
-            String refused = links.ask(N2, PeerQuestion.trace(packet), limit)
+            String refused = links.call(N2, PeerRequest.trace(packet), limit)
                     .get(30, TimeUnit.SECONDS)
                     .getTrouble();
             assertTrue(refused.startsWith("not answered: "), refused);
-            assertEquals(1, refusals(peer, PeerRefusal.MALFORMED));
+            assertEquals(1, refusals(peer, PeerRejectionReason.MALFORMED));
             peer.tracer = _ -> {
                 awaitUninterruptibly(busy);
                 return NodeTrace.getDefaultInstance();
             };
-            NodeTrace late = links.ask(N2, PeerQuestion.trace(packet), Duration.ofMillis(50))
+            NodeTrace late = links.call(N2, PeerRequest.trace(packet), Duration.ofMillis(50))
                     .get(30, TimeUnit.SECONDS);
             assertEquals(List.of("n2", "no answer in time"), List.of(late.getNode(), late.getTrouble()));
             busy.countDown();
             peer.close();
             await("lost", () -> links.connected().isEmpty());
-            NodeTrace none = links.ask(N2, PeerQuestion.trace(packet), limit).get(30, TimeUnit.SECONDS);
+            NodeTrace none = links.call(N2, PeerRequest.trace(packet), limit).get(30, TimeUnit.SECONDS);
             assertEquals(List.of("n2", "not connected"), List.of(none.getNode(), none.getTrouble()));
             assertEquals(
                     "there is no way to it",
-                    links.ask(N3, PeerQuestion.trace(packet), limit)
+                    links.call(N3, PeerRequest.trace(packet), limit)
                             .get(30, TimeUnit.SECONDS)
                             .getTrouble());
         } finally {
@@ -194,14 +194,14 @@ class PeerLinksTest {
 
     @Test
     void aReturnedPeerIsHeardAgain() throws Exception {
-        Peer first = Peer.n2(0);
+        LoopbackPeer first = LoopbackPeer.n2(0);
         try (PeerLinks links = links(first.address())) {
             await("connected", () -> links.connected().contains(N2));
             first.close();
             await("lost", () -> links.connected().isEmpty());
             assertNotLeader(links);
-            try (Peer second = Peer.n2(first.port())) {
-                links.send(N2, Messages.of(Messages.beat(N1, 7, 2)));
+            try (LoopbackPeer second = LoopbackPeer.n2(first.port())) {
+                links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 2)));
                 assertEquals(2, second.hearsBeat().sequence());
             }
         } finally {
@@ -211,32 +211,32 @@ class PeerLinksTest {
 
     @Test
     void aCutPathIsNoticedAndUsedAgainWhenItIsBack() throws Exception {
-        try (Peer peer = Peer.n2(0);
-                Valve valve = new Valve(peer.address());
+        try (LoopbackPeer peer = LoopbackPeer.n2(0);
+                StallingProxy valve = new StallingProxy(peer.address());
                 PeerLinks links = links(valve.address())) {
             await("connected", () -> links.connected().contains(N2));
             valve.shut();
             // By the link's own questions: the kernel would need minutes.
             await("lost", () -> links.connected().isEmpty());
             valve.open();
-            links.send(N2, Messages.of(Messages.beat(N1, 7, 9)));
+            links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 9)));
             assertEquals(9, peer.hearsBeat().sequence());
         }
     }
 
     @Test
     void aFrozenPeerIsNotConnected() throws Exception {
-        LinkTimes hasty = new LinkTimes(
+        LinkTimeouts hasty = new LinkTimeouts(
                 Duration.ofMillis(100),
-                TIMES.period(),
-                TIMES.answer(),
+                TIMES.pingInterval(),
+                TIMES.response(),
                 TIMES.backoff(),
                 TIMES.propose(),
-                TIMES.passOn());
+                TIMES.relay());
         try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 PeerLinks links =
                         links(hasty, new InetSocketAddress(InetAddress.getLoopbackAddress(), frozen.getLocalPort()))) {
-            links.send(N2, Messages.of(Messages.beat(N1, 7, 1)));
+            links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 1)));
             try (var _ = frozen.accept();
                     var _ = frozen.accept()) {
                 // The second connection shows that the first was given up, although the kernel had opened it.
@@ -249,16 +249,16 @@ class PeerLinksTest {
 
     @Test
     void aPeerThatRefusesUsIsNotConnected() throws Exception {
-        NodeSettings stranger = Peer.settings("other-site", N1, List.of(N1, N2));
+        NodeSettings stranger = LoopbackPeer.settings("other-site", N1, List.of(N1, N2));
         // A link counts as connected once its peer has had this time to refuse it.
-        LinkTimes patient = new LinkTimes(
+        LinkTimeouts patient = new LinkTimeouts(
                 TIMES.connect(),
                 Duration.ofSeconds(20),
-                TIMES.answer(),
+                TIMES.response(),
                 TIMES.backoff(),
                 TIMES.propose(),
-                TIMES.passOn());
-        try (Peer peer = Peer.n2(0);
+                TIMES.relay());
+        try (LoopbackPeer peer = LoopbackPeer.n2(0);
                 PeerLinks links = new PeerLinks(
                         stranger,
                         addresses(peer.address()),
@@ -266,7 +266,7 @@ class PeerLinksTest {
                         tally,
                         System::nanoTime,
                         patient)) {
-            await("refused twice", () -> refusals(peer, PeerRefusal.OTHER_CLUSTER) >= 2);
+            await("refused twice", () -> refusals(peer, PeerRejectionReason.OTHER_CLUSTER) >= 2);
             assertTrue(links.connected().isEmpty());
             assertTrue(peer.heardNothing());
         }
@@ -274,13 +274,13 @@ class PeerLinksTest {
 
     @Test
     void aProposalIsAnsweredByTheLeader() throws Exception {
-        try (Peer leader = Peer.n2(0);
+        try (LoopbackPeer leader = LoopbackPeer.n2(0);
                 PeerLinks links = links(PATIENT, leader.address())) {
             await("connected", () -> links.connected().contains(N2));
             for (ProposeOutcome outcome : List.of(
                     new ProposeOutcome.Committed(new Outcome.Done(3, 9)),
                     new ProposeOutcome.Committed(
-                            new Outcome.Refused(Outcome.Cause.NOT_FOUND, "pool", "pool 'web' does not exist")),
+                            new Outcome.Rejected(Outcome.Cause.NOT_FOUND, "pool", "pool 'web' does not exist")),
                     new ProposeOutcome.NotLeader(Optional.empty()),
                     new ProposeOutcome.Unknown("deposed"))) {
                 leader.log.answer(_ -> outcome);
@@ -294,7 +294,7 @@ class PeerLinksTest {
 
     @Test
     void aLeaderThatFallsSilentLeavesTheOutcomeUnknown() throws Exception {
-        try (Peer leader = Peer.n2(0);
+        try (LoopbackPeer leader = LoopbackPeer.n2(0);
                 PeerLinks links = links(leader.address())) {
             await("connected", () -> links.connected().contains(N2));
             leader.log.fallSilent();
@@ -304,7 +304,7 @@ class PeerLinksTest {
 
     @Test
     void nobodyIsAskedAboutANodeWithoutALink() throws Exception {
-        try (Peer peer = Peer.n2(0);
+        try (LoopbackPeer peer = LoopbackPeer.n2(0);
                 PeerLinks links = links(peer.address())) {
             ProposeOutcome outcome = links.propose(N1, COMMAND).get(30, TimeUnit.SECONDS);
             assertEquals(new ProposeOutcome.NotLeader(Optional.empty()), outcome);
@@ -315,9 +315,9 @@ class PeerLinksTest {
         return links(TIMES, n2);
     }
 
-    private PeerLinks links(LinkTimes times, InetSocketAddress n2) {
+    private PeerLinks links(LinkTimeouts times, InetSocketAddress n2) {
         return new PeerLinks(
-                Peer.settings(N1),
+                LoopbackPeer.settings(N1),
                 addresses(n2),
                 _ -> InsecureChannelCredentials.create(),
                 tally,
@@ -340,8 +340,8 @@ class PeerLinksTest {
         assertEquals(new ProposeOutcome.NotLeader(Optional.empty()), propose(links));
     }
 
-    private static long refusals(Peer peer, PeerRefusal reason) {
-        return new TreeMap<>(peer.tally.counters().refused()).getOrDefault(reason, 0L);
+    private static long refusals(LoopbackPeer peer, PeerRejectionReason reason) {
+        return new TreeMap<>(peer.tally.counters().rejected()).getOrDefault(reason, 0L);
     }
 
     private static void await(String what, BooleanSupplier condition) {

@@ -1,7 +1,7 @@
 package io.quorumlb.node.gossip;
 
-import static io.quorumlb.node.gossip.Peer.N1;
-import static io.quorumlb.node.gossip.Peer.N3;
+import static io.quorumlb.node.gossip.LoopbackPeer.N1;
+import static io.quorumlb.node.gossip.LoopbackPeer.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -78,29 +78,30 @@ class ReplacedHostOverTlsTest {
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
         var endpoint = new PeerEndpoint(
-                () -> Peer.settings(N1),
+                () -> LoopbackPeer.settings(N1),
                 (_, _) -> {},
-                new HandLog(),
-                NoWay.forOthers(),
+                new ScriptedLog(),
+                UnreachableLeader.forOthers(),
                 _ -> NodeCounters.getDefaultInstance(),
                 _ -> NodeTrace.getDefaultInstance(),
                 _ -> NodeProbes.getDefaultInstance(),
                 List::of,
                 Examination::getDefaultInstance,
                 this::membership,
-                new PeerTally(_ -> {}));
+                new PeerStatistics(_ -> {}));
         try (PeerAccess first = access(ca, N1, "192.0.2.11");
                 PeerAccess old = access(ca, N3, "192.0.2.13")) {
             Server server = NettyServerBuilder.forAddress(
-                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), first.port())
-                    .addService(PeerAccess.naming(endpoint))
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), first.serverCredentials())
+                    .addService(PeerAccess.withCallerIdentity(endpoint))
                     .build()
                     .start();
-            ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort(), old.toward(N1))
+            ManagedChannel channel = NettyChannelBuilder.forAddress(
+                            "127.0.0.1", server.getPort(), old.channelCredentials(N1))
                     .build();
             try {
                 var peer = PeerServiceGrpc.newBlockingStub(channel);
-                Caller caller = Doorkeeper.caller(Peer.settings(N3));
+                Caller caller = PeerAuthenticator.caller(LoopbackPeer.settings(N3));
                 var request = ListRefusalsRequest.newBuilder().setCaller(caller).build();
                 assertEquals(0, peer.listRefusals(request).getRecordsCount());
 

@@ -1,8 +1,8 @@
 package io.quorumlb.node.gossip;
 
-import static io.quorumlb.node.gossip.Peer.N1;
-import static io.quorumlb.node.gossip.Peer.N2;
-import static io.quorumlb.node.gossip.Peer.N3;
+import static io.quorumlb.node.gossip.LoopbackPeer.N1;
+import static io.quorumlb.node.gossip.LoopbackPeer.N2;
+import static io.quorumlb.node.gossip.LoopbackPeer.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -101,8 +101,8 @@ class RestoreIdentityTest {
             }
         }
         try (var access = PeerAccess.open(Optional.empty(), N1, new TreeSet<>(addresses.keySet()), _ -> {}, _ -> {});
-                var first = new RestoreRendezvous(Peer.settings(N1), BACKUP, addresses, access);
-                var second = new RestoreRendezvous(Peer.settings(N2), BACKUP, addresses, access)) {
+                var first = new RestoreRendezvous(LoopbackPeer.settings(N1), BACKUP, addresses, access);
+                var second = new RestoreRendezvous(LoopbackPeer.settings(N2), BACKUP, addresses, access)) {
             Optional<String> ofFirst = Optional.empty();
             Optional<String> ofSecond = Optional.empty();
             while (ofFirst.isEmpty() || ofSecond.isEmpty()) {

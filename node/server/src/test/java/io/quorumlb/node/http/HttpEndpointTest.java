@@ -169,13 +169,13 @@ class HttpEndpointTest {
         try (var slow = HttpEndpoint.start(
                         new TreeSet<>(List.of(LOOPBACK)),
                         0,
-                        _ -> Answer.of(200, "application/octet-stream", large),
+                        _ -> Response.of(200, "application/octet-stream", large),
                         Optional.empty(),
                         new HttpLimits(
-                                HttpLimits.USUAL.request(),
-                                HttpLimits.USUAL.idle(),
+                                HttpLimits.DEFAULT.request(),
+                                HttpLimits.DEFAULT.idle(),
                                 Duration.ofSeconds(1),
-                                HttpLimits.USUAL.connections()));
+                                HttpLimits.DEFAULT.connections()));
                 var socket = new Socket()) {
             socket.setReceiveBufferSize(4096);
             socket.connect(slow.listening().getFirst());
@@ -222,10 +222,10 @@ class HttpEndpointTest {
         try (var secured = HttpEndpoint.start(
                 new TreeSet<>(List.of(LOOPBACK)),
                 0,
-                request -> Answer.line(
+                request -> Response.line(
                         200, request.session().orElseThrow().getLocalPrincipal().getName()),
                 Optional.of(node),
-                HttpLimits.USUAL)) {
+                HttpLimits.DEFAULT)) {
             URI there = URI.create("https://127.0.0.1:%d/"
                     .formatted(secured.listening().getFirst().getPort()));
             for (SSLContext context : List.of(node, stranger)) {

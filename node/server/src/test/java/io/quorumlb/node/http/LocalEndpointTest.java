@@ -25,15 +25,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class LocalEndpointTest {
-    private static Answer who(Request request) {
-        return Answer.line(200, request.user().map(LocalUser::toString).orElse("nobody"));
+    private static Response who(Request request) {
+        return Response.line(200, request.user().map(LocalUser::toString).orElse("nobody"));
     }
 
     @TempDir
     private Path directory;
 
     private LocalEndpoint start(Path socket) throws IOException {
-        return LocalEndpoint.start(socket, "no-such-group", LocalEndpointTest::who, HttpLimits.USUAL);
+        return LocalEndpoint.start(socket, "no-such-group", LocalEndpointTest::who, HttpLimits.DEFAULT);
     }
 
     private static String ask(Path socket) throws IOException {

@@ -39,8 +39,8 @@ class GatewayFuzzTest {
     private static final List<String> WORDS = List.of(
             "POST ",
             "GET ",
-            GatewayAt.SERVICE + "ListPools",
-            GatewayAt.SERVICE + "CreateSegment",
+            GatewayFixture.SERVICE + "ListPools",
+            GatewayFixture.SERVICE + "CreateSegment",
             " HTTP/1.1",
             " HTTP/1.0",
             "\r\n",
@@ -72,7 +72,7 @@ class GatewayFuzzTest {
     @MethodSource("seeds")
     void anyBytesEndInAnAnswerOrAClosedConnection(long seed) throws Exception {
         var random = new Random(seed);
-        try (var gateway = new GatewayAt()) {
+        try (var gateway = new GatewayFixture()) {
             for (int i = 0; i < REQUESTS; i++) {
                 byte[] bytes = random.nextInt(4) == 0 ? random(random) : bent(random);
                 String answer = gateway.raw(bytes);
@@ -152,7 +152,7 @@ class GatewayFuzzTest {
         long before = THREADS.getCurrentThreadAllocatedBytes();
         try {
             format.read(body, into);
-        } catch (Problem problem) {
+        } catch (GatewayException problem) {
             assertEquals(400, problem.httpStatus());
             assertFalse(problem.status().getMessage().contains("Exception"), problem.getMessage());
         }

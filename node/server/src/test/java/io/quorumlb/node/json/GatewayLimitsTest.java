@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 /** The limits on the resources that one client can hold. */
 @Tag("slow")
 class GatewayLimitsTest {
-    private static final String HEAD = "POST " + GatewayAt.SERVICE + "ListPools HTTP/1.1\r\nHost: localhost\r\n";
+    private static final String HEAD = "POST " + GatewayFixture.SERVICE + "ListPools HTTP/1.1\r\nHost: localhost\r\n";
     private static final String EMPTY = HEAD + "Content-Length: 0\r\n\r\n";
     private static final String JSON = "Content-Type: application/json\r\n";
 
-    private final GatewayAt gateway = new GatewayAt();
+    private final GatewayFixture gateway = new GatewayFixture();
 
     GatewayLimitsTest() throws IOException {
         // Only the field initializer throws.
@@ -98,7 +98,7 @@ class GatewayLimitsTest {
 
     @Test
     void aBodyThatIsCutOffIsNotCarriedOut() throws IOException {
-        String cut = "POST " + GatewayAt.SERVICE + "CreateSegment HTTP/1.1\r\nHost: localhost\r\n" + JSON;
+        String cut = "POST " + GatewayFixture.SERVICE + "CreateSegment HTTP/1.1\r\nHost: localhost\r\n" + JSON;
         for (String body : List.of(
                 "Content-Length: 3\r\n\r\n{}",
                 "Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n",
@@ -113,7 +113,7 @@ class GatewayLimitsTest {
 
     @Test
     void aBodyOfTheLongestLengthIsTakenAndNoneLonger() throws Exception {
-        String longest = " ".repeat(Bodies.BYTES_MAX - 2) + "{}";
+        String longest = " ".repeat(BodyReader.BYTES_MAX - 2) + "{}";
         assertEquals(200, gateway.post("ListPools", longest).statusCode());
         HttpResponse<String> longer = gateway.post("ListPools", longest + " ");
         assertEquals(413, longer.statusCode());
@@ -175,7 +175,7 @@ class GatewayLimitsTest {
 
     @Test
     void anAddressHasItsShareOfConnectionsAndNoMore() throws IOException {
-        int limit = GatewayAt.LIMITS.connections().perAddress();
+        int limit = GatewayFixture.LIMITS.connections().perAddress();
         List<Socket> open = new ArrayList<>();
         try {
             for (int i = 0; i < limit; i++) {
@@ -212,7 +212,7 @@ class GatewayLimitsTest {
         HttpResponse<byte[]> response = gateway.postBinary("ListPools", new byte[0]);
         assertEquals(pools.build(), ListPoolsResponse.parseFrom(response.body()));
         HttpResponse<String> json =
-                gateway.send(gateway.to(GatewayAt.SERVICE + "ListPools").POST(BodyPublishers.noBody()));
+                gateway.send(gateway.to(GatewayFixture.SERVICE + "ListPools").POST(BodyPublishers.noBody()));
         assertTrue(json.body().contains("\"pool-9999\""));
     }
 }

@@ -13,11 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Host and Origin checks on a node named n1.site, without TLS. */
 class HostNamesTest {
-    private GatewayAt gateway;
+    private GatewayFixture gateway;
 
     @BeforeEach
     void start() throws IOException {
-        gateway = new GatewayAt();
+        gateway = new GatewayFixture();
     }
 
     @AfterEach
@@ -27,7 +27,7 @@ class HostNamesTest {
 
     private String call(String host, String origin) throws IOException {
         String headers = "POST %sListPools HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nContent-Length: 0\r\n%s\r\n"
-                .formatted(GatewayAt.SERVICE, host, origin.isEmpty() ? "" : "Origin: " + origin + "\r\n");
+                .formatted(GatewayFixture.SERVICE, host, origin.isEmpty() ? "" : "Origin: " + origin + "\r\n");
         return gateway.raw(headers.getBytes(StandardCharsets.US_ASCII));
     }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonGatewayTest {
-    private final GatewayAt gateway = new GatewayAt();
+    private final GatewayFixture gateway = new GatewayFixture();
 
     JsonGatewayTest() throws IOException {
         // Only the field initializer throws.
@@ -151,7 +151,8 @@ class JsonGatewayTest {
 
     @Test
     void unknownPathsNameWhatThereIs() throws Exception {
-        for (String path : List.of("/", "/x", GatewayAt.SERVICE, GatewayAt.SERVICE + "Nil", "/quorumlb.v1.Peer/Say")) {
+        for (String path :
+                List.of("/", "/x", GatewayFixture.SERVICE, GatewayFixture.SERVICE + "Nil", "/quorumlb.v1.Peer/Say")) {
             HttpResponse<String> response = gateway.send(gateway.to(path).POST(BodyPublishers.ofString("{}")));
             assertEquals(404, response.statusCode(), path);
             assertTrue(response.body().contains("\"UNIMPLEMENTED\""), response.body());
@@ -168,8 +169,8 @@ class JsonGatewayTest {
     @Test
     void otherMethodsOfHttpAreNotAllowed() throws Exception {
         for (String method : List.of("GET", "PUT", "DELETE", "OPTIONS", "HEAD", "BREW")) {
-            HttpResponse<String> response =
-                    gateway.send(gateway.to(GatewayAt.SERVICE + "ListPools").method(method, BodyPublishers.noBody()));
+            HttpResponse<String> response = gateway.send(
+                    gateway.to(GatewayFixture.SERVICE + "ListPools").method(method, BodyPublishers.noBody()));
             assertEquals(405, response.statusCode(), method);
             assertEquals("POST", header(response, "Allow"));
         }
@@ -177,13 +178,13 @@ class JsonGatewayTest {
 
     @Test
     void aBodyThatSaysNotWhatItIsIsRefused() throws Exception {
-        HttpResponse<String> response = gateway.send(gateway.to(GatewayAt.SERVICE + "CreateSegment")
+        HttpResponse<String> response = gateway.send(gateway.to(GatewayFixture.SERVICE + "CreateSegment")
                 .header("Content-Type", "text/plain")
                 .POST(BodyPublishers.ofString("{\"segment\": {}}")));
         assertEquals(415, response.statusCode());
         assertTrue(response.body().contains("'text/plain' is none of 'application/json'"), response.body());
         assertEquals(List.of(), gateway.segments);
-        HttpResponse<String> charset = gateway.send(gateway.to(GatewayAt.SERVICE + "CreateSegment")
+        HttpResponse<String> charset = gateway.send(gateway.to(GatewayFixture.SERVICE + "CreateSegment")
                 .header("Content-Type", "Application/JSON; charset=utf-8")
                 .POST(BodyPublishers.ofString("{\"segment\": {}}")));
         assertEquals(200, charset.statusCode());
@@ -217,7 +218,7 @@ class JsonGatewayTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "5x", "0S", "-1S", "1.5S", "123456789S", "soon"})
     void aTimeoutThatIsNoneIsRefused(String timeout) throws Exception {
-        HttpResponse<String> response = gateway.send(gateway.to(GatewayAt.SERVICE + "ListPools")
+        HttpResponse<String> response = gateway.send(gateway.to(GatewayFixture.SERVICE + "ListPools")
                 .header("Grpc-Timeout", timeout)
                 .POST(BodyPublishers.noBody()));
         assertEquals(400, response.statusCode());
@@ -227,7 +228,7 @@ class JsonGatewayTest {
     @ParameterizedTest
     @ValueSource(strings = {"1n", "5u", "50m"})
     void aCallEndsAtItsTimeout(String timeout) throws Exception {
-        HttpResponse<String> response = gateway.send(gateway.to(GatewayAt.SERVICE + "ListSegments")
+        HttpResponse<String> response = gateway.send(gateway.to(GatewayFixture.SERVICE + "ListSegments")
                 .header("Grpc-Timeout", timeout)
                 .POST(BodyPublishers.noBody()));
         assertEquals(504, response.statusCode());
@@ -236,7 +237,7 @@ class JsonGatewayTest {
 
     @Test
     void whatHasTimedOutIsCancelled() throws Exception {
-        var _ = gateway.send(gateway.to(GatewayAt.SERVICE + "ListSegments")
+        var _ = gateway.send(gateway.to(GatewayFixture.SERVICE + "ListSegments")
                 .header("Grpc-Timeout", "50m")
                 .POST(BodyPublishers.noBody()));
         gateway.cancelled.await();

@@ -36,11 +36,11 @@ class CommandLineTest {
     @Test
     void theNetworkIsMadeLookedAtOrTakenBack() {
         Path file = Path.of("a.yaml");
-        assertEquals(new CommandLine.Setup(file, SetupOrder.MAKE), CommandLine.parse(List.of("setup", "a.yaml")));
+        assertEquals(new CommandLine.Setup(file, SetupMode.MAKE), CommandLine.parse(List.of("setup", "a.yaml")));
         assertEquals(
-                new CommandLine.Setup(file, SetupOrder.UNDO), CommandLine.parse(List.of("setup", "a.yaml", "--undo")));
+                new CommandLine.Setup(file, SetupMode.UNDO), CommandLine.parse(List.of("setup", "a.yaml", "--undo")));
         assertEquals(
-                new CommandLine.Setup(Path.of("/etc/quorumlb/node.yaml"), SetupOrder.CHECK),
+                new CommandLine.Setup(Path.of("/etc/quorumlb/node.yaml"), SetupMode.CHECK),
                 CommandLine.parse(List.of("setup", "--check")));
         assertEquals(
                 new CommandLine.Wrong("one of --check and --undo at a time, not --check and --undo"),

@@ -88,7 +88,7 @@ class ConfigurationFieldTest {
             var flags = new ArrayList<>(InitCommandTest.FLAGS);
             flags.addAll(List.of("--node", "n1", "--next-hop", "192.0.2.1", file.toString()));
             new InitCommand(
-                            MachineFacts.read(),
+                            HostFacts.read(),
                             new PrintStream(System.out, true, StandardCharsets.UTF_8),
                             Optional.empty())
                     .run(flags);

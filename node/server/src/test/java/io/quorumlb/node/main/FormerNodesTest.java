@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.ClusterNodes;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.PeerRefusal;
-import io.quorumlb.consensus.model.RefusedPeer;
+import io.quorumlb.consensus.model.PeerRejectionReason;
+import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -30,22 +30,23 @@ class FormerNodesTest {
         former.applied(new ClusterNodes(members, new TreeMap<>(), new TreeMap<>()));
     }
 
-    private boolean expected(PeerRefusal reason, String port, int host, MonotonicTime now) {
-        return former.isExpected(new RefusedPeer(reason, port, "/192.0.2.%d:40000".formatted(host), ""), now);
+    private boolean expected(PeerRejectionReason reason, String port, int host, MonotonicTime now) {
+        return former.isExpected(new RejectedPeer(reason, port, "/192.0.2.%d:40000".formatted(host), ""), now);
     }
 
     @Test
     void removedNodeIsReportedOnlyIfItKeepsCalling() {
         commit(3);
         commit(2);
-        assertTrue(expected(PeerRefusal.UNLISTED, "peer", 3, START));
-        assertTrue(expected(PeerRefusal.CERTIFICATE, "raft", 3, START));
-        assertFalse(expected(PeerRefusal.CERTIFICATE, "raft", 2, START));
-        assertFalse(expected(PeerRefusal.UNLISTED, "peer", 9, START));
-        assertFalse(expected(PeerRefusal.OTHER_CLUSTER, "peer", 3, START));
-        assertFalse(expected(PeerRefusal.UNLISTED, "peer", 3, LATER));
+        assertTrue(expected(PeerRejectionReason.UNLISTED, "peer", 3, START));
+        assertTrue(expected(PeerRejectionReason.CERTIFICATE, "raft", 3, START));
+        assertFalse(expected(PeerRejectionReason.CERTIFICATE, "raft", 2, START));
+        assertFalse(expected(PeerRejectionReason.UNLISTED, "peer", 9, START));
+        assertFalse(expected(PeerRejectionReason.OTHER_CLUSTER, "peer", 3, START));
+        assertFalse(expected(PeerRejectionReason.UNLISTED, "peer", 3, LATER));
         commit(3);
         commit(2);
-        assertTrue(expected(PeerRefusal.UNLISTED, "peer", 3, LATER), "a second removal has its own grace period");
+        assertTrue(
+                expected(PeerRejectionReason.UNLISTED, "peer", 3, LATER), "a second removal has its own grace period");
     }
 }

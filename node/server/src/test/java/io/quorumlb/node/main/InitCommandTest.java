@@ -38,7 +38,7 @@ class InitCommandTest {
             "--segment",
             "servers=eno3=10.20.0.11/24");
 
-    private static final MachineFacts N1 = new MachineFacts(
+    private static final HostFacts N1 = new HostFacts(
             "n1",
             new TreeMap<>(Map.of(
                     "eno1", List.of(InterfacePrefix.parse("172.30.0.11/24")),
@@ -54,7 +54,7 @@ class InitCommandTest {
                             Optional.of(IpAddress.parse("192.0.2.1")),
                             0)));
 
-    private static final MachineFacts SILENT = new MachineFacts("", new TreeMap<>(), List.of());
+    private static final HostFacts SILENT = new HostFacts("", new TreeMap<>(), List.of());
 
     @TempDir
     private Path directory;
@@ -65,7 +65,7 @@ class InitCommandTest {
         return directory.resolve("node.yaml");
     }
 
-    private void run(MachineFacts machine, Optional<String> answers, List<String> flags) throws IOException {
+    private void run(HostFacts machine, Optional<String> answers, List<String> flags) throws IOException {
         new InitCommand(
                         machine,
                         new PrintStream(out, true, StandardCharsets.UTF_8),
@@ -127,7 +127,7 @@ class InitCommandTest {
         assertEquals("mine", Files.readString(file()));
     }
 
-    private String refused(MachineFacts machine, List<String> flags) {
+    private String refused(HostFacts machine, List<String> flags) {
         String refused =
                 String.valueOf(assertThrows(IllegalArgumentException.class, () -> run(machine, Optional.empty(), flags))
                         .getMessage());

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.raft.LogStart;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.node.http.Answer;
 import io.quorumlb.node.http.HttpEndpoint;
-import io.quorumlb.node.http.OfferedPackets;
+import io.quorumlb.node.http.JoinOfferHandler;
+import io.quorumlb.node.http.Response;
 import io.quorumlb.proto.v1.ClusterNode;
 import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.text.JoinToken;
@@ -45,22 +45,22 @@ class JoinCommandTest {
     @TempDir
     private Path directory;
 
-    private final JoinToken token = JoinToken.make();
+    private final JoinToken token = JoinToken.generate();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final AtomicBoolean served = new AtomicBoolean();
     private HttpEndpoint node;
 
     @BeforeEach
     void offer() throws IOException {
-        byte[] locked = token.lock(OFFER.toByteArray());
+        byte[] locked = token.encrypt(OFFER.toByteArray());
         node = HttpEndpoint.start(
                 new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1"))),
                 0,
-                new OfferedPackets(
+                new JoinOfferHandler(
                         (name, _) -> name.equals(token.name()) && !served.getAndSet(true)
                                 ? Optional.of(locked)
                                 : Optional.empty(),
-                        _ -> Answer.of(404, "text/plain", new byte[0])));
+                        _ -> Response.of(404, "text/plain", new byte[0])));
     }
 
     @AfterEach
@@ -78,7 +78,7 @@ class JoinCommandTest {
 
     private void join(String secret, Path file) throws Exception {
         var stream = new PrintStream(out, true, StandardCharsets.UTF_8);
-        var init = new InitCommand(new MachineFacts("", new TreeMap<>(), List.of()), stream, Optional.empty());
+        var init = new InitCommand(new HostFacts("", new TreeMap<>(), List.of()), stream, Optional.empty());
         new JoinCommand(init, stream, directory)
                 .run(List.of(
                         place() + "/" + secret,
@@ -104,7 +104,7 @@ class JoinCommandTest {
         assertEquals("an authority\n", Files.readString(directory.resolve("access/ca.crt")));
         assertEquals(
                 LogStart.JOIN,
-                LogFolder.prepared(directory.resolve("var/lib/quorumlb/raft"))
+                LogDirectory.prepared(directory.resolve("var/lib/quorumlb/raft"))
                         .orElseThrow()
                         .start());
     }
@@ -126,7 +126,7 @@ class JoinCommandTest {
     @Test
     void anotherTokenGetsNothingAndChangesNothing() {
         String said = String.valueOf(
-                assertThrows(IOException.class, () -> join(JoinToken.make().toString()))
+                assertThrows(IOException.class, () -> join(JoinToken.generate().toString()))
                         .getMessage());
         assertTrue(said.contains("'lbctl node add' makes another one"), said);
         assertFalse(Files.exists(directory.resolve("node.yaml")));
@@ -143,19 +143,19 @@ class JoinCommandTest {
     @Test
     void aFolderRemembersHowItsLogBegins() throws Exception {
         Path log = directory.resolve("raft");
-        assertEquals(Optional.empty(), LogFolder.read(log));
-        LogFolder begun = LogFolder.begin(log, LogStart.JOIN);
+        assertEquals(Optional.empty(), LogDirectory.read(log));
+        LogDirectory begun = LogDirectory.create(log, LogStart.JOIN);
         // The process ended before there was a log: the cluster may know the folder by now.
-        assertEquals(Optional.empty(), LogFolder.read(log));
-        assertEquals(Optional.of(begun), LogFolder.prepared(log));
-        assertEquals(begun, LogFolder.begin(log, LogStart.JOIN));
+        assertEquals(Optional.empty(), LogDirectory.read(log));
+        assertEquals(Optional.of(begun), LogDirectory.prepared(log));
+        assertEquals(begun, LogDirectory.create(log, LogStart.JOIN));
         Files.createDirectory(log.resolve("group"));
-        assertEquals(Optional.of(begun), LogFolder.read(log));
-        LogFolder.leave(log);
-        assertEquals(Optional.empty(), LogFolder.read(log));
-        LogFolder next = LogFolder.begin(log, LogStart.JOIN);
+        assertEquals(Optional.of(begun), LogDirectory.read(log));
+        LogDirectory.markRemoved(log);
+        assertEquals(Optional.empty(), LogDirectory.read(log));
+        LogDirectory next = LogDirectory.create(log, LogStart.JOIN);
         assertFalse(next.id().equals(begun.id()));
-        assertFalse(LogFolder.left(log));
+        assertFalse(LogDirectory.isRemoved(log));
         try (var kept = Files.list(directory)) {
             assertEquals(2, kept.count(), "the old log is beside the new one");
         }

@@ -59,7 +59,7 @@ class LinksReaderTest {
         assertNotEquals(
                 made,
                 parse(GOOD.replace("node: n1", "node: n2")).links().getFirst().mac());
-        assertTrue(made.isStation() && made.toString().startsWith("02:"), made.toString());
+        assertTrue(made.isUnicast() && made.toString().startsWith("02:"), made.toString());
     }
 
     @Test

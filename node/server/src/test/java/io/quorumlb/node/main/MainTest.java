@@ -130,7 +130,7 @@ class MainTest {
         Path file = Files.writeString(directory.resolve("node.yaml"), ConfigurationFileTest.GOOD);
         int ended = run(
                 _ -> {
-                    throw new LogEnd(fault, "the log is closed");
+                    throw new RaftLogFailedException(fault, "the log is closed");
                 },
                 file.toString());
         assertEquals(exit, ended);

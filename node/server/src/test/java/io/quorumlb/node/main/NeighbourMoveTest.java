@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
@@ -54,7 +54,7 @@ class NeighbourMoveTest {
     private Path directory;
 
     private Optional<TwoNetworks> networks = Optional.empty();
-    private Optional<LoneLoop> node = Optional.empty();
+    private Optional<SingleNodeLoop> node = Optional.empty();
     private int macs;
 
     @BeforeEach
@@ -63,11 +63,11 @@ class NeighbourMoveTest {
         for (IpAddress address : List.of(MEMBER, MEMBER6)) {
             site().in("h1", "ip", "address", "add", prefix(address), "dev", "eth0");
         }
-        for (IpAddress address : List.of(LoneLoop.ROUTER, LoneLoop.ROUTER6)) {
+        for (IpAddress address : List.of(SingleNodeLoop.ROUTER, SingleNodeLoop.ROUTER6)) {
             site().in("r1", "ip", "address", "add", prefix(address), "dev", "eth0");
         }
         site().startIn("h1", "python3", "-m", "http.server", "8080", "--bind", "::");
-        node = Optional.of(new LoneLoop(site()));
+        node = Optional.of(new SingleNodeLoop(site()));
         configure();
         String host = mac("h1").toString();
         String router = mac("r1").toString();
@@ -78,8 +78,8 @@ class NeighbourMoveTest {
                     () -> flows(SLOTS).lines().count() > 512
                             && sends(row(MEMBER), host)
                             && sends(row(MEMBER6), host)
-                            && sends(row(LoneLoop.ROUTER), router)
-                            && sends(row(LoneLoop.ROUTER6), router));
+                            && sends(row(SingleNodeLoop.ROUTER), router)
+                            && sends(row(SingleNodeLoop.ROUTER6), router));
         } catch (AssertionError failed) {
             throw new AssertionError(
                     "%s: %d rows of slots, %s %s %s"
@@ -112,7 +112,7 @@ class NeighbourMoveTest {
     @Tag("long")
     @Test
     void aNextHopThatMovesIsFollowedWithinThreeSeconds() throws Exception {
-        follow("next hop", "r1", "r2", List.of(LoneLoop.ROUTER, LoneLoop.ROUTER6));
+        follow("next hop", "r1", "r2", List.of(SingleNodeLoop.ROUTER, SingleNodeLoop.ROUTER6));
     }
 
     /** A station gets other MAC addresses, and its addresses of both versions of IP go to another station and back. */
@@ -174,7 +174,7 @@ class NeighbourMoveTest {
     void aFloodOfStrangersChangesNothingAndCostsNoProbe() throws Exception {
         // A member that strangers have pushed out of a table has no route for longer than this; a busy machine is not
         // that slow.
-        var patient = Plain.monitor(Plain.http("/"), Duration.ofSeconds(5), Duration.ofSeconds(5), 2, 3);
+        var patient = TestObjects.monitor(TestObjects.http("/"), Duration.ofSeconds(5), Duration.ofSeconds(5), 2, 3);
         node().operator(new Command.SetPoolMonitor("web", patient));
         node().operator(new Command.SetPoolMonitor("web6", patient));
         long flows = flows("").lines().count();
@@ -334,7 +334,7 @@ class NeighbourMoveTest {
         return networks.orElseThrow();
     }
 
-    private LoneLoop node() {
+    private SingleNodeLoop node() {
         return node.orElseThrow();
     }
 
@@ -348,10 +348,11 @@ class NeighbourMoveTest {
     }
 
     private void pool(String name, IpAddress member, IpAddress vip) {
-        var monitor = Plain.monitor(Plain.http("/"), Duration.ofSeconds(1), Duration.ofMillis(800), 2, 3);
-        node().operator(new Command.CreatePool(Plain.pool(0, name, HashAlgoVersion.V2, 256, monitor)));
+        var monitor = TestObjects.monitor(TestObjects.http("/"), Duration.ofSeconds(1), Duration.ofMillis(800), 2, 3);
+        node().operator(new Command.CreatePool(TestObjects.pool(0, name, HashAlgoVersion.V2, 256, monitor)));
         node().operator(new Command.CreateMember(
                 name, "p2", new Member(0, 0, 0, "be1", new MemberKey(member, 8080), 1, AdminState.ENABLED)));
-        node().operator(new Command.CreateListener(name, Plain.listener(0, name + "-http", vip, Protocol.TCP, 80, 0)));
+        node().operator(new Command.CreateListener(
+                name, TestObjects.listener(0, name + "-http", vip, Protocol.TCP, 80, 0)));
     }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.Offload;
-import io.quorumlb.ovs.install.DatapathForm;
+import io.quorumlb.ovs.install.BridgeTypes;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
 import java.util.List;
@@ -21,14 +21,14 @@ class PortOffloadsTest {
     private static final String PORT = "qlb-merge0";
     private static final String OTHER = "qlb-merge1";
 
-    private final AtomicReference<DatapathForm> form = new AtomicReference<>(form("netdev", "system"));
+    private final AtomicReference<BridgeTypes> form = new AtomicReference<>(form("netdev", "system"));
     private final PortOffloads offloads = new PortOffloads(List.of(PORT, OTHER, "qlb-absent0"), form::get);
 
-    private static DatapathForm form(String datapath, String port) {
+    private static BridgeTypes form(String datapath, String port) {
         var ports = new TreeMap<String, String>();
         ports.put(PORT, port);
         ports.put(OTHER, "afxdp");
-        return new DatapathForm(datapath, ports);
+        return new BridgeTypes(datapath, ports);
     }
 
     @BeforeEach
@@ -51,26 +51,26 @@ class PortOffloadsTest {
 
     @Test
     void isTurnedOffWhereTheSwitchTakesFramesByPacketSocketsAndKeptSo() throws LinuxException {
-        offloads.look();
+        offloads.poll();
         assertFalse(Offload.GRO.on(PORT));
         assertTrue(Offload.GRO.on(OTHER), "AF_XDP takes frames before they are merged");
         merge(PORT);
-        offloads.look();
+        offloads.poll();
         assertFalse(Offload.GRO.on(PORT));
     }
 
     @Test
     void otherPortsAreLeftAlone() throws LinuxException {
         form.set(form("system", "system"));
-        offloads.look();
+        offloads.poll();
         assertTrue(Offload.GRO.on(PORT), "the kernel's datapath takes merged segments");
-        form.set(new DatapathForm("netdev", new TreeMap<>()));
-        offloads.look();
+        form.set(new BridgeTypes("netdev", new TreeMap<>()));
+        offloads.poll();
         assertTrue(Offload.GRO.on(PORT), "no port of the bridge");
         var silent = new PortOffloads(List.of(PORT), () -> {
             throw new IOException("silent");
         });
-        silent.look();
+        silent.poll();
         assertTrue(Offload.GRO.on(PORT));
     }
 }

@@ -3,11 +3,11 @@ package io.quorumlb.node.probe;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Plain;
-import io.quorumlb.consensus.monitor.HttpAnswer;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
-import io.quorumlb.consensus.monitor.HttpQuestion;
+import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** The closing of probe connections, as seen by the member. */
 @Tag("slow")
 class GracefulCloseTest {
-    private static final ProbeTls ANY = new ProbeTls(new Trust.Anyone(), "");
+    private static final ProbeTls ANY = new ProbeTls(new Trust.AnyCertificate(), "");
     private static final String RESPONSE = "HTTP/1.1 200 OK\r\nContent-Length: 20000\r\n\r\n" + "x".repeat(20_000);
 
     private interface Dialogue {
@@ -49,7 +49,7 @@ class GracefulCloseTest {
                     ending.complete(e.toString());
                 }
             });
-            assertTrue(Probing.probe(check, server.getLocalPort()).success());
+            assertTrue(LocalProbes.probe(check, server.getLocalPort()).success());
             return ending.get(60, TimeUnit.SECONDS);
         }
     }
@@ -75,7 +75,7 @@ class GracefulCloseTest {
 
     @Test
     void httpCheckEndsWithFinAfterTheUnreadBody() throws Exception {
-        assertEquals("end of stream", ending(plain(), Plain.http("/"), sending(RESPONSE)));
+        assertEquals("end of stream", ending(plain(), TestObjects.http("/"), sending(RESPONSE)));
     }
 
     @Test
@@ -86,7 +86,9 @@ class GracefulCloseTest {
     @Test
     void httpsCheckEndsWithoutReset() throws Exception {
         var check = new MonitorCheck.Http(
-                new HttpQuestion(HttpMethod.GET, "/", HttpHeaders.NONE), HttpAnswer.SUCCESS, Optional.of(ANY));
+                new HttpProbeRequest(HttpMethod.GET, "/", HttpHeaders.NONE),
+                ExpectedHttpResponse.SUCCESS,
+                Optional.of(ANY));
         assertEquals("end of stream", ending(tls(), check, sending(RESPONSE)));
     }
 
@@ -106,7 +108,7 @@ class GracefulCloseTest {
     @Test
     void grpcCheckEndsWithGoAway() throws Exception {
         try (var server = Http2Server.plain(Http2Server.Behavior.NORMAL)) {
-            assertTrue(Probing.probe(new MonitorCheck.Grpc("", Optional.empty()), server.port())
+            assertTrue(LocalProbes.probe(new MonitorCheck.Grpc("", Optional.empty()), server.port())
                     .success());
             assertEquals(List.of("GOAWAY 0"), server.ending());
         }

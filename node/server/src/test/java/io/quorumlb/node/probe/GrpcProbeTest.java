@@ -14,8 +14,8 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import io.quorumlb.consensus.machine.Plain;
-import io.quorumlb.consensus.monitor.AuthorityCertificates;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.monitor.CaCertificates;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
@@ -44,7 +44,7 @@ class GrpcProbeTest {
     }
 
     private static void says(Server server, MonitorCheck check, boolean up, String pattern) {
-        ProbeResult result = Probing.probe(check, server.getPort());
+        ProbeResult result = LocalProbes.probe(check, server.getPort());
         assertEquals(up, result.success(), result.detail());
         assertTrue(result.detail().matches(pattern), result.detail());
     }
@@ -74,7 +74,7 @@ class GrpcProbeTest {
                     new MonitorCheck.Grpc("", Optional.empty()),
                     false,
                     "has no health service \\(UNIMPLEMENTED\\)");
-            says(server, Plain.http("/"), false, "4\\d\\d in \\d+ ms");
+            says(server, TestObjects.http("/"), false, "4\\d\\d in \\d+ ms");
         } finally {
             server.shutdownNow();
         }
@@ -92,14 +92,14 @@ class GrpcProbeTest {
                 TlsServerCredentials.create(certificate.toTempCertChainPem(), certificate.toTempPrivateKeyPem()),
                 health());
         try {
-            var trust = new Trust.Authority(new AuthorityCertificates(certificate.getCertificatePEM()));
+            var trust = new Trust.CustomCa(new CaCertificates(certificate.getCertificatePEM()));
             says(server, grpc(new ProbeTls(trust, "cart.example.com")), true, "SERVING in \\d+ ms");
             says(
                     server,
                     grpc(new ProbeTls(trust, "till.example.com")),
                     false,
                     "certificate is for cart.example.com, not for till.example.com");
-            says(server, grpc(new ProbeTls(new Trust.Anyone(), "")), true, "SERVING in \\d+ ms");
+            says(server, grpc(new ProbeTls(new Trust.AnyCertificate(), "")), true, "SERVING in \\d+ ms");
             says(server, new MonitorCheck.Grpc("", Optional.empty()), false, ".*(TLS|closed).*");
         } finally {
             server.shutdownNow();
@@ -115,7 +115,7 @@ class GrpcProbeTest {
         try (LoopbackServer server = LoopbackServer.answeringAtOnce("HTTP/1.1 400 Bad Request\r\n\r\n")) {
             assertEquals(
                     new ProbeResult(false, "answers over HTTP/1, not gRPC"),
-                    Probing.probe(new MonitorCheck.Grpc("", Optional.empty()), server.port()));
+                    LocalProbes.probe(new MonitorCheck.Grpc("", Optional.empty()), server.port()));
         }
     }
 }

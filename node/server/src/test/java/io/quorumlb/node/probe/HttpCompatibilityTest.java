@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import io.quorumlb.consensus.monitor.HttpAnswer;
+import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
-import io.quorumlb.consensus.monitor.HttpQuestion;
+import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
@@ -28,13 +28,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Compares HTTP and gRPC probes with curl, against servers that are unusual but healthy. */
 @Tag("slow")
 class HttpCompatibilityTest {
-    private static final Optional<ProbeTls> ANY = Optional.of(new ProbeTls(new Trust.Anyone(), ""));
+    private static final Optional<ProbeTls> ANY = Optional.of(new ProbeTls(new Trust.AnyCertificate(), ""));
     private static final MonitorCheck GRPC = new MonitorCheck.Grpc("", Optional.empty());
 
     private static MonitorCheck check(String path, String body, Optional<ProbeTls> tls) {
         var headers = new HttpHeaders(new TreeMap<>(Map.of("Host", "shop.example.test", "X-Probe", "lb")));
         return new MonitorCheck.Http(
-                new HttpQuestion(HttpMethod.GET, path, headers), new HttpAnswer(StatusCodes.SUCCESS, body), tls);
+                new HttpProbeRequest(HttpMethod.GET, path, headers),
+                new ExpectedHttpResponse(StatusCodes.SUCCESS, body),
+                tls);
     }
 
     static X509Bundle certificate() throws Exception {
@@ -46,7 +48,7 @@ class HttpCompatibilityTest {
     }
 
     private static void assertUp(MonitorCheck check, int port) {
-        ProbeResult result = Probing.probe(check, port);
+        ProbeResult result = LocalProbes.probe(check, port);
         assertTrue(result.success(), result.detail());
     }
 
@@ -90,9 +92,9 @@ class HttpCompatibilityTest {
         try (var server = Http2Server.plain(Http2Server.Behavior.NORMAL)) {
             assertUp(check("/", "", Optional.empty()), server.port());
             assertUp(check("/long", "the end", Optional.empty()), server.port());
-            ProbeResult busy = Probing.probe(check("/busy", "", Optional.empty()), server.port());
+            ProbeResult busy = LocalProbes.probe(check("/busy", "", Optional.empty()), server.port());
             assertTrue(!busy.success() && busy.detail().startsWith("503 in "), busy.detail());
-            ProbeResult other = Probing.probe(check("/", "ready", Optional.empty()), server.port());
+            ProbeResult other = LocalProbes.probe(check("/", "ready", Optional.empty()), server.port());
             assertTrue(!other.success() && other.detail().contains("'ready' is not in the"), other.detail());
         }
     }
@@ -108,7 +110,7 @@ class HttpCompatibilityTest {
     @Test
     void refusedGrpcCallIsRetriedOnce() throws Exception {
         try (var server = Http2Server.plain(Http2Server.Behavior.ALWAYS_REFUSES)) {
-            assertFalse(Probing.probe(GRPC, server.port()).success());
+            assertFalse(LocalProbes.probe(GRPC, server.port()).success());
             assertEquals(2, server.connections());
         }
     }

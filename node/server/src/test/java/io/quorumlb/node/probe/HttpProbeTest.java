@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.quorumlb.consensus.machine.Plain;
-import io.quorumlb.consensus.monitor.HttpAnswer;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
-import io.quorumlb.consensus.monitor.HttpQuestion;
+import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.StatusCodes;
 import io.quorumlb.node.core.state.probe.ProbeResult;
@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class HttpProbeTest {
     private static MonitorCheck.Http check(HttpMethod method, Map<String, String> headers, String codes, String body) {
         return new MonitorCheck.Http(
-                new HttpQuestion(method, "/health", new HttpHeaders(new TreeMap<>(headers))),
-                new HttpAnswer(StatusCodes.parse(codes), body),
+                new HttpProbeRequest(method, "/health", new HttpHeaders(new TreeMap<>(headers))),
+                new ExpectedHttpResponse(StatusCodes.parse(codes), body),
                 Optional.empty());
     }
 
@@ -50,7 +50,7 @@ class HttpProbeTest {
         });
         server.start();
         try {
-            return Probing.probe(
+            return LocalProbes.probe(
                     check(HttpMethod.GET, Map.of(), codes, expect),
                     server.getAddress().getPort());
         } finally {
@@ -99,7 +99,7 @@ class HttpProbeTest {
     })
     void onlyTheBodyCounts(String answer, boolean up) throws IOException {
         try (LoopbackServer server = LoopbackServer.answering(answer)) {
-            ProbeResult result = Probing.probe(check(HttpMethod.GET, Map.of(), "200-299", "ready"), server.port());
+            ProbeResult result = LocalProbes.probe(check(HttpMethod.GET, Map.of(), "200-299", "ready"), server.port());
             assertEquals(up, result.success(), result.detail());
         }
     }
@@ -108,7 +108,7 @@ class HttpProbeTest {
     void aBodyWithoutEndIsReadInPart() throws IOException {
         String body = "x".repeat(64 * 1024) + "ready";
         try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 200 OK\r\n\r\n" + body)) {
-            ProbeResult result = Probing.probe(check(HttpMethod.GET, Map.of(), "200", "ready"), server.port());
+            ProbeResult result = LocalProbes.probe(check(HttpMethod.GET, Map.of(), "200", "ready"), server.port());
             assertTrue(result.detail().contains("'ready' is not in the first 64 KiB of the body"), result.detail());
         }
     }
@@ -118,7 +118,7 @@ class HttpProbeTest {
     void theRequestIsAsTheMonitorSays(HttpMethod method) throws Exception {
         try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 200 OK\r\n\r\n")) {
             var headers = Map.of("host", "shop.example.com", "X-Probe", "lb", "accept", "text/plain");
-            assertTrue(Probing.probe(check(method, headers, "200", ""), server.port())
+            assertTrue(LocalProbes.probe(check(method, headers, "200", ""), server.port())
                     .success());
             List<String> lines = server.seen().lines();
             assertEquals(method + " /health HTTP/1.1", lines.getFirst());
@@ -135,7 +135,7 @@ class HttpProbeTest {
     })
     void aPortThatSpeaksTlsIsNamed(String answer, String start) throws IOException {
         try (LoopbackServer server = LoopbackServer.answering(answer)) {
-            ProbeResult result = Probing.probe(Plain.http("/"), server.port());
+            ProbeResult result = LocalProbes.probe(TestObjects.http("/"), server.port());
             assertTrue(result.detail().startsWith(start), result.detail());
             assertTrue(result.detail().endsWith("the port speaks TLS, not plain text"), result.detail());
         }

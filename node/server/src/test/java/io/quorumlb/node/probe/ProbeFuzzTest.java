@@ -7,10 +7,10 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
-import io.quorumlb.consensus.monitor.HttpAnswer;
+import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
-import io.quorumlb.consensus.monitor.HttpQuestion;
+import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
@@ -120,28 +120,28 @@ class ProbeFuzzTest {
                 .build()
                 .start();
         var answer = new ByteArrayOutputStream();
-        ProbeTarget target = Probing.target(check, server.getPort(), Duration.ofSeconds(20));
+        ProbeTarget target = LocalProbes.target(check, server.getPort(), Duration.ofSeconds(20));
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
             var recorder = new Recorder(new PlainStream(socket, DEADLINE), answer);
-            assertTrue(GrpcProbe.ask(recorder, target, check, DEADLINE).success());
+            assertTrue(GrpcProbe.run(recorder, target, check, DEADLINE).success());
         } finally {
             server.shutdownNow();
         }
-        endsWithWords(answer.toByteArray(), stream -> GrpcProbe.ask(stream, target, check, DEADLINE));
+        endsWithWords(answer.toByteArray(), stream -> GrpcProbe.run(stream, target, check, DEADLINE));
         var http = new MonitorCheck.Http(
-                new HttpQuestion(HttpMethod.GET, "/", HttpHeaders.NONE),
-                new HttpAnswer(StatusCodes.SUCCESS, "ready"),
+                new HttpProbeRequest(HttpMethod.GET, "/", HttpHeaders.NONE),
+                new ExpectedHttpResponse(StatusCodes.SUCCESS, "ready"),
                 Optional.empty());
-        endsWithWords(answer.toByteArray(), stream -> Http2Probe.ask(stream, target, http, DEADLINE));
+        endsWithWords(answer.toByteArray(), stream -> Http2Probe.run(stream, target, http, DEADLINE));
     }
 
     @Test
     void bodiesOfHttp() {
         MonitorCheck.Http check = new MonitorCheck.Http(
-                new HttpQuestion(HttpMethod.GET, "/", HttpHeaders.NONE),
-                new HttpAnswer(StatusCodes.SUCCESS, "ready"),
+                new HttpProbeRequest(HttpMethod.GET, "/", HttpHeaders.NONE),
+                new ExpectedHttpResponse(StatusCodes.SUCCESS, "ready"),
                 Optional.empty());
-        ProbeTarget target = Probing.target(check, 80, Duration.ofSeconds(20));
+        ProbeTarget target = LocalProbes.target(check, 80, Duration.ofSeconds(20));
         String answer = """
                 HTTP/1.1 103 Early Hints
                 Link: <a>
@@ -158,13 +158,13 @@ class ProbeFuzzTest {
 
                 """.replace("\n", "\r\n");
         endsWithWords(
-                answer.getBytes(StandardCharsets.US_ASCII), stream -> HttpProbe.ask(stream, target, check, DEADLINE));
+                answer.getBytes(StandardCharsets.US_ASCII), stream -> HttpProbe.run(stream, target, check, DEADLINE));
     }
 
     @Test
     void handshakes() throws Exception {
         var engines = new TlsEngines();
-        var tls = new ProbeTls(new Trust.Anyone(), "web.example.com");
+        var tls = new ProbeTls(new Trust.AnyCertificate(), "web.example.com");
         // A ServerHello of TLS 1.2 that chooses a suite, and an alert.
         byte[] hello = new byte[60];
         byte[] start = {22, 3, 3, 0, 48, 2, 0, 0, 44, 3, 3};

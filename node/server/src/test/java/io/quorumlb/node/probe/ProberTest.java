@@ -3,13 +3,13 @@ package io.quorumlb.node.probe;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.node.core.state.Attempt;
+import io.quorumlb.node.core.state.ProbeAttempt;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
 import java.io.IOException;
@@ -93,7 +93,7 @@ class ProberTest {
     void theMonitorsOwnPortIsAskedOverEitherVersionOfIp(String address) throws Exception {
         try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 200 OK\r\n\r\n")) {
             IpAddress host = IpAddress.parse(address);
-            for (MonitorCheck check : List.of(new MonitorCheck.Tcp(), Plain.http("/up"))) {
+            for (MonitorCheck check : List.of(new MonitorCheck.Tcp(), TestObjects.http("/up"))) {
                 var monitor = new HealthMonitor(
                         check,
                         OptionalInt.of(server.port()),
@@ -201,12 +201,12 @@ class ProberTest {
         Ipv4Address foreign = Ipv4Address.parse("192.0.2.1");
         ProbeTarget target = new ProbeTarget(1, 1, new MemberKey(SERVER, 80), monitor(PATIENT_MILLIS), foreign);
         assertEquals(
-                new Attempt.NotMade<>("cannot send from 192.0.2.1: cannot assign requested address"),
+                new ProbeAttempt.NotSent<>("cannot send from 192.0.2.1: cannot assign requested address"),
                 prober.probe(target));
     }
 
     private ProbeResult probe(ProbeTarget target) {
-        if (prober.probe(target) instanceof Attempt.Made<ProbeResult>(var result)) {
+        if (prober.probe(target) instanceof ProbeAttempt.Sent<ProbeResult>(var result)) {
             return result;
         }
         throw new AssertionError("not made: " + target);
@@ -227,12 +227,13 @@ class ProberTest {
     }
 
     private static HealthMonitor monitor(int timeoutMillis) {
-        return Plain.monitor(Plain.http("/healthz"), Duration.ofSeconds(10), Duration.ofMillis(timeoutMillis), 2, 3);
+        return TestObjects.monitor(
+                TestObjects.http("/healthz"), Duration.ofSeconds(10), Duration.ofMillis(timeoutMillis), 2, 3);
     }
 
     private static ProbeTarget tcp(int port, int timeoutMillis) {
-        HealthMonitor monitor =
-                Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(10), Duration.ofMillis(timeoutMillis), 2, 3);
+        HealthMonitor monitor = TestObjects.monitor(
+                new MonitorCheck.Tcp(), Duration.ofSeconds(10), Duration.ofMillis(timeoutMillis), 2, 3);
         return new ProbeTarget(1, 1, new MemberKey(SERVER, port), monitor, SOURCE);
     }
 }

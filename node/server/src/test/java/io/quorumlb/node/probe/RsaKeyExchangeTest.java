@@ -9,9 +9,9 @@ import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.node.http.Answer;
 import io.quorumlb.node.http.HttpEndpoint;
 import io.quorumlb.node.http.HttpLimits;
+import io.quorumlb.node.http.Response;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,19 +57,19 @@ class RsaKeyExchangeTest {
                     .setIsCertificateAuthority(true)
                     .buildSelfSigned();
             try (var member = new OpensslServer(certificate, List.of("-tls1_2", "-cipher", RSA_ONLY))) {
-                var check = new MonitorCheck.Tls(new ProbeTls(new Trust.Anyone(), ""));
+                var check = new MonitorCheck.Tls(new ProbeTls(new Trust.AnyCertificate(), ""));
                 System.out.println("curl: " + reaches(member.port(), "DEFAULT"));
                 System.out.println(
-                        "probe: " + Probing.probe(check, member.port()).success());
+                        "probe: " + LocalProbes.probe(check, member.port()).success());
             }
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(certificate.toKeyManagerFactory().getKeyManagers(), null, null);
             try (HttpEndpoint endpoint = HttpEndpoint.start(
                     new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1"))),
                     0,
-                    _ -> Answer.of(200, "text/plain", new byte[0]),
+                    _ -> Response.of(200, "text/plain", new byte[0]),
                     Optional.of(context),
-                    HttpLimits.USUAL)) {
+                    HttpLimits.DEFAULT)) {
                 int port = endpoint.listening().getFirst().getPort();
                 System.out.println("port, ECDHE: " + reaches(port, "ECDHE-RSA-" + RSA_ONLY));
                 System.out.println("port, RSA: " + reaches(port, RSA_ONLY));

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import io.quorumlb.consensus.monitor.AuthorityCertificates;
-import io.quorumlb.consensus.monitor.HttpAnswer;
+import io.quorumlb.consensus.monitor.CaCertificates;
+import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
-import io.quorumlb.consensus.monitor.HttpQuestion;
+import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
@@ -57,19 +57,21 @@ class TlsCompatibilityTest {
     }
 
     private static ProbeTls trusting(X509Bundle authority, String name) {
-        return new ProbeTls(new Trust.Authority(new AuthorityCertificates(authority.getCertificatePEM())), name);
+        return new ProbeTls(new Trust.CustomCa(new CaCertificates(authority.getCertificatePEM())), name);
     }
 
     private static MonitorCheck https(ProbeTls tls) {
         return new MonitorCheck.Http(
-                new HttpQuestion(HttpMethod.GET, "/", HttpHeaders.NONE), HttpAnswer.SUCCESS, Optional.of(tls));
+                new HttpProbeRequest(HttpMethod.GET, "/", HttpHeaders.NONE),
+                ExpectedHttpResponse.SUCCESS,
+                Optional.of(tls));
     }
 
     private static void assertSameAsCurl(OpensslServer server, String name, boolean up) throws Exception {
         Curl curl = Curl.https(name, server.port(), caFile);
         assertEquals(up, curl.success(), curl.output());
         for (MonitorCheck check : List.of(https(trusting(ca, name)), new MonitorCheck.Tls(trusting(ca, name)))) {
-            ProbeResult result = Probing.probe(check, server.port());
+            ProbeResult result = LocalProbes.probe(check, server.port());
             assertEquals(up, result.success(), result.detail());
         }
     }
@@ -143,12 +145,13 @@ class TlsCompatibilityTest {
     @ValueSource(strings = {"-tls1_2", "-tls1_3"})
     void requiredClientCertificatePassesOnlyTheTlsCheck(String version) throws Exception {
         try (var server = new OpensslServer(certificate(NAME).buildIssuedBy(ca), List.of(version, "-Verify", "1"))) {
-            ProbeResult handshake = Probing.probe(new MonitorCheck.Tls(trusting(ca, NAME)), server.port());
+            ProbeResult handshake = LocalProbes.probe(new MonitorCheck.Tls(trusting(ca, NAME)), server.port());
             assertTrue(handshake.success(), handshake.detail());
-            assertFalse(Probing.probe(https(trusting(ca, NAME)), server.port()).success());
+            assertFalse(
+                    LocalProbes.probe(https(trusting(ca, NAME)), server.port()).success());
             assertEquals(
                     new ProbeResult(false, "certificate is for web.example.test, not for other.test"),
-                    Probing.probe(new MonitorCheck.Tls(trusting(ca, "other.test")), server.port()));
+                    LocalProbes.probe(new MonitorCheck.Tls(trusting(ca, "other.test")), server.port()));
         }
     }
 }

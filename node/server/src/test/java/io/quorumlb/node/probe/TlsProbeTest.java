@@ -7,16 +7,16 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import io.quorumlb.consensus.monitor.AuthorityCertificates;
-import io.quorumlb.consensus.monitor.HttpAnswer;
+import io.quorumlb.consensus.monitor.CaCertificates;
+import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
-import io.quorumlb.consensus.monitor.HttpQuestion;
+import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
 import io.quorumlb.consensus.monitor.StatusCodes;
-import io.quorumlb.node.core.state.Attempt;
+import io.quorumlb.node.core.state.ProbeAttempt;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -88,13 +88,13 @@ class TlsProbeTest {
     }
 
     private static ProbeTls trusting(X509Bundle authority, String name) {
-        return new ProbeTls(new Trust.Authority(new AuthorityCertificates(authority.getCertificatePEM())), name);
+        return new ProbeTls(new Trust.CustomCa(new CaCertificates(authority.getCertificatePEM())), name);
     }
 
     private static MonitorCheck https(ProbeTls tls, String body) {
         return new MonitorCheck.Http(
-                new HttpQuestion(HttpMethod.GET, "/", HttpHeaders.NONE),
-                new HttpAnswer(StatusCodes.SUCCESS, body),
+                new HttpProbeRequest(HttpMethod.GET, "/", HttpHeaders.NONE),
+                new ExpectedHttpResponse(StatusCodes.SUCCESS, body),
                 Optional.of(tls));
     }
 
@@ -103,7 +103,7 @@ class TlsProbeTest {
     void aGoodCertificatePassesAndItsNameIsTheHost(String name) throws Exception {
         try (Member member = Member.with(certificate(-1, 1).buildIssuedBy(known))) {
             ProbeTls tls = trusting(known, name);
-            ProbeResult result = Probing.probe(https(tls, tls.name() + ":" + member.port()), member.port());
+            ProbeResult result = LocalProbes.probe(https(tls, tls.name() + ":" + member.port()), member.port());
             assertTrue(result.success() && result.detail().startsWith("200 in "), result.detail());
         }
     }
@@ -111,7 +111,7 @@ class TlsProbeTest {
     @Test
     void aHandshakeAloneIsEnoughForItsKind() throws Exception {
         try (Member member = Member.with(certificate(-1, 1).buildIssuedBy(known))) {
-            ProbeResult result = Probing.probe(new MonitorCheck.Tls(trusting(known, "")), member.port());
+            ProbeResult result = LocalProbes.probe(new MonitorCheck.Tls(trusting(known, "")), member.port());
             assertTrue(result.success(), result.detail());
             assertTrue(result.detail().matches("TLSv1\\.3 in \\d+ ms"), result.detail());
         }
@@ -119,10 +119,10 @@ class TlsProbeTest {
 
     private static void refusedButBy(ProbeTls asked, X509Bundle certificate, String words) throws Exception {
         try (Member member = Member.with(certificate)) {
-            assertEquals(new ProbeResult(false, words), Probing.probe(new MonitorCheck.Tls(asked), member.port()));
-            assertEquals(new ProbeResult(false, words), Probing.probe(https(asked, ""), member.port()));
-            var anyone = new ProbeTls(new Trust.Anyone(), asked.name());
-            assertTrue(Probing.probe(https(anyone, ""), member.port()).success());
+            assertEquals(new ProbeResult(false, words), LocalProbes.probe(new MonitorCheck.Tls(asked), member.port()));
+            assertEquals(new ProbeResult(false, words), LocalProbes.probe(https(asked, ""), member.port()));
+            var anyone = new ProbeTls(new Trust.AnyCertificate(), asked.name());
+            assertTrue(LocalProbes.probe(https(anyone, ""), member.port()).success());
         }
     }
 
@@ -146,7 +146,7 @@ class TlsProbeTest {
                 certificate(-1, 1).setIsCertificateAuthority(true).buildSelfSigned(),
                 "certificate is signed by itself, not by a known authority");
         refusedButBy(
-                new ProbeTls(new Trust.SystemAuthorities(), ""),
+                new ProbeTls(new Trust.SystemCas(), ""),
                 certificate(-1, 1).buildIssuedBy(known),
                 "certificate of an unknown authority: CN=Example Authority");
     }
@@ -156,27 +156,28 @@ class TlsProbeTest {
         try (LoopbackServer server = LoopbackServer.answeringAtOnce("HTTP/1.1 400 Bad Request\r\n\r\n")) {
             assertEquals(
                     new ProbeResult(false, "answers in plain text, not in TLS"),
-                    Probing.probe(https(trusting(known, ""), ""), server.port()));
+                    LocalProbes.probe(https(trusting(known, ""), ""), server.port()));
         }
     }
 
     @Test
     void aSilentServerEndsAtTheDeadline() throws Exception {
         try (LoopbackServer server = LoopbackServer.silent()) {
-            var target =
-                    Probing.target(new MonitorCheck.Tls(trusting(known, "")), server.port(), Duration.ofMillis(800));
+            var target = LocalProbes.target(
+                    new MonitorCheck.Tls(trusting(known, "")), server.port(), Duration.ofMillis(800));
             assertEquals(
-                    new Attempt.Made<>(new ProbeResult(false, "no answer within 800 ms")), new Prober().probe(target));
+                    new ProbeAttempt.Sent<>(new ProbeResult(false, "no answer within 800 ms")),
+                    new Prober().probe(target));
         }
     }
 
     @Test
     void anAuthorityThatCannotBeReadSaysNothingOfTheMember() throws Exception {
-        var authority = new AuthorityCertificates("-----BEGIN CERTIFICATE-----MAAA-----END CERTIFICATE-----");
+        var authority = new CaCertificates("-----BEGIN CERTIFICATE-----MAAA-----END CERTIFICATE-----");
         try (LoopbackServer server = LoopbackServer.silent()) {
-            var check = new MonitorCheck.Tls(new ProbeTls(new Trust.Authority(authority), ""));
-            Attempt<ProbeResult> attempt =
-                    new Prober().probe(Probing.target(check, server.port(), Duration.ofSeconds(20)));
+            var check = new MonitorCheck.Tls(new ProbeTls(new Trust.CustomCa(authority), ""));
+            ProbeAttempt<ProbeResult> attempt =
+                    new Prober().probe(LocalProbes.target(check, server.port(), Duration.ofSeconds(20)));
             assertTrue(
                     attempt.toString().startsWith("NotMade[trouble=cannot read the authorities that the monitor"),
                     attempt::toString);

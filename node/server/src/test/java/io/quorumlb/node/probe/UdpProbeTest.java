@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.MonitorCheck.Silence;
 import io.quorumlb.consensus.monitor.ProbeBytes;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.core.state.Attempt;
+import io.quorumlb.node.core.state.ProbeAttempt;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
 import java.io.IOException;
@@ -84,7 +84,7 @@ class UdpProbeTest {
                 Duration.ofMillis(200));
         IpAddress host = IpAddress.parse(address);
         var target = new ProbeTarget(1, 1, new MemberKey(host, 1), monitor, host);
-        if (prober.probe(target) instanceof Attempt.Made<ProbeResult>(var result)) {
+        if (prober.probe(target) instanceof ProbeAttempt.Sent<ProbeResult>(var result)) {
             return result;
         }
         throw new AssertionError("not made: " + target);
@@ -142,7 +142,7 @@ class UdpProbeTest {
     @ParameterizedTest
     @CsvSource({"127.0.0.1, 192.0.2.1", "::1, 2001:db8::1"})
     void anAddressThatIsNotOursSaysNothingOfTheMember(String address, String foreign) {
-        var monitor = Plain.monitor(
+        var monitor = TestObjects.monitor(
                 new MonitorCheck.Udp(bytes("x"), ProbeBytes.NONE, Silence.WEAKLY_UP),
                 Duration.ofSeconds(10),
                 Duration.ofMillis(HASTY_MILLIS),
@@ -151,7 +151,7 @@ class UdpProbeTest {
         var target =
                 new ProbeTarget(1, 1, new MemberKey(IpAddress.parse(address), 9), monitor, IpAddress.parse(foreign));
         assertEquals(
-                new Attempt.NotMade<>("cannot send from " + foreign + ": cannot assign requested address"),
+                new ProbeAttempt.NotSent<>("cannot send from " + foreign + ": cannot assign requested address"),
                 prober.probe(target));
     }
 }

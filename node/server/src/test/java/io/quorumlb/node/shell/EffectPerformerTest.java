@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.log.GenerationLog;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.MemberKey;
@@ -15,9 +15,9 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.announce.AnnounceResult;
 import io.quorumlb.node.announce.Announcer;
-import io.quorumlb.node.core.state.Attempt;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.ProbeAttempt;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
 import io.quorumlb.ovs.flow.FlowDelta;
@@ -95,9 +95,9 @@ class EffectPerformerTest {
     @Test
     void whatIsSaidIsCountedByItsCode() {
         try (EffectPerformer performer = performer(new BrokenAnnouncer(), new BrokenSwitch())) {
-            performer.accept(new NodeEffect.Say(NodeEffect.Severity.INFO, "member-health", "one"));
-            performer.accept(new NodeEffect.Say(NodeEffect.Severity.WARNING, "member-health", "two"));
-            performer.accept(new NodeEffect.Say(NodeEffect.Severity.INFO, "routes-changed", "three"));
+            performer.accept(new NodeEffect.LogEvent(NodeEffect.Severity.INFO, "member-health", "one"));
+            performer.accept(new NodeEffect.LogEvent(NodeEffect.Severity.WARNING, "member-health", "two"));
+            performer.accept(new NodeEffect.LogEvent(NodeEffect.Severity.INFO, "routes-changed", "three"));
             assertEquals(
                     "{effect-failed=0, member-health=2, routes-changed=1}",
                     performer.events().toString());
@@ -116,15 +116,15 @@ class EffectPerformerTest {
             }
             return new ProbeResult(false, "no answer");
         };
-        var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofHours(1), Duration.ofHours(1), 2, 3);
+        var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofHours(1), Duration.ofHours(1), 2, 3);
         var target = new ProbeTarget(1, 1, MemberKey.parse("10.20.0.2:80"), monitor, IpAddress.parse("10.20.0.11"));
         try (EffectPerformer performer = performer(silent, new BrokenAnnouncer(), new BrokenSwitch())) {
             for (int i = 0; i < 20_000; i++) {
                 performer.accept(new NodeEffect.Probe(target));
             }
-            assertEquals(18_000, performer.probesRefused());
+            assertEquals(18_000, performer.probesRejected());
             for (int i = 0; i < 18_000; i++) {
-                assertInstanceOf(NodeEvent.ProbeNotMade.class, next());
+                assertInstanceOf(NodeEvent.ProbeNotSent.class, next());
             }
             mayEnd.countDown();
             for (int i = 0; i < 2_000; i++) {
@@ -134,7 +134,7 @@ class EffectPerformerTest {
     }
 
     private static NodeEffect probe(int member, Duration timeout) {
-        var monitor = Plain.monitor(new MonitorCheck.Tcp(), Duration.ofHours(1), timeout, 2, 3);
+        var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofHours(1), timeout, 2, 3);
         return new NodeEffect.Probe(
                 new ProbeTarget(member, 1, MemberKey.parse("10.20.0.2:80"), monitor, IpAddress.parse("10.20.0.11")));
     }
@@ -149,9 +149,9 @@ class EffectPerformerTest {
         try (EffectPerformer performer = performer(prober, new BrokenAnnouncer(), new BrokenSwitch())) {
             performer.accept(probe(1, Duration.ofHours(1)));
             String reason = "internal error in the probe of 10.20.0.2:80: java.lang.IllegalArgumentException: bad name";
-            assertEquals(new NodeEvent.ProbeNotMade(1, 1, reason), next());
+            assertEquals(new NodeEvent.ProbeNotSent(1, 1, reason), next());
             performer.accept(probe(2, Duration.ofHours(1)));
-            assertInstanceOf(NodeEvent.ProbeNotMade.class, next());
+            assertInstanceOf(NodeEvent.ProbeNotSent.class, next());
             performer.accept(probe(3, Duration.ofHours(1)));
             assertInstanceOf(NodeEvent.ProbeFinished.class, next());
             assertEquals(2, performer.events().get("effect-failed"));
@@ -199,10 +199,10 @@ class EffectPerformerTest {
             performer.accept(new NodeEffect.ReadBarrier());
             assertEquals(new NodeEvent.BarrierFinished(false), next());
             IpAddress address = IpAddress.parse("10.20.0.11");
-            performer.accept(new NodeEffect.LookAtPath(new NodeId("n2"), address, address));
-            assertInstanceOf(NodeEvent.PathNotLooked.class, next());
-            performer.accept(new NodeEffect.AskNeighbours(List.of()));
-            assertInstanceOf(NodeEvent.NeighboursNotAsked.class, next());
+            performer.accept(new NodeEffect.ProbePeerPath(new NodeId("n2"), address, address));
+            assertInstanceOf(NodeEvent.PeerProbeNotSent.class, next());
+            performer.accept(new NodeEffect.ResolveNeighbours(List.of()));
+            assertInstanceOf(NodeEvent.NeighbourRequestsNotSent.class, next());
             assertEquals(List.of("Propose", "ReadBarrier", "LookAtPath", "AskNeighbours"), failed);
             performer.accept(new NodeEffect.ConnectNodes(new TreeMap<>()));
             performer.accept(new NodeEffect.ReadNetwork());
@@ -246,8 +246,8 @@ class EffectPerformerTest {
             Function<ProbeTarget, ProbeResult> prober, Announcer announcer, Datapath datapath) {
         return new EffectPerformer(
                 new EffectPerformer.Ports(
-                        target -> new Attempt.Made<>(prober.apply(target)),
-                        _ -> new Attempt.Made<>(true),
+                        target -> new ProbeAttempt.Sent<>(prober.apply(target)),
+                        _ -> new ProbeAttempt.Sent<>(true),
                         _ -> {},
                         new NoLog(),
                         datapath,
@@ -271,7 +271,7 @@ class EffectPerformerTest {
         }
 
         @Override
-        public AnnounceResult keep() {
+        public AnnounceResult renew() {
             return ended(true);
         }
 
@@ -299,7 +299,7 @@ class EffectPerformerTest {
         }
 
         @Override
-        public AnnounceResult keep() {
+        public AnnounceResult renew() {
             throw new IllegalStateException("broken");
         }
 
@@ -344,7 +344,7 @@ class EffectPerformerTest {
         }
 
         @Override
-        public void tellAgain() throws DatapathException {
+        public void reannounceConnections() throws DatapathException {
             throw new DatapathException(DatapathException.Outcome.REFUSED, "refused");
         }
 
@@ -362,7 +362,7 @@ class EffectPerformerTest {
         public void close() {}
     }
 
-    private static class NoLog implements GenerationLog {
+    private static class NoLog implements ReplicatedLog {
         @Override
         public CompletableFuture<ProposeOutcome> propose(Command command) {
             return CompletableFuture.completedFuture(new ProposeOutcome.NotLeader(Optional.empty()));
@@ -374,7 +374,7 @@ class EffectPerformerTest {
         }
 
         @Override
-        public CompletableFuture<Boolean> handOver(Optional<NodeId> to) {
+        public CompletableFuture<Boolean> transferLeadership(Optional<NodeId> to) {
             return CompletableFuture.completedFuture(false);
         }
 

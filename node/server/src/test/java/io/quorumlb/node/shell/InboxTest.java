@@ -30,8 +30,8 @@ class InboxTest {
         inbox.take(taken, Duration.ZERO);
         assertEquals(65, taken.size());
         assertEquals(from("n3"), taken.getLast());
-        assertEquals(576, inbox.refused());
+        assertEquals(576, inbox.dropped());
         inbox.deliver(from("n2"));
-        assertEquals(576, inbox.refused());
+        assertEquals(576, inbox.dropped());
     }
 }

@@ -53,7 +53,7 @@ class NodeLoopTest {
     private static String said(BlockingQueue<NodeEffect> effects, String code) throws InterruptedException {
         while (true) {
             NodeEffect next = Objects.requireNonNull(effects.poll(30, TimeUnit.SECONDS), "nothing was said");
-            if (next instanceof NodeEffect.Say say && say.code().equals(code)) {
+            if (next instanceof NodeEffect.LogEvent say && say.code().equals(code)) {
                 return say.message();
             }
         }

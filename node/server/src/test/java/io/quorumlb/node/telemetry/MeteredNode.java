@@ -2,16 +2,16 @@ package io.quorumlb.node.telemetry;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.log.LogFigures;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.log.LogStats;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.node.core.report.NodeStanding;
+import io.quorumlb.node.core.report.NodeHealth;
+import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
-import io.quorumlb.node.core.report.PoolStanding;
-import io.quorumlb.node.core.report.ServiceStanding;
+import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.state.dataplane.TrafficView;
 import io.quorumlb.node.core.state.network.NeighbourKey;
 import io.quorumlb.node.core.state.network.NeighbourView;
@@ -37,9 +37,9 @@ final class MeteredNode implements AutoCloseable {
     final TreeMap<String, Long> peersRefused = new TreeMap<>();
     final TreeMap<String, Long> events = new TreeMap<>();
     final AtomicLong gossipDropped = new AtomicLong();
-    final AtomicReference<List<PoolStanding>> standings = new AtomicReference<>(List.of());
+    final AtomicReference<List<PoolHealth>> standings = new AtomicReference<>(List.of());
     final NodeMeters meters = new NodeMeters(
-            new Installation(
+            new NodeEnvironment(
                     new NodeId("n1"),
                     "1.2",
                     new File("."),
@@ -62,9 +62,9 @@ final class MeteredNode implements AutoCloseable {
                     () -> 8,
                     () -> 9,
                     pools::get,
-                    () -> List.of(new ServiceStanding(
-                            Plain.listener(1, "web-http", Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 7),
-                            ServiceStanding.State.DEGRADED,
+                    () -> List.of(new ServiceHealth(
+                            TestObjects.listener(1, "web-http", Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 7),
+                            ServiceHealth.State.DEGRADED,
                             3,
                             4,
                             3,
@@ -72,12 +72,12 @@ final class MeteredNode implements AutoCloseable {
                             1_700_000_000_000L)),
                     standings::get,
                     () -> List.of(
-                            new NodeStanding(new NodeId("n1"), true, false, 0, ""),
-                            new NodeStanding(new NodeId("n2"), false, false, 2, "its cable")),
+                            new NodeHealth(new NodeId("n1"), true, false, 0, ""),
+                            new NodeHealth(new NodeId("n2"), false, false, 2, "its cable")),
                     () -> new TrackedConnections(
                             new TreeMap<>(Map.of(7, 12L, new ConntrackZones.ByPoolId().udp(7), 3L))),
                     () -> events,
-                    () -> new LogFigures(10, Duration.ofMillis(250), 4, Duration.ofMillis(500), 2, 3, 9),
+                    () -> new LogStats(10, Duration.ofMillis(250), 4, Duration.ofMillis(500), 2, 3, 9),
                     () -> 1_700_000_000_250L));
 
     private static NeighbourView neighbour(String address, NeighbourView.State state, long confirmedMillis) {

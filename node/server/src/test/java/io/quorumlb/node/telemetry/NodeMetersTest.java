@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.node.core.state.Attempt;
+import io.quorumlb.node.core.state.ProbeAttempt;
 import io.quorumlb.node.core.state.probe.ProbeResult;
 import io.quorumlb.node.core.state.probe.ProbeTarget;
 import io.quorumlb.node.core.state.record.CertificateReport;
@@ -168,16 +168,16 @@ class NodeMetersTest {
                 1,
                 1,
                 MemberKey.parse("10.20.0.2:8080"),
-                Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3),
+                TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3),
                 Ipv4Address.parse("10.20.0.11"));
-        var good = new Attempt.Made<>(new ProbeResult(true, "200 in 2 ms"));
-        var bad = new Attempt.Made<>(new ProbeResult(false, "503 in 1 ms"));
-        var none = new Attempt.NotMade<ProbeResult>("too many open files");
-        assertEquals(good, node.meters.timing(_ -> good).apply(target));
-        assertEquals(bad, node.meters.timing(_ -> bad).apply(target));
-        assertEquals(bad, node.meters.timing(_ -> bad).apply(target));
-        assertEquals(none, node.meters.timing(_ -> none).apply(target));
-        node.meters.stepTook(Duration.ofMillis(3));
+        var good = new ProbeAttempt.Sent<>(new ProbeResult(true, "200 in 2 ms"));
+        var bad = new ProbeAttempt.Sent<>(new ProbeResult(false, "503 in 1 ms"));
+        var none = new ProbeAttempt.NotSent<ProbeResult>("too many open files");
+        assertEquals(good, node.meters.instrument(_ -> good).apply(target));
+        assertEquals(bad, node.meters.instrument(_ -> bad).apply(target));
+        assertEquals(bad, node.meters.instrument(_ -> bad).apply(target));
+        assertEquals(none, node.meters.instrument(_ -> none).apply(target));
+        node.meters.recordStep(Duration.ofMillis(3));
         String text = node.meters.scrape();
 
         assertLine(text, "quorumlb_probes_not_made_total 1.0");

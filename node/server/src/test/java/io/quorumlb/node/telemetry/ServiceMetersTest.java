@@ -4,7 +4,7 @@ import static io.quorumlb.node.telemetry.MeteredNode.assertLine;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -14,13 +14,13 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
-import io.quorumlb.node.core.report.PoolStanding;
 import io.quorumlb.node.core.state.dataplane.RatedCount;
 import io.quorumlb.node.core.state.dataplane.TrafficView;
-import io.quorumlb.ovs.pipeline.Count;
-import io.quorumlb.ovs.pipeline.Counted;
 import io.quorumlb.ovs.pipeline.DropCause;
+import io.quorumlb.ovs.pipeline.FlowCounterKey;
+import io.quorumlb.ovs.pipeline.PacketCount;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +40,12 @@ class ServiceMetersTest {
 
     @Test
     void showsHowManyMembersServeUntilThePoolIsGone() {
-        Pool pool = Plain.pool(
+        Pool pool = TestObjects.pool(
                 7,
                 "web",
                 HashAlgoVersion.V2,
                 256,
-                Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3));
+                TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3));
         node.pools.set(List.of(new PoolMembers(pool, 4, 0, true)));
         String text = node.meters.scrape();
         assertLine(text, "quorumlb_pool_members{pool=\"7\"} 4.0");
@@ -74,19 +74,20 @@ class ServiceMetersTest {
 
     @Test
     void showsMembersByNameUntilTheyAreGone() {
-        var web = Plain.pool(
+        var web = TestObjects.pool(
                 1,
                 "web",
                 HashAlgoVersion.V2,
                 256,
-                Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3));
-        TrafficView view = traffic(Plain.listener(1, "http", Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 1));
+                TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3));
+        TrafficView view =
+                traffic(TestObjects.listener(1, "http", Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 1));
         Member be1 = view.members().getFirst().member();
         node.traffic.set(Optional.of(view));
-        node.standings.set(List.of(new PoolStanding(
+        node.standings.set(List.of(new PoolHealth(
                 web,
                 Optional.of(false),
-                List.of(new PoolStanding.OfMember(be1, false, false, Optional.of(true), 1_700_000_000_000L)),
+                List.of(new PoolHealth.MemberHealth(be1, false, false, Optional.of(true), 1_700_000_000_000L)),
                 0,
                 1)));
         String text = node.meters.scrape();
@@ -108,8 +109,8 @@ class ServiceMetersTest {
     @Test
     void showsWhatTheSwitchCountedUntilItsObjectIsGone() {
         Ipv4Address vip = Ipv4Address.parse("10.99.0.10");
-        var http = Plain.listener(1, "http", vip, Protocol.TCP, 80, 1);
-        var dns = Plain.listener(2, "dns", vip, Protocol.UDP, 53, 1);
+        var http = TestObjects.listener(1, "http", vip, Protocol.TCP, 80, 1);
+        var dns = TestObjects.listener(2, "dns", vip, Protocol.UDP, 53, 1);
         assertFalse(node.meters.scrape().contains("quorumlb_listener"));
         node.traffic.set(Optional.of(traffic(http, dns)));
         String text = node.meters.scrape();
@@ -132,7 +133,7 @@ class ServiceMetersTest {
     }
 
     private static RatedCount packets(long packets) {
-        return new RatedCount(new Count(packets, packets * 100), packets / 2.0, 0);
+        return new RatedCount(new PacketCount(packets, packets * 100), packets / 2.0, 0);
     }
 
     private static TrafficView traffic(Listener... listeners) {
@@ -151,13 +152,13 @@ class ServiceMetersTest {
                 ofMembers,
                 List.of(
                         new TrafficView.OfDrop(
-                                new Counted.Dropped(DropCause.NO_MAC, 21, 1, 3), "web", "be1", packets(4)),
+                                new FlowCounterKey.Dropped(DropCause.NO_MAC, 21, 1, 3), "web", "be1", packets(4)),
                         new TrafficView.OfDrop(
-                                new Counted.Dropped(DropCause.UNKNOWN_PORT, 8, 0, 0), "", "", packets(5)),
+                                new FlowCounterKey.Dropped(DropCause.UNKNOWN_PORT, 8, 0, 0), "", "", packets(5)),
                         new TrafficView.OfDrop(
-                                new Counted.Dropped(DropCause.NO_MEMBER, 11, 1, 0), "web", "", packets(2)),
+                                new FlowCounterKey.Dropped(DropCause.NO_MEMBER, 11, 1, 0), "web", "", packets(2)),
                         new TrafficView.OfDrop(
-                                new Counted.Dropped(DropCause.REJECTED, 12, 1, 0), "web", "", packets(9))),
+                                new FlowCounterKey.Dropped(DropCause.REJECTED, 12, 1, 0), "web", "", packets(9))),
                 packets(6),
                 List.of());
     }

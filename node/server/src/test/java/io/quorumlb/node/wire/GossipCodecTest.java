@@ -59,7 +59,7 @@ class GossipCodecTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void everyMessageComesBackEqual(long seed) throws InvalidProtocolBufferException {
-        GossipMessage original = Messages.any(new Random(seed));
+        GossipMessage original = GossipMessages.any(new Random(seed));
         List<GossipParts.Part> parts = GossipParts.of(original);
         assertEquals(1, parts.size());
         byte[] bytes = parts.getFirst().toWire(CALLER, Duration.ZERO).toByteArray();
@@ -69,7 +69,7 @@ class GossipCodecTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void partsLeadFromTheBaseToTheVersionInOrder(long seed) {
-        GossipMessage original = Messages.any(new Random(seed));
+        GossipMessage original = GossipMessages.any(new Random(seed));
         List<GossipMessage> parts = sent(original, 700);
         assertEquals(entries(List.of(original)), entries(parts));
         for (RecordDelta whole : original.deltas()) {
@@ -78,7 +78,7 @@ class GossipCodecTest {
                 for (RecordDelta delta : part.deltas()) {
                     if (delta.owner().equals(whole.owner())) {
                         assertEquals(reached, delta.base());
-                        assertEquals(whole.whole(), delta.whole());
+                        assertEquals(whole.finalVersion(), delta.finalVersion());
                         reached = delta.version();
                     }
                 }
@@ -86,15 +86,15 @@ class GossipCodecTest {
             assertEquals(whole.version(), reached);
         }
         GossipMessage first = parts.getFirst();
-        assertEquals(original.beats(), first.beats());
+        assertEquals(original.heartbeats(), first.heartbeats());
         assertEquals(original.held(), first.held());
-        assertEquals(original.wanted(), first.wanted());
-        parts.subList(1, parts.size()).forEach(part -> assertEquals(List.of(), part.beats()));
+        assertEquals(original.requested(), first.requested());
+        parts.subList(1, parts.size()).forEach(part -> assertEquals(List.of(), part.heartbeats()));
     }
 
     @Test
     void tenThousandObservationsAreSentInPartsOfAQuarterMebibyte() {
-        GossipMessage large = Messages.large(N1, 10_000);
+        GossipMessage large = GossipMessages.large(N1, 10_000);
         List<GossipParts.Part> parts = GossipParts.of(large);
         assertTrue(parts.size() > 1, "parts: " + parts.size());
         for (GossipParts.Part part : parts) {
@@ -106,8 +106,8 @@ class GossipCodecTest {
 
     @Test
     void waitingMakesBeatsOlderAndAgesAreRoundedUp() {
-        Heartbeat beat = Messages.beat(N1, 1, 1).older(Duration.ofNanos(1));
-        GossipRequest wire = GossipParts.of(Messages.of(beat)).getFirst().toWire(CALLER, Duration.ofMillis(20));
+        Heartbeat beat = GossipMessages.beat(N1, 1, 1).agedBy(Duration.ofNanos(1));
+        GossipRequest wire = GossipParts.of(GossipMessages.of(beat)).getFirst().toWire(CALLER, Duration.ofMillis(20));
         assertEquals(21, wire.getBeats(0).getAgeMillis());
     }
 
@@ -152,7 +152,7 @@ class GossipCodecTest {
         GossipEntry entry =
                 member(UP.toBuilder().setUnknownFields(later()).build()).build();
         GossipRequest message = with(entry).toBuilder()
-                .addBeats(Messages.wireBeat(N1, 9).toBuilder().setUnknownFields(later()))
+                .addBeats(GossipMessages.wireBeat(N1, 9).toBuilder().setUnknownFields(later()))
                 .build();
         assertEquals(message, relayed(message));
         EntryContent understood = GossipCodec.fromWire(message)
@@ -179,7 +179,7 @@ class GossipCodecTest {
                 .deltas()
                 .getFirst()
                 .entries()
-                .forEach(entry -> assertEquals(new EntryContent.Foreign(), entry.content()));
+                .forEach(entry -> assertEquals(new EntryContent.Unknown(), entry.content()));
     }
 
     @Test
@@ -235,7 +235,7 @@ class GossipCodecTest {
     }
 
     private static void refused(String field, Consumer<GossipRequest.Builder> damage) {
-        var message = with(member(UP).build()).toBuilder().addBeats(Messages.wireBeat(N1, 9));
+        var message = with(member(UP).build()).toBuilder().addBeats(GossipMessages.wireBeat(N1, 9));
         damage.accept(message);
         var wrong = message.build();
         String complaint =
@@ -247,7 +247,7 @@ class GossipCodecTest {
     @Test
     void garbageIsRefusedAndNeverThrowsAnythingElse() {
         Random random = new Random(1);
-        byte[] good = GossipParts.of(Messages.large(N1, 20))
+        byte[] good = GossipParts.of(GossipMessages.large(N1, 20))
                 .getFirst()
                 .toWire(CALLER, Duration.ZERO)
                 .toByteArray();

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class GossipFuzzTest {
     private static final List<byte[]> REAL = LongStream.range(0, 12)
-            .mapToObj(seed -> GossipParts.of(Messages.any(new Random(seed))))
+            .mapToObj(seed -> GossipParts.of(GossipMessages.any(new Random(seed))))
             .filter(parts -> !parts.isEmpty())
             .map(parts -> parts.getFirst()
                     .toWire(Caller.newBuilder().setClusterId("c").setNode("n1").build(), Duration.ZERO)
@@ -41,7 +41,10 @@ class GossipFuzzTest {
 
     private static boolean isRead(byte[] bytes) {
         try {
-            return GossipCodec.fromWire(GossipRequest.parseFrom(bytes)).beats().size() <= bytes.length;
+            return GossipCodec.fromWire(GossipRequest.parseFrom(bytes))
+                            .heartbeats()
+                            .size()
+                    <= bytes.length;
         } catch (InvalidProtocolBufferException | IllegalArgumentException _) {
             return false;
         }

@@ -25,16 +25,16 @@ class ReportCodecTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void everyReportComesBackEqual(long seed) throws InvalidProtocolBufferException {
-        NodeReport original = Messages.report(new Random(seed));
+        NodeReport original = GossipMessages.report(new Random(seed));
         byte[] bytes = ReportCodec.toWire(original).toByteArray();
         assertEquals(original, ReportCodec.fromWire(io.quorumlb.proto.v1.NodeReport.parseFrom(bytes)));
     }
 
     @Test
     void agesAreRoundedUpAndStayInRange() {
-        assertEquals(2, RecordCodec.millis(Duration.ofNanos(1_000_001)));
-        assertEquals(0, RecordCodec.millis(Duration.ofNanos(-1)));
-        assertEquals(-1, RecordCodec.millis(Duration.ofDays(365)));
+        assertEquals(2, ObservationCodec.millis(Duration.ofNanos(1_000_001)));
+        assertEquals(0, ObservationCodec.millis(Duration.ofNanos(-1)));
+        assertEquals(-1, ObservationCodec.millis(Duration.ofDays(365)));
     }
 
     @Test
@@ -62,7 +62,7 @@ class ReportCodecTest {
     }
 
     private static void refused(String field, Consumer<io.quorumlb.proto.v1.NodeReport.Builder> damage) {
-        var message = ReportCodec.toWire(Messages.report(new Random(1))).toBuilder();
+        var message = ReportCodec.toWire(GossipMessages.report(new Random(1))).toBuilder();
         damage.accept(message);
         var wrong = message.build();
         String complaint =

@@ -2,7 +2,7 @@ package io.quorumlb.consensus.raft;
 
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
@@ -26,12 +26,12 @@ public final class CommitLatency {
     private static final int COMMITS = 1000;
     private static final int FAILOVERS = 10;
 
-    private static final Pool POOL = Plain.pool(
+    private static final Pool POOL = TestObjects.pool(
             0,
             "web",
             HashAlgoVersion.V1,
             1024,
-            Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3));
+            TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3));
     private static final Member MEMBER =
             new Member(0, 0, 0, "be1", MemberKey.parse("10.0.1.2:8080"), 1, AdminState.ENABLED);
 
@@ -47,7 +47,7 @@ public final class CommitLatency {
     }
 
     private void run(Path directory) throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.PRODUCT).open()) {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             cluster.commit(TestCluster.segment(1));
             cluster.commit(new Command.CreatePool(POOL));
             cluster.commit(new Command.CreateMember("web", "s1", MEMBER));

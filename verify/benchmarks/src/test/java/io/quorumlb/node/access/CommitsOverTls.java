@@ -24,7 +24,7 @@ public final class CommitsOverTls implements AutoCloseable {
         SortedMap<NodeId, String> addresses = LogNode.addresses();
         for (NodeId node : addresses.keySet()) {
             String name = node.value();
-            Optional<PeerSettings> settings = tls.taken()
+            Optional<PeerSettings> settings = tls.acceptsTls()
                     ? Optional.of(new PeerSettings(ca.certificate(name), ca.key(name), ca.certificate("ca"), tls))
                     : Optional.empty();
             nodes.add(new LogNode(node, node, addresses, directory, settings));

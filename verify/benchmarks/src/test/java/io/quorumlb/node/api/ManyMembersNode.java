@@ -34,7 +34,7 @@ final class ManyMembersNode {
     /** Takes the number of writes, and says what the process has used. */
     public static void main(String[] arguments) throws Exception {
         int writes = Integer.parseInt(arguments[0]);
-        try (LoneNode node = LoneNode.leading()) {
+        try (StandaloneNode node = StandaloneNode.leading()) {
             node.hear(new Leadership.Leading(1));
             var _ = node.api()
                     .withDeadlineAfter(BUILT.toSeconds(), TimeUnit.SECONDS)

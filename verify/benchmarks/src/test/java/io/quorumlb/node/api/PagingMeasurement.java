@@ -18,11 +18,13 @@ final class PagingMeasurement {
     /** Prints a line for each round. */
     public static void main(String[] args) throws IOException {
         var site = io.quorumlb.proto.v1.Site.newBuilder()
-                .addSegments(Site.SEGMENT.getSegment().toBuilder().setPrefix("10.64.0.0/16"));
+                .addSegments(SampleRequests.SEGMENT.getSegment().toBuilder().setPrefix("10.64.0.0/16"));
         for (int pool = 0; pool < POOLS; pool++) {
             // Hardly a probe, so that the calls are measured and not the node's own work.
-            var monitor = Site.POOL.getPool().getMonitor().toBuilder().setIntervalMillis(3_600_000);
-            site.addPools(Site.POOL.getPool().toBuilder().setName("p" + pool).setMonitor(monitor));
+            var monitor = SampleRequests.POOL.getPool().getMonitor().toBuilder().setIntervalMillis(3_600_000);
+            site.addPools(SampleRequests.POOL.getPool().toBuilder()
+                    .setName("p" + pool)
+                    .setMonitor(monitor));
             for (int i = 0; i < EACH; i++) {
                 int number = pool * EACH + i;
                 site.addMembers(Member.newBuilder()
@@ -33,7 +35,7 @@ final class PagingMeasurement {
                         .putLabels("rack", Integer.toString(number % 40)));
             }
         }
-        try (LoneNode node = LoneNode.leading()) {
+        try (StandaloneNode node = StandaloneNode.leading()) {
             var _ = node.api().apply(ApplyRequest.newBuilder().setSite(site).build());
             for (int round = 0; round < ROUNDS; round++) {
                 turn(node, "");
@@ -42,7 +44,7 @@ final class PagingMeasurement {
         }
     }
 
-    private static void turn(LoneNode node, String selector) {
+    private static void turn(StandaloneNode node, String selector) {
         long start = System.nanoTime();
         int pages = 0;
         int members = 0;

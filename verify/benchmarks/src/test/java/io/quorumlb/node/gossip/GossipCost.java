@@ -1,8 +1,8 @@
 package io.quorumlb.node.gossip;
 
-import static io.quorumlb.node.gossip.Peer.N1;
-import static io.quorumlb.node.gossip.Peer.N2;
-import static io.quorumlb.node.gossip.Peer.N3;
+import static io.quorumlb.node.gossip.LoopbackPeer.N1;
+import static io.quorumlb.node.gossip.LoopbackPeer.N2;
+import static io.quorumlb.node.gossip.LoopbackPeer.N3;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.quorumlb.consensus.model.NodeId;
@@ -12,7 +12,7 @@ import io.quorumlb.node.access.PeerSettings;
 import io.quorumlb.node.access.TestCa;
 import io.quorumlb.node.core.state.record.GossipMessage;
 import io.quorumlb.node.wire.Durations;
-import io.quorumlb.node.wire.Messages;
+import io.quorumlb.node.wire.GossipMessages;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -31,21 +31,26 @@ public final class GossipCost implements AutoCloseable {
 
     private final PeerAccess sender;
     private final PeerAccess receiver;
-    private final Peer peer;
+    private final LoopbackPeer peer;
     private final PeerLinks links;
 
     private GossipCost(TestCa ca, PeerTls tls) throws Exception {
         sender = access(ca, N1, tls);
         receiver = access(ca, N2, tls);
-        peer = Peer.n2(receiver.port());
+        peer = LoopbackPeer.n2(receiver.serverCredentials());
         SortedMap<NodeId, InetSocketAddress> addresses = new TreeMap<>();
         addresses.put(N2, peer.address());
-        links = new PeerLinks(Peer.settings(N1), addresses, sender::toward, new PeerTally(_ -> {}), System::nanoTime);
+        links = new PeerLinks(
+                LoopbackPeer.settings(N1),
+                addresses,
+                sender::channelCredentials,
+                new PeerStatistics(_ -> {}),
+                System::nanoTime);
     }
 
     private static PeerAccess access(TestCa ca, NodeId node, PeerTls tls) throws Exception {
         String name = node.value();
-        Optional<PeerSettings> settings = tls.taken()
+        Optional<PeerSettings> settings = tls.acceptsTls()
                 ? Optional.of(new PeerSettings(ca.certificate(name), ca.key(name), ca.certificate("ca"), tls))
                 : Optional.empty();
         return PeerAccess.open(settings, node, new TreeSet<>(List.of(N1, N2, N3)), _ -> {}, _ -> {});
@@ -56,8 +61,8 @@ public final class GossipCost implements AutoCloseable {
         TestCa ca = TestCa.ofNodes(Files.createTempDirectory("quorumlb-gossip-"), List.of("n1", "n2", "n3"));
         try (var plain = new GossipCost(ca, PeerTls.OFF);
                 var secured = new GossipCost(ca, PeerTls.REQUIRE)) {
-            measure("a beat", Messages.of(Messages.beat(N1, 7, 1)), plain, secured);
-            measure("500 members", Messages.large(N3, 500), plain, secured);
+            measure("a beat", GossipMessages.of(GossipMessages.beat(N1, 7, 1)), plain, secured);
+            measure("500 members", GossipMessages.large(N3, 500), plain, secured);
         }
     }
 

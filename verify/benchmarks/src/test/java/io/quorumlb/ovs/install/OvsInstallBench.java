@@ -50,7 +50,7 @@ public final class OvsInstallBench {
         var bridge = new OvsBridge(directory, PrivateSwitch.BRIDGE);
         try (var ovs = new PrivateSwitch(directory);
                 var datapath = new OvsDatapath(bridge, OURS, SwitchWatcher.none(), Optional::empty);
-                var client = new OpenFlowClient(bridge.limit(), bridge.silenceMax(), SwitchWatcher.none())) {
+                var client = new OpenFlowClient(bridge.timeout(), bridge.echoTimeout(), SwitchWatcher.none())) {
             connect(datapath);
             var bare = client.connect(bridge.managementSocket());
             for (int slots : List.of(1024, 4096, 65536)) {

@@ -77,9 +77,9 @@ public final class ManyFlowsBench {
                 members.add(new ServedMember(member, key.ipv4().orElseThrow(), key.port(), "p2", Optional.of(MAC)));
             }
             SlotTable slots = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, id, 256, table));
-            pools.add(Served.pool(id, 1, slots.digest(), slots, members));
+            pools.add(TestIntents.pool(id, 1, slots.digest(), slots, members));
         }
-        return Served.intent(
+        return TestIntents.intent(
                 port(1, "10.10.0.11"),
                 new TreeMap<>(Map.of(IpFamily.IPV4, MAC)),
                 new TreeMap<>(Map.of("p2", new SegmentPort(port(3, "10.20.0.11"), new TreeSet<>()))),

@@ -24,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class OutageBench {
     private static final int PER_SECOND = 1000;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final SwitchIntent INTENT = SiteIntent.allUp(1);
+    private static final SwitchIntent INTENT = LabIntent.allUp(1);
 
     private OutageBench() {}
 
@@ -99,7 +99,7 @@ public final class OutageBench {
                 "ovs-vswitchd killed %d times, %d slots, %d probes/s: no answer for median %.0f ms, worst %.0f ms; seen gone to"
                         + " proven median %.0f ms, worst %.0f ms%n",
                 killed.size(),
-                SiteIntent.SLOTS,
+                LabIntent.SLOTS,
                 PER_SECOND,
                 median(outages),
                 Collections.max(outages) / 1e6,

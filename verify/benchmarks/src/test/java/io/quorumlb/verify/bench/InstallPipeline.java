@@ -1,10 +1,10 @@
 package io.quorumlb.verify.bench;
 
 import io.quorumlb.consensus.model.AdminState;
-import io.quorumlb.consensus.pool.Elders;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
+import io.quorumlb.consensus.pool.PreviousOwners;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
@@ -28,7 +28,6 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.Handover;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.Served;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
@@ -36,6 +35,7 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.TestIntents;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -99,7 +99,7 @@ public final class InstallPipeline {
         try (var datapath =
                 new OvsDatapath(new OvsBridge(runDirectory, bridge), owner, SwitchWatcher.none(), Optional::empty)) {
             SwitchSnapshot before = datapath.readBack();
-            SwitchIntent intent = site.intent(before.ports()).by(function);
+            SwitchIntent intent = site.intent(before.ports()).withSlotFunction(function);
             datapath.install(missing(before, intent));
             SwitchSnapshot after = datapath.readBack();
             if (!missing(after, intent).isEmpty()) {
@@ -165,21 +165,21 @@ public final class InstallPipeline {
                     }
                 }
                 SlotTable table = generations.getLast().build();
-                Elders elders = Elders.of(generations);
+                PreviousOwners elders = PreviousOwners.of(generations);
                 MemberKey vip = MemberKey.parse(pool[1]);
-                listeners.add(Served.listener(id, id, vip.address(), Traffic.port(Protocol.TCP, vip.port())));
-                pools.add(Served.pool(id, generations.size(), table.digest(), table, members)
+                listeners.add(TestIntents.listener(id, id, vip.address(), Traffic.port(Protocol.TCP, vip.port())));
+                pools.add(TestIntents.pool(id, generations.size(), table.digest(), table, members)
                         .with(new Handover(elders.table(), elders.lost(), true)));
             }
             var nextHops = new TreeMap<IpFamily, MacAddress>();
             nextHops.put(IpFamily.IPV4, MacAddress.parse(uplink[4]));
-            return Served.intent(port(ports, uplink), nextHops, segments, listeners, pools, new TreeSet<>());
+            return TestIntents.intent(port(ports, uplink), nextHops, segments, listeners, pools, new TreeSet<>());
         }
 
         private static PoolGeneration generation(
                 int pool, int number, SortedMap<Integer, MemberKey> keys, List<String> weights, int handoverFrom) {
             var shares = new ArrayList<TableMember>();
-            var settings = new TreeMap<Integer, PoolSettings.OfMember>();
+            var settings = new TreeMap<Integer, PoolSettings.MemberSettings>();
             Iterator<String> given = weights.iterator();
             keys.forEach((member, key) -> {
                 String weight = given.next();
@@ -187,7 +187,8 @@ public final class InstallPipeline {
                     int share = Integer.parseInt(weight);
                     AdminState admin = share == 0 ? AdminState.DRAINED : AdminState.ENABLED;
                     shares.add(new TableMember(member, key, Math.max(share, 1), share));
-                    settings.put(member, new PoolSettings.OfMember(Math.max(share, 1), admin, Math.max(share, 1)));
+                    settings.put(
+                            member, new PoolSettings.MemberSettings(Math.max(share, 1), admin, Math.max(share, 1)));
                 }
             });
             SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, pool, SLOTS, shares));

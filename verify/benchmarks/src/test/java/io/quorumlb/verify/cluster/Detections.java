@@ -1,6 +1,6 @@
 package io.quorumlb.verify.cluster;
 
-import io.quorumlb.ovs.testbed.SiteScript;
+import io.quorumlb.ovs.testbed.LabScript;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,7 @@ final class Detections implements AutoCloseable {
             var traffic = site.trafficMeanwhile("--rate", "500", "--seconds", "6.5", "--timeout", "1");
             LockSupport.parkNanos(
                     Duration.ofMillis(500 + random.nextInt(PHASE_MILLIS)).toNanos());
-            SiteScript.run("chaos/" + fault.script, MEMBER, FAULT_SECONDS);
+            LabScript.run("chaos/" + fault.script, MEMBER, FAULT_SECONDS);
             Traffic seen = traffic.join();
             spans.add(seen.lostFor());
             System.err.printf(

@@ -9,7 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
-import io.quorumlb.ovs.testbed.SiteScript;
+import io.quorumlb.ovs.testbed.LabScript;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.DrainMemberRequest;
@@ -99,7 +99,7 @@ final class AccessIT {
     void aCertificateIsExchangedUnderRunningCallsAndNoneFails(Site site) throws Exception {
         String token = SiteAccess.viewerToken();
         BigInteger before = shown(site, token);
-        SiteScript.run("cluster-compose/access", "--renew", NODE);
+        LabScript.run("cluster-compose/access", "--renew", NODE);
         int calls = 0;
         BigInteger now = before;
         long end = System.nanoTime() + RENEWED.toNanos();

@@ -3,7 +3,7 @@ package io.quorumlb.verify.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.ovs.testbed.SiteScript;
+import io.quorumlb.ovs.testbed.LabScript;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -108,7 +108,7 @@ final class ClientIT {
     private static List<String> command(NodeApi node) {
         List<String> command = new ArrayList<>(List.of(
                 "node",
-                SiteScript.ROOT.resolve("verify/js-client/orchestrate.js").toString(),
+                LabScript.ROOT.resolve("verify/js-client/orchestrate.js").toString(),
                 "--endpoint",
                 node.address() + ":7400",
                 "--vip",
@@ -120,7 +120,7 @@ final class ClientIT {
                 "10.20.0.3:8101",
                 "--pause-seconds",
                 PAUSE_SECONDS));
-        Path access = SiteScript.ROOT.resolve("cluster-compose/.state/access");
+        Path access = LabScript.ROOT.resolve("cluster-compose/.state/access");
         if (Files.exists(access.resolve("admin.key"))) {
             // What the site's clients are known by, where it asks for that.
             command.addAll(List.of("--ca", access.resolve("ca.crt").toString()));

@@ -3,7 +3,7 @@ package io.quorumlb.verify.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.ovs.testbed.SiteScript;
+import io.quorumlb.ovs.testbed.LabScript;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The scripts of {@code chaos/} where no site runs. */
 final class FaultScriptsTest {
-    private static final Path CHAOS = SiteScript.ROOT.resolve("chaos");
+    private static final Path CHAOS = LabScript.ROOT.resolve("chaos");
     private static final Pattern USAGE = Pattern.compile("(?m)^# usage: (\\S+)(.*)$");
 
     private static List<Path> scripts() throws IOException {
@@ -33,7 +33,7 @@ final class FaultScriptsTest {
     @MethodSource("scripts")
     void theRunbookSaysWhatHappens(Path script) throws IOException {
         boolean fault = Files.readString(script).contains("\ntell ");
-        String runbook = Files.readString(SiteScript.ROOT.resolve("docs/runbook.md"));
+        String runbook = Files.readString(LabScript.ROOT.resolve("docs/runbook.md"));
         assertTrue(
                 !fault
                         || runbook.contains("| `" + script.getFileName())

@@ -3,7 +3,7 @@ package io.quorumlb.verify.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.ovs.testbed.SiteScript;
+import io.quorumlb.ovs.testbed.LabScript;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.PoolGuards;
 import io.quorumlb.proto.v1.SwitchReport;
@@ -41,7 +41,7 @@ final class FaultsIT {
         var traffic = new OpenEndedTraffic(site, 50);
         try {
             var since = Waiting.start();
-            var ended = CompletableFuture.runAsync(() -> SiteScript.run("chaos/" + fault, arguments));
+            var ended = CompletableFuture.runAsync(() -> LabScript.run("chaos/" + fault, arguments));
             try {
                 Duration seen = since.until(fault + " is seen", SEEN, expected);
                 Figures.say("%s %s: seen after %s", fault, List.of(arguments), Figures.millis(seen));
@@ -205,7 +205,7 @@ final class FaultsIT {
                 PoolGuards.newBuilder().setFlapLimit(4000).build());
         try {
             CompletableFuture<Void> fault =
-                    CompletableFuture.runAsync(() -> SiteScript.run("chaos/flap-member", "be4", "40"));
+                    CompletableFuture.runAsync(() -> LabScript.run("chaos/flap-member", "be4", "40"));
             Waiting.start()
                     .until(
                             "be4 is held down",

@@ -64,8 +64,8 @@ class HashesIT {
                 var newer = new ContainerSwitch(there)) {
             Fingerprint older = fingerprint(here, ONE);
             Fingerprint younger = fingerprint(there, OTHER);
-            assertEquals("", older.trouble());
-            assertEquals("", younger.trouble(), newer.version());
+            assertEquals("", older.datapathError());
+            assertEquals("", younger.datapathError(), newer.version());
             assertEquals(older, younger, "this machine's beside " + newer.version());
             assertEquals(Fingerprint.predicted(TUPLES), younger, "the formulas");
             assertEquals(

@@ -3,7 +3,7 @@ package io.quorumlb.verify.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.ovs.testbed.SiteScript;
+import io.quorumlb.ovs.testbed.LabScript;
 import io.quorumlb.proto.v1.ClusterNode;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.VotingRole;
@@ -38,7 +38,7 @@ final class JoiningMachineIT {
     @BeforeEach
     void boot(Site site) {
         site.container("client").run("rm", "-f", "/run/four");
-        SiteScript.run(FOURTH, "cluster-compose/compose", "up", "-d", "--no-deps", "n4");
+        LabScript.run(FOURTH, "cluster-compose/compose", "up", "-d", "--no-deps", "n4");
         // The operator's part: the folder of the authority where lbctl is used.
         site.container("n1").shell("mkdir -p /root/quorumlb-ca");
         for (String file : List.of("ca.crt", "ca.key")) {
@@ -49,7 +49,7 @@ final class JoiningMachineIT {
     @AfterEach
     void discard(Site site) {
         site.container("n1").exec("lbctl", "node", "remove", "n4");
-        SiteScript.run(FOURTH, "cluster-compose/compose", "rm", "--stop", "--force", "--volumes", "n4");
+        LabScript.run(FOURTH, "cluster-compose/compose", "rm", "--stop", "--force", "--volumes", "n4");
         site.container("n1").run("rm", "-r", "/root/quorumlb-ca");
     }
 

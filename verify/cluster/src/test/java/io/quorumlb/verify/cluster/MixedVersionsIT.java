@@ -3,7 +3,7 @@ package io.quorumlb.verify.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.ovs.testbed.SiteScript;
+import io.quorumlb.ovs.testbed.LabScript;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class MixedVersionsIT {
 
     /** Each node takes the values of {@code peers.tls} one after the other. */
     private static void upgradeFrom(Site site, String commit, int level, List<String> tlsSteps) {
-        SiteScript.run("verify/release/released-image", commit);
+        LabScript.run("verify/release/released-image", commit);
         try {
             site.remake("released");
             NEW.forEach(node -> upgrade(site, node, tlsSteps.getFirst()));

@@ -3,7 +3,7 @@ package io.quorumlb.verify.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.ovs.testbed.SiteScript;
+import io.quorumlb.ovs.testbed.LabScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Order(9)
 final class RunbookIT {
-    private static final Path PAGE = SiteScript.ROOT.resolve("docs/runbook.md");
-    private static final Path SITE = SiteScript.ROOT.resolve("docs/examples/compose.yaml");
+    private static final Path PAGE = LabScript.ROOT.resolve("docs/runbook.md");
+    private static final Path SITE = LabScript.ROOT.resolve("docs/examples/compose.yaml");
     /** A line to copy, or what stands between backquotes. */
     private static final Pattern COMMAND = Pattern.compile("(?m)^(lbctl .*)$|`((?:lbctl|ovs-ofctl) [^`\n]+)`");
 

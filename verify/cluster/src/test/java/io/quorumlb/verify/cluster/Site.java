@@ -1,7 +1,7 @@
 package io.quorumlb.verify.cluster;
 
 import com.github.dockerjava.api.DockerClient;
-import io.quorumlb.ovs.testbed.SiteScript;
+import io.quorumlb.ovs.testbed.LabScript;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.InstallState;
 import io.quorumlb.proto.v1.NodeReport;
@@ -61,13 +61,13 @@ final class Site implements AutoCloseable {
 
     /** Brings the site up and waits until it has converged. */
     static Site up() {
-        SiteScript.run("cluster-compose/engine", "start");
+        LabScript.run("cluster-compose/engine", "start");
         var site = new Site();
         if (site.existed) {
             site.heal();
         }
         if (System.getenv("QUORUMLB_SITE_AS_IS") == null) {
-            SiteScript.run("cluster-compose/up");
+            LabScript.run("cluster-compose/up");
         }
         site.restoreMembers();
         site.awaitConverged(ALL, RECOVERY);
@@ -288,9 +288,9 @@ final class Site implements AutoCloseable {
 
     /** Makes the site anew, without the data that it had; a further compose file says what is other than usual. */
     void remake(String override) {
-        SiteScript.run("cluster-compose/compose", "down", "--volumes");
+        LabScript.run("cluster-compose/compose", "down", "--volumes");
         String overrides = System.getenv().getOrDefault("QUORUMLB_OVERRIDES", "") + " " + override;
-        SiteScript.run(Map.of("QUORUMLB_OVERRIDES", overrides), "cluster-compose/up");
+        LabScript.run(Map.of("QUORUMLB_OVERRIDES", overrides), "cluster-compose/up");
         forgiveFlapping();
     }
 
@@ -300,7 +300,7 @@ final class Site implements AutoCloseable {
      * @param peerTls how it speaks with the other nodes, as its configuration says it
      */
     void replace(String node, String peerTls) {
-        SiteScript.run(Map.of("QUORUMLB_PEER_TLS", peerTls), "cluster-compose/compose", "up", "-d", "--no-deps", node);
+        LabScript.run(Map.of("QUORUMLB_PEER_TLS", peerTls), "cluster-compose/compose", "up", "-d", "--no-deps", node);
     }
 
     /** Runs a script of the repository to its end and passes on what it says. */
@@ -312,7 +312,7 @@ final class Site implements AutoCloseable {
         }
         apis.values().forEach(NodeApi::close);
         if (!stays) {
-            SiteScript.run("cluster-compose/down");
+            LabScript.run("cluster-compose/down");
         }
     }
 }

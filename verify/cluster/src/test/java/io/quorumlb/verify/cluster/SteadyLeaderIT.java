@@ -3,7 +3,7 @@ package io.quorumlb.verify.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.ovs.testbed.SiteScript;
+import io.quorumlb.ovs.testbed.LabScript;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ final class SteadyLeaderIT {
     void theLeaderStaysWithTenThousandMembers(Site site) {
         Lead before = Lead.of(site);
         // The rest of what it measures needs no large site.
-        CompletableFuture<Void> members = CompletableFuture.runAsync(() -> SiteScript.run(
+        CompletableFuture<Void> members = CompletableFuture.runAsync(() -> LabScript.run(
                 "verify/benchmarks/bench-api", "--seconds", "20", "--pools", "2", "--members", "2", "--flips", "2"));
         SortedMap<String, Double> pools = new TreeMap<>();
         SortedMap<String, Double> stops = new TreeMap<>();

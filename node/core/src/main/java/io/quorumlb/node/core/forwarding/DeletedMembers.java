@@ -4,8 +4,8 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.RepliesOfAddress;
 import io.quorumlb.consensus.model.ReplyKey;
+import io.quorumlb.consensus.model.ReplyKeyIndex;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
@@ -28,13 +28,13 @@ final class DeletedMembers {
     private DeletedMembers() {}
 
     /** Returns the pools without the deleted members whose replies are indistinguishable from another member's. */
-    static List<ServedPool> without(Model model, Collection<ServedPool> pools) {
+    static List<ServedPool> withoutConflicts(Model model, Collection<ServedPool> pools) {
         boolean none =
-                pools.stream().flatMap(pool -> pool.members().stream()).allMatch(member -> present(model, member));
+                pools.stream().flatMap(pool -> pool.members().stream()).allMatch(member -> isConfigured(model, member));
         return none ? List.copyOf(pools) : filtered(model, pools);
     }
 
-    private static boolean present(Model model, ServedMember member) {
+    private static boolean isConfigured(Model model, ServedMember member) {
         Member configured = model.members().get(member.id());
         return configured != null && !configured.retired();
     }
@@ -42,10 +42,10 @@ final class DeletedMembers {
     private static List<ServedPool> filtered(Model model, Collection<ServedPool> pools) {
         SortedSet<IpAddress> addresses = pools.stream()
                 .flatMap(pool -> pool.members().stream())
-                .filter(member -> !present(model, member))
+                .filter(member -> !isConfigured(model, member))
                 .map(ServedMember::address)
                 .collect(Collectors.toCollection(TreeSet::new));
-        SortedMap<IpAddress, RepliesOfAddress> taken = new TreeMap<>();
+        SortedMap<IpAddress, ReplyKeyIndex> taken = new TreeMap<>();
         for (Member member : model.members().values()) {
             if (!member.retired() && addresses.contains(member.key().address())) {
                 keys(model, member.poolId(), member)
@@ -54,22 +54,22 @@ final class DeletedMembers {
         }
         return pools.stream()
                 .map(pool -> pool.with(pool.members().stream()
-                        .filter(member ->
-                                present(model, member) || fits(model, pool, member, at(taken, member.address())))
+                        .filter(member -> isConfigured(model, member)
+                                || tryClaimReplyKeys(model, pool, member, at(taken, member.address())))
                         .toList()))
                 .toList();
     }
 
-    private static RepliesOfAddress at(SortedMap<IpAddress, RepliesOfAddress> taken, IpAddress address) {
-        return taken.computeIfAbsent(address, _ -> new RepliesOfAddress());
+    private static ReplyKeyIndex at(SortedMap<IpAddress, ReplyKeyIndex> taken, IpAddress address) {
+        return taken.computeIfAbsent(address, _ -> new ReplyKeyIndex());
     }
 
     /**
      * Claims the reply keys of a deleted member. Returns false, and claims nothing, if they conflict with another
      * member's.
      */
-    private static boolean fits(Model model, ServedPool pool, ServedMember member, RepliesOfAddress taken) {
-        boolean stranger = model.listenersReaching(pool.id()).stream()
+    private static boolean tryClaimReplyKeys(Model model, ServedPool pool, ServedMember member, ReplyKeyIndex taken) {
+        boolean otherFamily = model.listenersReaching(pool.id()).stream()
                 .anyMatch(
                         listener -> listener.vip().family() != member.address().family());
         var departed = new Member(
@@ -81,7 +81,7 @@ final class DeletedMembers {
                 0,
                 AdminState.RETIRED);
         List<ReplyKey> own = keys(model, pool.id(), departed);
-        if (stranger
+        if (otherFamily
                 || own.stream()
                         .anyMatch(key ->
                                 taken.overlapping(key).stream().anyMatch(other -> !isSame(departed, other.member())))) {

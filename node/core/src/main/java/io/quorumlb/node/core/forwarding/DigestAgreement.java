@@ -32,12 +32,12 @@ public final class DigestAgreement {
     private DigestAgreement() {}
 
     /** Returns the digest that each voter last reported for this generation. */
-    static SortedMap<NodeId, Digest> built(NodeState state, PoolGeneration generation) {
+    static SortedMap<NodeId, Digest> builtDigests(NodeState state, PoolGeneration generation) {
         SortedMap<NodeId, Digest> built = new TreeMap<>();
         for (NodeId node : state.settings().voters()) {
             Optional<Digest> digest = node.equals(state.settings().self())
-                    ? own(state, generation)
-                    : Optional.ofNullable(state.gossip().held().get(node)).stream()
+                    ? localDigest(state, generation)
+                    : Optional.ofNullable(state.gossip().peers().get(node)).stream()
                             .flatMap(held -> held.report().stream())
                             .flatMap(report -> report.pools().stream())
                             .filter(pool -> pool.poolId() == generation.poolId()
@@ -50,7 +50,7 @@ public final class DigestAgreement {
         return built;
     }
 
-    private static Optional<Digest> own(NodeState state, PoolGeneration generation) {
+    private static Optional<Digest> localDigest(NodeState state, PoolGeneration generation) {
         return Optional.ofNullable(state.datapath().built().get(generation.poolId()))
                 .filter(table -> table.generation().equals(generation))
                 .map(BuiltTable::digest);
@@ -58,7 +58,7 @@ public final class DigestAgreement {
 
     /** Returns the digest that a majority of all voters has built from the generation. */
     static Optional<Digest> majority(NodeState state, PoolGeneration generation) {
-        SortedMap<NodeId, Digest> built = built(state, generation);
+        SortedMap<NodeId, Digest> built = builtDigests(state, generation);
         return built.values().stream()
                 .filter(digest -> built.values().stream().filter(digest::equals).count()
                         >= state.settings().majority())
@@ -67,67 +67,67 @@ public final class DigestAgreement {
 
     /** Returns a description of the divergence if a majority built the committed digest and this node did not. */
     public static Optional<String> diverged(NodeState state, Pool pool, PoolGeneration generation) {
-        Optional<Digest> own = own(state, generation);
+        Optional<Digest> own = localDigest(state, generation);
         if (own.isEmpty() || own.get().equals(generation.expected())) {
             return Optional.empty();
         }
         return majority(state, generation)
                 .filter(generation.expected()::equals)
-                .map(many ->
+                .map(majorityDigest ->
                         "diverged: this node built digest %s from generation %d of pool %s, but a majority built the committed digest %s"
-                                .formatted(own.get(), generation.number(), pool.name(), many));
+                                .formatted(own.get(), generation.number(), pool.name(), majorityDigest));
     }
 
     /**
      * The finding that this node builds a different table than the majority.
      *
      * @param reason a human-readable description
-     * @param better the other nodes that built the majority's digest
+     * @param agreeingNodes the other nodes that built the majority's digest
      */
-    public record Refuted(String reason, SortedSet<NodeId> better) {
-        public Refuted {
-            better = new TreeSet<>(better);
+    public record Outvoted(String reason, SortedSet<NodeId> agreeingNodes) {
+        public Outvoted {
+            agreeingNodes = new TreeSet<>(agreeingNodes);
         }
     }
 
     /** Returns the disagreement if a majority builds a different table than this node, which must then not plan. */
-    public static Optional<Refuted> refuted(NodeState state) {
-        if (nobodyDiffers(state)) {
+    public static Optional<Outvoted> outvoted(NodeState state) {
+        if (allAgree(state)) {
             return Optional.empty();
         }
         for (Pool pool : state.cluster().model().pools().values()) {
-            Optional<Refuted> refuted =
-                    state.cluster().generation(pool.id()).flatMap(generation -> refuted(state, pool, generation));
-            if (refuted.isPresent()) {
-                return refuted;
+            Optional<Outvoted> outvoted =
+                    state.cluster().generation(pool.id()).flatMap(generation -> outvoted(state, pool, generation));
+            if (outvoted.isPresent()) {
+                return outvoted;
             }
         }
         return Optional.empty();
     }
 
     /** Returns true if every node built the committed digests. This is the common case and needs no vote. */
-    public static boolean nobodyDiffers(NodeState state) {
+    public static boolean allAgree(NodeState state) {
         return state.datapath().built().values().stream().allMatch(BuiltTable::asExpected)
-                && state.gossip().held().values().stream()
+                && state.gossip().peers().values().stream()
                         .flatMap(held -> held.report().stream())
                         .flatMap(report -> report.pools().stream())
                         .allMatch(pool -> pool.built().isEmpty() || pool.built().equals(pool.expected()));
     }
 
-    private static Optional<Refuted> refuted(NodeState state, Pool pool, PoolGeneration generation) {
-        Optional<Digest> own = own(state, generation);
-        return own.flatMap(mine -> majority(state, generation).filter(many -> !many.equals(mine)))
-                .map(many -> {
-                    SortedSet<NodeId> better = new TreeSet<>();
-                    built(state, generation).forEach((node, digest) -> {
-                        if (digest.equals(many)) {
-                            better.add(node);
+    private static Optional<Outvoted> outvoted(NodeState state, Pool pool, PoolGeneration generation) {
+        Optional<Digest> own = localDigest(state, generation);
+        return own.flatMap(mine -> majority(state, generation).filter(majorityDigest -> !majorityDigest.equals(mine)))
+                .map(majorityDigest -> {
+                    SortedSet<NodeId> agreeingNodes = new TreeSet<>();
+                    builtDigests(state, generation).forEach((node, digest) -> {
+                        if (digest.equals(majorityDigest)) {
+                            agreeingNodes.add(node);
                         }
                     });
-                    return new Refuted(
+                    return new Outvoted(
                             "this node built digest %s from generation %d of pool %s, but a majority built %s"
-                                    .formatted(own.get(), generation.number(), pool.name(), many),
-                            better);
+                                    .formatted(own.get(), generation.number(), pool.name(), majorityDigest),
+                            agreeingNodes);
                 });
     }
 
@@ -139,10 +139,10 @@ public final class DigestAgreement {
         return state.cluster()
                 .generation(pool.id())
                 .filter(generation -> {
-                    Optional<Digest> many = majority(state, generation);
-                    return many.isPresent()
-                            && many.equals(own(state, generation))
-                            && !many.get().equals(generation.expected());
+                    Optional<Digest> majorityDigest = majority(state, generation);
+                    return majorityDigest.isPresent()
+                            && majorityDigest.equals(localDigest(state, generation))
+                            && !majorityDigest.get().equals(generation.expected());
                 })
                 .map(generation -> correction(state, pool, generation));
     }
@@ -170,7 +170,7 @@ public final class DigestAgreement {
                 "a majority built a different digest than %s from generation %d"
                         .formatted(generation.expected(), generation.number()),
                 GenerationCause.UNKNOWN,
-                Command.CommitGeneration.Footing.CONFIGURED,
+                Command.CommitGeneration.Basis.CONFIGURED,
                 List.of(),
                 false,
                 0,

@@ -31,7 +31,7 @@ final class FailOpenTable {
             return Optional.empty();
         }
         PoolDefinition definition = definition(cluster, generation);
-        if (definition.refusal().isPresent()) {
+        if (definition.validate().isPresent()) {
             return Optional.empty();
         }
         return before.flatMap(ServedPool::failOpen)
@@ -52,7 +52,7 @@ final class FailOpenTable {
         return cluster.model()
                 .members()
                 .find(member.id())
-                .filter(cluster::wants)
+                .filter(cluster::acceptsTraffic)
                 .isPresent();
     }
 }

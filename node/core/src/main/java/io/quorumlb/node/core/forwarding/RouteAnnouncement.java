@@ -5,12 +5,12 @@ import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.network.AttachmentCheck;
-import io.quorumlb.node.core.state.DecidedBy;
+import io.quorumlb.node.core.state.DecisionInputs;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.RouteState;
-import io.quorumlb.node.core.state.RouteState.Wish;
+import io.quorumlb.node.core.state.RouteState.Desired;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.state.network.NetworkView;
 import io.quorumlb.node.core.state.network.RouteExports;
@@ -18,8 +18,8 @@ import io.quorumlb.node.core.state.record.BgpSession;
 import io.quorumlb.node.core.state.record.RouteReport;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Standing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,22 +38,22 @@ public final class RouteAnnouncement {
 
     private RouteAnnouncement() {}
 
-    public static void answered(StepContext step, boolean accepted, String problem) {
+    public static void onAnnouncerResult(StepContext step, boolean accepted, String problem) {
         RouteState before = step.announcement;
-        step.announcement = before.answered(accepted, problem);
+        step.announcement = before.withAnnouncerResult(accepted, problem);
         logChange(step, before);
-        boolean changed = before.wish() != Wish.UNDECIDED
+        boolean changed = before.desired() != Desired.UNDECIDED
                 && problem.isEmpty()
                 && before.exports()
                         .filter(seen -> !seen.offered().equals(before.vips()))
                         .isPresent();
         if (changed) {
             // Observe the new routes now instead of at the next poll.
-            step.network = step.network.readingAt(step.now);
+            step.network = step.network.withNextRead(step.now);
         }
         if (!before.problem().equals(problem) && !problem.isEmpty()) {
-            step.say(Severity.WARNING, "announcer-problem", "route announcer failed: %s", problem);
-            step.news = true;
+            step.logEvent(Severity.WARNING, "announcer-problem", "route announcer failed: %s", problem);
+            step.dirty = true;
         }
     }
 
@@ -64,7 +64,7 @@ public final class RouteAnnouncement {
         RouteReport report =
                 RouteGaps.report(step.log.cluster(), exports.orElseGet(() -> RouteExports.all(before.vips())));
         step.announcement = before.with().exports(exports).report(report).build();
-        step.news |= !report.equals(before.report());
+        step.dirty |= !report.equals(before.report());
         logSessions(step, before.report().sessions(), report.sessions());
         logChange(step, before);
     }
@@ -72,13 +72,13 @@ public final class RouteAnnouncement {
     private static void logChange(StepContext step, RouteState before) {
         boolean announced = step.announcement.announced();
         if (before.announced() != announced) {
-            step.say(
+            step.logEvent(
                     Severity.INFO,
                     "routes-changed",
                     "routes %s vips=%s",
                     announced ? "announced" : "withdrawn",
                     before.vips());
-            step.news = true;
+            step.dirty = true;
         }
     }
 
@@ -87,7 +87,7 @@ public final class RouteAnnouncement {
             boolean changed = before.stream()
                     .anyMatch(old -> old.name().equals(session.name()) && old.established() != session.established());
             if (changed) {
-                step.say(
+                step.logEvent(
                         session.established() ? Severity.INFO : Severity.WARNING,
                         "bgp-session-changed",
                         "BGP session %s session=%s state=\"%s\"",
@@ -98,25 +98,26 @@ public final class RouteAnnouncement {
         }
     }
 
-    public static void due(StepContext step) {
+    public static void tick(StepContext step) {
         decide(step);
         // The watchdog acts if the route lease is not renewed. A node that has just resumed from a pause, or is
         // changing its switch, does not renew it until its tables are verified again.
-        boolean proven = step.log.caughtUp() && step.datapath.proven().isPresent();
-        Optional<NodeEffect> keeping = step.announcement.wish() == Wish.UNDECIDED ? keeping(step) : Optional.empty();
-        if (keeping.isPresent() && step.now.reached(step.announcement.nextAsk())) {
-            step.announcement = step.announcement.asked(step.now.plus(PERIOD));
-            step.want(keeping.get());
+        boolean verified = step.log.caughtUp() && step.datapath.verified().isPresent();
+        Optional<NodeEffect> leaseEffect =
+                step.announcement.desired() == Desired.UNDECIDED ? startupLeaseEffect(step) : Optional.empty();
+        if (leaseEffect.isPresent() && step.now.reached(step.announcement.nextRenewal())) {
+            step.announcement = step.announcement.renewed(step.now.plus(PERIOD));
+            step.emit(leaseEffect.get());
             return;
         }
-        boolean silent =
-                step.announcement.wish() == Wish.UNDECIDED || (step.announcement.wish() == Wish.ANNOUNCE && !proven);
-        if (silent || !step.now.reached(step.announcement.nextAsk())) {
+        boolean silent = step.announcement.desired() == Desired.UNDECIDED
+                || (step.announcement.desired() == Desired.ANNOUNCE && !verified);
+        if (silent || !step.now.reached(step.announcement.nextRenewal())) {
             return;
         }
-        step.announcement = step.announcement.asked(step.now.plus(PERIOD));
-        step.want(
-                step.announcement.wish() == Wish.ANNOUNCE
+        step.announcement = step.announcement.renewed(step.now.plus(PERIOD));
+        step.emit(
+                step.announcement.desired() == Desired.ANNOUNCE
                         ? new NodeEffect.Announce(step.announcement.vips())
                         : new NodeEffect.Withdraw(step.announcement.reason()));
     }
@@ -132,74 +133,77 @@ public final class RouteAnnouncement {
      *       loaded host would otherwise lose its routes.
      * </ul>
      */
-    private static Optional<NodeEffect> keeping(StepContext step) {
+    private static Optional<NodeEffect> startupLeaseEffect(StepContext step) {
         boolean leaderless = !step.log.caughtUp() && step.log.frozen(step.now);
-        boolean asks = step.log.caughtUp()
+        boolean awaitsFingerprint = step.log.caughtUp()
                 && !step.fingerprint.accepted()
-                && step.fingerprint.trouble().isEmpty();
+                && step.fingerprint.problem().isEmpty();
         boolean forwards = step.datapath
                 .snapshot()
                 .filter(held -> held.own().values().stream()
                         .anyMatch(flow -> Cookie.isKind(flow.flow().cookie(), Cookie.Kind.MARKER)))
                 .isPresent();
-        if (!forwards || isMaintained(step)) {
+        if (!forwards || inMaintenance(step)) {
             return Optional.empty();
         }
         return leaderless
                 ? Optional.of(new NodeEffect.RestoreAnnounced())
-                : asks ? Optional.of(new NodeEffect.KeepAnnounced()) : Optional.empty();
+                : awaitsFingerprint ? Optional.of(new NodeEffect.KeepAnnounced()) : Optional.empty();
     }
 
     private static void decide(StepContext step) {
-        boolean leaves = leaves(step);
-        var inputs = DecidedBy.of(
+        boolean withdrawDue = maintenanceWithdrawDue(step);
+        var inputs = DecisionInputs.of(
                 step.settings,
                 step.log.cluster(),
                 step.log.caughtUp(),
                 step.network.view(),
                 step.datapath.snapshot(),
-                step.datapath.reading().failure(),
-                step.datapath.proven(),
+                step.datapath.dump().failure(),
+                step.datapath.verified(),
                 step.datapath.quarantine(),
-                step.announcement.wish(),
-                leaves);
-        if (!inputs.isSameAs(step.announcement.decidedBy())) {
-            decide(step, leaves);
+                step.announcement.desired(),
+                withdrawDue);
+        if (!inputs.isSameAs(step.announcement.decisionInputs())) {
+            decide(step, withdrawDue);
             observe(step);
-            step.announcement = step.announcement.withDecidedBy(inputs);
+            step.announcement = step.announcement.withDecisionInputs(inputs);
         }
     }
 
-    private static boolean leaves(StepContext step) {
-        return step.announcement.leavesAt().filter(step.now::reached).isPresent();
+    private static boolean maintenanceWithdrawDue(StepContext step) {
+        return step.announcement
+                .maintenanceWithdrawAt()
+                .filter(step.now::reached)
+                .isPresent();
     }
 
-    private static void decide(StepContext step, boolean leaves) {
-        Optional<String> trouble = trouble(step, leaves);
-        if (trouble.isPresent()) {
-            want(step, Wish.WITHDRAW, new TreeSet<>(), trouble.get());
+    private static void decide(StepContext step, boolean withdrawDue) {
+        Optional<String> withdrawReason = withdrawReason(step, withdrawDue);
+        if (withdrawReason.isPresent()) {
+            setDesired(step, Desired.WITHDRAW, new TreeSet<>(), withdrawReason.get());
             return;
         }
-        step.datapath.proven().ifPresent(proven -> {
+        step.datapath.verified().ifPresent(verified -> {
             SortedSet<IpAddress> disabled = step.log.cluster().model().disabledVips();
-            SortedSet<IpAddress> vips = provenVips(proven);
+            SortedSet<IpAddress> vips = verifiedVips(verified);
             vips.addAll(step.datapath.quarantine().vips());
             vips.removeAll(disabled);
-            Optional<String> withheld = withhold(step, proven, vips);
+            Optional<String> withheld = withhold(step, verified, vips);
             if (!vips.isEmpty()) {
-                want(step, Wish.ANNOUNCE, vips, "");
+                setDesired(step, Desired.ANNOUNCE, vips, "");
             } else if (withheld.isPresent()) {
-                want(step, Wish.WITHDRAW, vips, withheld.get());
-            } else if (proven.listeners().stream().anyMatch(listener -> disabled.contains(listener.vip()))) {
-                want(step, Wish.WITHDRAW, vips, "all VIPs belong to disabled load balancers");
-            } else if (proven.listeners().stream().anyMatch(listener -> withdraws(proven, listener))) {
-                want(step, Wish.WITHDRAW, vips, "no listener has an eligible member");
-            } else if (proven.listeners().isEmpty()) {
-                want(step, Wish.WITHDRAW, vips, "no listener is configured");
-            } else if (step.announcement.wish() != Wish.UNDECIDED) {
+                setDesired(step, Desired.WITHDRAW, vips, withheld.get());
+            } else if (verified.listeners().stream().anyMatch(listener -> disabled.contains(listener.vip()))) {
+                setDesired(step, Desired.WITHDRAW, vips, "all VIPs belong to disabled load balancers");
+            } else if (verified.listeners().stream().anyMatch(listener -> withdraws(verified, listener))) {
+                setDesired(step, Desired.WITHDRAW, vips, "no listener has an eligible member");
+            } else if (verified.listeners().isEmpty()) {
+                setDesired(step, Desired.WITHDRAW, vips, "no listener is configured");
+            } else if (step.announcement.desired() != Desired.UNDECIDED) {
                 // After a start, the previous process's routes stay while a pool is still waiting, for example for a
                 // MAC address.
-                want(step, Wish.WITHDRAW, vips, "no listener's pool could be installed");
+                setDesired(step, Desired.WITHDRAW, vips, "no listener's pool could be installed");
             }
         });
     }
@@ -208,29 +212,29 @@ public final class RouteAnnouncement {
      * Returns the VIPs of the listeners whose pool is installed, except listeners that withdraw because their pool is
      * empty.
      */
-    private static SortedSet<IpAddress> provenVips(SwitchIntent proven) {
+    private static SortedSet<IpAddress> verifiedVips(SwitchIntent verified) {
         SortedSet<Integer> pools = new TreeSet<>();
-        proven.pools().forEach(pool -> pools.add(pool.id()));
+        verified.pools().forEach(pool -> pools.add(pool.id()));
         SortedSet<IpAddress> vips = new TreeSet<>();
-        proven.listeners().stream()
-                .filter(listener -> pools.contains(listener.poolId()) && !withdraws(proven, listener))
+        verified.listeners().stream()
+                .filter(listener -> pools.contains(listener.poolId()) && !withdraws(verified, listener))
                 .forEach(listener -> vips.add(listener.vip()));
         return vips;
     }
 
-    private static boolean withdraws(SwitchIntent proven, ServedListener listener) {
+    private static boolean withdraws(SwitchIntent verified, ServedListener listener) {
         return listener.whenEmpty() instanceof EmptyPolicy.Withdraw
-                && proven.pool(listener.poolId())
-                        .filter(pool -> pool.standing() == Standing.EMPTY)
+                && verified.pool(listener.poolId())
+                        .filter(pool -> pool.status() == PoolStatus.EMPTY)
                         .isPresent();
     }
 
     /** Removes the VIPs of each address family that this node cannot forward, and returns the first reason. */
-    private static Optional<String> withhold(StepContext step, SwitchIntent proven, SortedSet<IpAddress> vips) {
+    private static Optional<String> withhold(StepContext step, SwitchIntent verified, SortedSet<IpAddress> vips) {
         Optional<String> first = Optional.empty();
         for (IpFamily family : IpFamily.values()) {
             Optional<String> reason = vips.stream().anyMatch(vip -> vip.family() == family)
-                    ? trouble(step.state(), proven, family)
+                    ? withdrawReason(step.state(), verified, family)
                     : Optional.empty();
             if (reason.isPresent()) {
                 vips.removeIf(vip -> vip.family() == family);
@@ -242,33 +246,33 @@ public final class RouteAnnouncement {
 
     /** Returns one message for each address family that a listener needs and this node cannot forward. */
     public static List<String> problems(NodeState state) {
-        return state.datapath().proven().stream()
-                .flatMap(proven -> provenVips(proven).stream()
+        return state.datapath().verified().stream()
+                .flatMap(verified -> verifiedVips(verified).stream()
                         .filter(vip -> !state.cluster().model().disabledVips().contains(vip))
                         .map(IpAddress::family)
                         .distinct()
-                        .flatMap(family -> trouble(state, proven, family).stream()))
+                        .flatMap(family -> withdrawReason(state, verified, family).stream()))
                 .toList();
     }
 
-    private static Optional<String> trouble(NodeState state, SwitchIntent proven, IpFamily family) {
-        return AttachmentCheck.trouble(
+    private static Optional<String> withdrawReason(NodeState state, SwitchIntent verified, IpFamily family) {
+        return AttachmentCheck.familyProblem(
                         state.settings(),
                         state.cluster().model(),
                         state.network().view(),
                         family)
-                .or(() -> proven.nextHop(family).isPresent()
+                .or(() -> verified.nextHop(family).isPresent()
                         ? Optional.empty()
                         : Optional.of("the MAC address of next hop %s is unresolved"
                                 .formatted(state.settings().nextHops().get(family))));
     }
 
-    private static boolean isMaintained(StepContext step) {
+    private static boolean inMaintenance(StepContext step) {
         return step.log.cluster().nodes().maintenance(step.settings.self()).isPresent();
     }
 
     /** Returns the reason why this node must not receive traffic; empty if there is none. */
-    private static Optional<String> trouble(StepContext step, boolean leaves) {
+    private static Optional<String> withdrawReason(StepContext step, boolean withdrawDue) {
         if (step.log.caughtUp() && !step.settings.nodes().contains(step.settings.self())) {
             return Optional.of("this node was removed from the cluster");
         }
@@ -278,25 +282,25 @@ public final class RouteAnnouncement {
             return out.map(reason -> "out of service: " + reason);
         }
         Optional<Maintenance> maintenance = step.log.cluster().nodes().maintenance(step.settings.self());
-        if (maintenance.isPresent() && step.log.caughtUp() && leaves) {
-            return maintenance.map(Maintenance::words);
+        if (maintenance.isPresent() && step.log.caughtUp() && withdrawDue) {
+            return maintenance.map(Maintenance::describe);
         }
-        if (step.datapath.snapshot().isEmpty() && step.announcement.wish() != Wish.UNDECIDED) {
-            return Optional.of(step.datapath.reading().failure());
+        if (step.datapath.snapshot().isEmpty() && step.announcement.desired() != Desired.UNDECIDED) {
+            return Optional.of(step.datapath.dump().failure());
         }
         List<String> missing = AttachmentCheck.missing(
                 step.settings, step.log.cluster().model(), step.network.view(), step.datapath.snapshot());
-        boolean proved = step.datapath.proven().isPresent() || step.announcement.wish() != Wish.UNDECIDED;
-        return !missing.isEmpty() && proved ? Optional.of(missing.getFirst()) : Optional.empty();
+        boolean started = step.datapath.verified().isPresent() || step.announcement.desired() != Desired.UNDECIDED;
+        return !missing.isEmpty() && started ? Optional.of(missing.getFirst()) : Optional.empty();
     }
 
-    private static void want(StepContext step, Wish wish, SortedSet<IpAddress> vips, String reason) {
+    private static void setDesired(StepContext step, Desired desired, SortedSet<IpAddress> vips, String reason) {
         RouteState before = step.announcement;
-        if (before.wish() != wish
+        if (before.desired() != desired
                 || !before.vips().equals(vips)
                 || !before.reason().equals(reason)) {
-            step.announcement = before.wanting(wish, vips, reason, step.now);
-            step.news = true;
+            step.announcement = before.withDesiredRoutes(desired, vips, reason, step.now);
+            step.dirty = true;
         }
     }
 }

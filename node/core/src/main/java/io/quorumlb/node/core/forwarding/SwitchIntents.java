@@ -7,9 +7,9 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.consensus.pool.Elders;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
+import io.quorumlb.consensus.pool.PreviousOwners;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
@@ -26,12 +26,12 @@ import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.Handover;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Standing;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -49,7 +49,7 @@ public final class SwitchIntents {
      *
      * @param scope the pools whose result may have changed since the last call, including deleted pools
      */
-    public static void serve(StepContext step, SortedSet<Integer> scope) {
+    public static void updateServedPools(StepContext step, SortedSet<Integer> scope) {
         SortedMap<Integer, BuiltTable> built = new TreeMap<>(step.datapath.built());
         SortedMap<Integer, ServedPool> serving = new TreeMap<>(step.datapath.serving());
         SortedMap<Integer, MacAddress> installedMacs = step.datapath.serving().isEmpty()
@@ -65,7 +65,7 @@ public final class SwitchIntents {
             Pool pool = step.log.cluster().model().pools().get(poolId);
             Optional<BuiltTable> old = Optional.ofNullable(built.remove(poolId));
             boolean failedBefore = unbuilt.remove(poolId) != null;
-            step.news |= failedBefore;
+            step.dirty |= failedBefore;
             if (pool == null) {
                 serving.remove(poolId);
             } else if (generation.isPresent()) {
@@ -73,7 +73,7 @@ public final class SwitchIntents {
                     BuiltTable table = old.filter(known -> known.generation().equals(generation.get()))
                             .orElseGet(() ->
                                     BuiltTable.of(step.log.cluster().history().getOrDefault(poolId, List.of())))
-                            .beside(pool.upgrade());
+                            .withUpgrade(pool.upgrade());
                     Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
                     ServedPool now = served(step, table, before, installedMacs);
                     if (table.asExpected() && withoutMac(now, table).isEmpty() && !before.equals(Optional.of(now))) {
@@ -81,13 +81,13 @@ public final class SwitchIntents {
                     }
                     built.put(poolId, table);
                     // The leader waits for this digest.
-                    step.news |= table.coming().isPresent();
+                    step.dirty |= table.upgradeTable().isPresent();
                 } catch (RuntimeException e) {
                     // The pool keeps forwarding with its previous generation.
                     Defect defect = Defect.of(Defect.Scope.POOL, poolId, "slot table computation", e);
                     unbuilt.put(poolId, defect);
                     if (!failedBefore) {
-                        Containment.announce(step, defect);
+                        Containment.logDefect(step, defect);
                     }
                 }
             }
@@ -115,13 +115,13 @@ public final class SwitchIntents {
             Optional<ServedPool> before,
             SortedMap<Integer, MacAddress> installedMacs) {
         PoolGeneration generation = table.generation();
-        SortedMap<Integer, TableMember> deleted = table.elders().deleted();
-        List<TableMember> gone = generation.members().stream()
-                .filter(member -> !deleted.containsKey(member.id()) && gone(step, member))
+        SortedMap<Integer, TableMember> deleted = table.previousOwners().deleted();
+        List<TableMember> retired = generation.members().stream()
+                .filter(member -> !deleted.containsKey(member.id()) && isRetired(step, member))
                 .toList();
         List<ServedMember> members = Stream.concat(
                         generation.members().stream()
-                                .filter(member -> !deleted.containsKey(member.id()) && !gone(step, member)),
+                                .filter(member -> !deleted.containsKey(member.id()) && !isRetired(step, member)),
                         deleted.values().stream())
                 .map(member -> member(step, member, before, installedMacs))
                 .toList();
@@ -132,37 +132,38 @@ public final class SwitchIntents {
                 table.table(),
                 members,
                 FailOpenTable.table(step.log.cluster(), generation, before),
-                step.log.cluster().empty(generation.poolId()) ? Standing.EMPTY : Standing.SERVING,
-                Optional.of(handover(table, gone)));
+                step.log.cluster().empty(generation.poolId()) ? PoolStatus.EMPTY : PoolStatus.SERVING,
+                Optional.of(handover(table, retired)));
     }
 
     /**
      * A member that was drained when the generation was committed, and deleted since, keeps no connections: the current
      * slot owners reset them.
      */
-    private static Handover handover(BuiltTable table, List<TableMember> gone) {
-        SortedMap<Integer, PoolSettings.OfMember> settings =
+    private static Handover handover(BuiltTable table, List<TableMember> retired) {
+        SortedMap<Integer, PoolSettings.MemberSettings> settings =
                 table.generation().settings().members();
         SortedSet<Integer> since = new TreeSet<>();
-        for (TableMember member : gone) {
-            PoolSettings.OfMember then = settings.get(member.id());
+        for (TableMember member : retired) {
+            PoolSettings.MemberSettings then = settings.get(member.id());
             if (then != null && then.admin() != AdminState.RETIRED) {
                 since.add(member.id());
             }
         }
-        Handover handover = handover(table.elders());
+        Handover handover = handover(table.previousOwners());
         return since.isEmpty() ? handover : handover.without(since, table.table());
     }
 
-    private static Handover handover(Elders elders) {
-        return new Handover(elders.table(), elders.lost(), elders.remembered() == Remembered.NOTHING);
+    private static Handover handover(PreviousOwners previousOwners) {
+        return new Handover(
+                previousOwners.table(), previousOwners.lost(), previousOwners.remembered() == Remembered.NOTHING);
     }
 
     /**
      * A retired member without connections only keeps its position in the base table. Its address may be in use
      * elsewhere.
      */
-    private static boolean gone(StepContext step, TableMember member) {
+    private static boolean isRetired(StepContext step, TableMember member) {
         Member configured = step.log.cluster().model().members().get(member.id());
         return configured != null && configured.retired() && member.effectiveWeight() == 0;
     }
@@ -225,7 +226,7 @@ public final class SwitchIntents {
                 .forEach((family, router) -> step.neighbours
                         .mac(step.settings.uplink().interfaceName(), router)
                         .or(() -> step.datapath.compared().flatMap(intent -> intent.nextHop(family)))
-                        .or(() -> step.datapath.proven().flatMap(intent -> intent.nextHop(family)))
+                        .or(() -> step.datapath.verified().flatMap(intent -> intent.nextHop(family)))
                         .or(() -> Optional.ofNullable(
                                 ReadBack.nextHopMacs(snapshot.ownFlows().values())
                                         .get(family)))
@@ -239,7 +240,7 @@ public final class SwitchIntents {
                 nextHops,
                 segments,
                 listeners,
-                DeletedMembers.without(
+                DeletedMembers.withoutConflicts(
                         step.log.cluster().model(), step.datapath.serving().values()),
                 new TreeSet<>(step.settings.nextHops().values()),
                 step.log.cluster().slotFunction(),

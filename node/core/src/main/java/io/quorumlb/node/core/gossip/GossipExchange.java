@@ -1,15 +1,15 @@
 package io.quorumlb.node.core.gossip;
 
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.node.core.health.SuspicionHandling;
+import io.quorumlb.node.core.health.SuspicionHandler;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.state.record.GossipMessage;
 import io.quorumlb.node.core.state.record.GossipState;
-import io.quorumlb.node.core.state.record.HeardHeartbeat;
 import io.quorumlb.node.core.state.record.Heartbeat;
 import io.quorumlb.node.core.state.record.OwnRecord;
 import io.quorumlb.node.core.state.record.PeerRecord;
+import io.quorumlb.node.core.state.record.ReceivedHeartbeat;
 import io.quorumlb.node.core.state.record.RecordDelta;
 import io.quorumlb.node.core.state.record.RecordVersion;
 import io.quorumlb.node.core.time.EvenChoice;
@@ -31,12 +31,12 @@ import java.util.TreeSet;
  */
 public final class GossipExchange {
     /** Delays a request, because the owner's delta for a heartbeat may still be in flight. */
-    private static final Duration PATIENCE = Duration.ofMillis(100);
+    private static final Duration REQUEST_DELAY = Duration.ofMillis(100);
 
     /** The entry limit per record: several times the size of a record in the largest supported cluster. */
     static final int ENTRIES_MAX = 1 << 18;
 
-    private static final Duration ASK_AGAIN = Duration.ofMillis(200);
+    private static final Duration REQUEST_RETRY = Duration.ofMillis(200);
 
     /**
      * Steps are normally at most one tick apart. After a longer gap, incoming messages may have been queued for as
@@ -44,7 +44,7 @@ public final class GossipExchange {
      */
     private static final Duration STALL = Duration.ofMillis(200);
 
-    private static final Duration STALL_COUNTS = Duration.ofSeconds(1);
+    private static final Duration STALL_WINDOW = Duration.ofSeconds(1);
 
     /**
      * An incarnation is the start time in milliseconds since the epoch, or slightly more, and clocks may be wrong by
@@ -55,71 +55,77 @@ public final class GossipExchange {
     private GossipExchange() {}
 
     /** Records a long gap since the previous step as the possible queueing delay of incoming messages. */
-    public static void noticeStall(StepContext step) {
-        Duration gap = step.now.since(step.before);
+    public static void detectStall(StepContext step) {
+        Duration gap = step.now.since(step.previousStepAt);
         if (gap.compareTo(STALL) > 0) {
-            Duration longest = gap.compareTo(waited(step)) > 0 ? gap : waited(step);
-            step.gossip = step.gossip.stalled(longest, step.now.plus(STALL_COUNTS));
+            Duration longest = gap.compareTo(maxQueueDelay(step)) > 0 ? gap : maxQueueDelay(step);
+            step.gossip = step.gossip.stalled(longest, step.now.plus(STALL_WINDOW));
         }
     }
 
     /** Returns an upper bound on the time that a message was queued before this step. */
-    private static Duration waited(StepContext step) {
-        Duration gap = step.now.since(step.before);
-        Duration stall = step.now.reached(step.gossip.stallCounts()) ? Duration.ZERO : step.gossip.stall();
+    private static Duration maxQueueDelay(StepContext step) {
+        Duration gap = step.now.since(step.previousStepAt);
+        Duration stall = step.now.reached(step.gossip.stallAppliesUntil()) ? Duration.ZERO : step.gossip.stall();
         return gap.compareTo(stall) > 0 ? gap : stall;
     }
 
-    public static void received(StepContext step, NodeId from, GossipMessage message) {
+    public static void onMessage(StepContext step, NodeId from, GossipMessage message) {
         if (!isPeer(step, from)) {
             return;
         }
-        message.beats().stream().filter(beat -> credible(step, beat.stamp())).forEach(beat -> beat(step, from, beat));
+        message.heartbeats().stream()
+                .filter(heartbeat -> isPlausible(step, heartbeat.recordVersion()))
+                .forEach(heartbeat -> onHeartbeat(step, from, heartbeat));
         message.deltas().stream()
-                .filter(delta -> credible(step, delta.stamp()))
-                .forEach(delta -> delta(step, from, delta));
-        message.held().stream().filter(stamp -> credible(step, stamp)).forEach(stamp -> compare(step, from, stamp));
-        message.wanted().stream()
-                .filter(stamp -> step.settings.nodes().contains(stamp.owner()) && credible(step, stamp))
-                .forEach(stamp -> step.answer(from, stamp));
+                .filter(delta -> isPlausible(step, delta.recordVersion()))
+                .forEach(delta -> onDelta(step, from, delta));
+        message.held().stream()
+                .filter(recordVersion -> isPlausible(step, recordVersion))
+                .forEach(recordVersion -> compare(step, from, recordVersion));
+        message.requested().stream()
+                .filter(recordVersion ->
+                        step.settings.nodes().contains(recordVersion.owner()) && isPlausible(step, recordVersion))
+                .forEach(recordVersion -> step.queueResponse(from, recordVersion));
     }
 
-    private static boolean credible(StepContext step, RecordVersion said) {
+    private static boolean isPlausible(StepContext step, RecordVersion version) {
         long known = Math.max(
                 step.gossip.incarnation(),
-                Optional.ofNullable(step.gossip.held().get(said.owner()))
+                Optional.ofNullable(step.gossip.peers().get(version.owner()))
                         .map(PeerRecord::incarnation)
                         .orElse(0L));
-        return said.incarnation() - known <= AHEAD_MAX;
+        return version.incarnation() - known <= AHEAD_MAX;
     }
 
     private static boolean isPeer(StepContext step, NodeId node) {
         return step.settings.nodes().contains(node) && !node.equals(step.settings.self());
     }
 
-    private static void beat(StepContext step, NodeId from, Heartbeat beat) {
-        if (beat.owner().equals(step.settings.self())) {
-            goAbove(step, beat.stamp(), beat.sequence());
-        } else if (isPeer(step, beat.owner())) {
-            PeerRecord old = held(step, beat.owner());
-            PeerRecord next = old.with(new HeardHeartbeat(beat.older(waited(step)), step.now), from, PATIENCE);
-            keep(step, beat.owner(), old, next);
+    private static void onHeartbeat(StepContext step, NodeId from, Heartbeat heartbeat) {
+        if (heartbeat.owner().equals(step.settings.self())) {
+            raiseIncarnationIfNeeded(step, heartbeat.recordVersion(), heartbeat.sequence());
+        } else if (isPeer(step, heartbeat.owner())) {
+            PeerRecord old = peerRecord(step, heartbeat.owner());
+            PeerRecord next = old.with(
+                    new ReceivedHeartbeat(heartbeat.agedBy(maxQueueDelay(step)), step.now), from, REQUEST_DELAY);
+            store(step, heartbeat.owner(), old, next);
         }
     }
 
-    private static void delta(StepContext step, NodeId from, RecordDelta delta) {
+    private static void onDelta(StepContext step, NodeId from, RecordDelta delta) {
         if (delta.owner().equals(step.settings.self())) {
-            goAbove(step, delta.stamp(), 0);
+            raiseIncarnationIfNeeded(step, delta.recordVersion(), 0);
         } else if (isPeer(step, delta.owner())) {
-            PeerRecord old = held(step, delta.owner());
+            PeerRecord old = peerRecord(step, delta.owner());
             if (old.content().entries().size() + delta.entries().size() > ENTRIES_MAX) {
                 // Dropping the delta makes the owner appear unreachable, which operators notice.
                 return;
             }
-            if (old.content().takes(delta)) {
-                keep(step, delta.owner(), old, old.with(delta));
-            } else if (old.content().isNews(delta)) {
-                step.lack(delta.owner(), from);
+            if (old.content().canApply(delta)) {
+                store(step, delta.owner(), old, old.with(delta));
+            } else if (old.content().isNewer(delta)) {
+                step.markMissing(delta.owner(), from);
             }
         }
     }
@@ -127,139 +133,143 @@ public final class GossipExchange {
     /**
      * Processes the suspicions of each peer whose record changed, once per step regardless of the number of messages.
      */
-    public static void doubts(StepContext step) {
-        for (NodeId owner : step.heardOf) {
-            SuspicionHandling.heard(step, owner, held(step, owner).suspects(step.now));
+    public static void processSuspicions(StepContext step) {
+        for (NodeId owner : step.updatedPeers) {
+            SuspicionHandler.onSuspicions(step, owner, peerRecord(step, owner).suspects(step.now));
         }
     }
 
-    private static void keep(StepContext step, NodeId owner, PeerRecord before, PeerRecord now) {
+    private static void store(StepContext step, NodeId owner, PeerRecord before, PeerRecord now) {
         if (!now.equals(before)) {
             step.gossip = step.gossip.with(now, owner);
-            step.heardOf.add(owner);
+            step.updatedPeers.add(owner);
         }
     }
 
-    private static PeerRecord held(StepContext step, NodeId owner) {
-        PeerRecord held = step.gossip.held().get(owner);
-        return held == null ? PeerRecord.nothing(owner, step.now) : held;
+    private static PeerRecord peerRecord(StepContext step, NodeId owner) {
+        PeerRecord held = step.gossip.peers().get(owner);
+        return held == null ? PeerRecord.empty(owner, step.now) : held;
     }
 
     private static void compare(StepContext step, NodeId from, RecordVersion theirs) {
-        RecordVersion mine = step.gossip.stamp(step.settings.self(), theirs.owner());
+        RecordVersion mine = step.gossip.versionOf(step.settings.self(), theirs.owner());
         if (theirs.owner().equals(step.settings.self())) {
-            goAbove(step, theirs, 0);
+            raiseIncarnationIfNeeded(step, theirs, 0);
         } else if (isPeer(step, theirs.owner()) && mine.before(theirs)) {
-            step.lack(theirs.owner(), from);
+            step.markMissing(theirs.owner(), from);
         }
         if (theirs.before(mine)) {
-            step.answer(from, theirs);
+            step.queueResponse(from, theirs);
         }
     }
 
     /**
      * Raises the local incarnation if a record from an earlier process of this node would supersede its current one.
      */
-    private static void goAbove(StepContext step, RecordVersion heard, long sequence) {
-        RecordVersion own = step.gossip.own().content().stamp(step.settings.self());
+    private static void raiseIncarnationIfNeeded(StepContext step, RecordVersion heard, long sequence) {
+        RecordVersion own = step.gossip.own().content().recordVersion(step.settings.self());
         boolean hides = own.before(heard)
                 || (heard.incarnation() == own.incarnation()
                         && sequence > step.gossip.own().sequence());
         if (hides) {
-            step.say(
+            step.logEvent(
                     Severity.WARNING,
                     "incarnation-raised",
                     "a peer holds a newer record of this node; raising incarnation from %d to %d",
                     own.incarnation(),
                     heard.incarnation() + 1);
-            step.gossip = step.gossip.livingOn(heard.incarnation() + 1);
-            step.news = true;
+            step.gossip = step.gossip.withIncarnation(heard.incarnation() + 1);
+            step.dirty = true;
         }
     }
 
-    public static void due(StepContext step) {
-        boolean beats = step.now.reached(step.gossip.nextBeat());
-        if (!beats
-                && !step.news
-                && step.answers.isEmpty()
-                && step.lacks.isEmpty()
-                && step.gossip.held().values().stream().noneMatch(PeerRecord::lacks)) {
+    public static void tick(StepContext step) {
+        boolean heartbeatDue = step.now.reached(step.gossip.nextHeartbeat());
+        if (!heartbeatDue
+                && !step.dirty
+                && step.peerRequests.isEmpty()
+                && step.missingRecords.isEmpty()
+                && step.gossip.peers().values().stream().noneMatch(PeerRecord::isBehind)) {
             return;
         }
-        SortedMap<NodeId, GossipMessageBuilder> letters = new TreeMap<>();
+        SortedMap<NodeId, GossipMessageBuilder> messages = new TreeMap<>();
         step.settings.nodes().stream()
                 .filter(peer -> isPeer(step, peer))
-                .forEach(peer -> letters.put(peer, new GossipMessageBuilder(step, peer)));
-        if (step.news || beats) {
-            publish(step, letters, beats);
+                .forEach(peer -> messages.put(peer, new GossipMessageBuilder(step, peer)));
+        if (step.dirty || heartbeatDue) {
+            publish(step, messages, heartbeatDue);
         }
-        answer(step, letters);
-        ask(step, letters);
-        letters.forEach((peer, letter) -> letter.send());
+        sendRequested(step, messages);
+        requestMissing(step, messages);
+        messages.forEach((peer, builder) -> builder.send());
     }
 
-    private static void publish(StepContext step, SortedMap<NodeId, GossipMessageBuilder> letters, boolean beats) {
-        OwnRecord own = RecordPublication.next(step.state(), step.now, beats);
-        step.gossip = step.gossip.published(own, beats ? step.now.plus(GossipState.PERIOD) : step.gossip.nextBeat());
-        letters.forEach((peer, letter) -> {
-            letter.beat(step.settings.self());
-            letter.since(step.gossip.sent().getOrDefault(peer, RecordVersion.nothing(step.settings.self())));
-            if (beats) {
-                step.gossip.held().keySet().forEach(letter::beat);
+    private static void publish(
+            StepContext step, SortedMap<NodeId, GossipMessageBuilder> messages, boolean heartbeatDue) {
+        OwnRecord own = RecordPublisher.next(step.state(), step.now, heartbeatDue);
+        step.gossip = step.gossip.published(
+                own, heartbeatDue ? step.now.plus(GossipState.PERIOD) : step.gossip.nextHeartbeat());
+        messages.forEach((peer, builder) -> {
+            builder.addHeartbeat(step.settings.self());
+            builder.addDeltaSince(step.gossip.sent().getOrDefault(peer, RecordVersion.none(step.settings.self())));
+            if (heartbeatDue) {
+                step.gossip.peers().keySet().forEach(builder::addHeartbeat);
             }
         });
-        if (beats && !letters.isEmpty()) {
-            List<NodeId> peers = new ArrayList<>(letters.keySet());
+        if (heartbeatDue && !messages.isEmpty()) {
+            List<NodeId> peers = new ArrayList<>(messages.keySet());
             int chosen = EvenChoice.pick(step.settings.self().value(), step.gossip.exchanges(), peers.size());
             step.gossip = step.gossip.exchanged();
-            GossipMessageBuilder letter = letters.get(peers.get(chosen));
-            if (letter != null) {
-                step.settings.nodes().forEach(letter::held);
+            GossipMessageBuilder builder = messages.get(peers.get(chosen));
+            if (builder != null) {
+                step.settings.nodes().forEach(builder::addHeldVersion);
             }
         }
     }
 
-    private static void answer(StepContext step, SortedMap<NodeId, GossipMessageBuilder> letters) {
-        step.answers.forEach((peer, stamps) -> {
-            GossipMessageBuilder letter = letters.get(peer);
-            if (letter != null) {
-                stamps.values().forEach(stamp -> {
-                    letter.beat(stamp.owner());
-                    letter.since(stamp);
+    private static void sendRequested(StepContext step, SortedMap<NodeId, GossipMessageBuilder> messages) {
+        step.peerRequests.forEach((peer, versions) -> {
+            GossipMessageBuilder builder = messages.get(peer);
+            if (builder != null) {
+                versions.values().forEach(recordVersion -> {
+                    builder.addHeartbeat(recordVersion.owner());
+                    builder.addDeltaSince(recordVersion);
                 });
             }
         });
     }
 
     /** Requests missing entries, from one peer at a time. */
-    private static void ask(StepContext step, SortedMap<NodeId, GossipMessageBuilder> letters) {
-        var owners = new TreeSet<>(step.lacks.keySet());
-        step.gossip.held().forEach((owner, held) -> {
-            if (held.lacks() && step.now.reached(held.ask())) {
+    private static void requestMissing(StepContext step, SortedMap<NodeId, GossipMessageBuilder> messages) {
+        var owners = new TreeSet<>(step.missingRecords.keySet());
+        step.gossip.peers().forEach((owner, held) -> {
+            if (held.isBehind() && step.now.reached(held.requestAt())) {
                 owners.add(owner);
             }
         });
         for (NodeId owner : owners) {
-            PeerRecord held = held(step, owner);
-            boolean justAsked = held.asked() > 0 && !step.now.reached(held.ask());
-            if (!justAsked) {
-                NodeId whom = Optional.ofNullable(step.lacks.get(owner)).orElseGet(() -> whom(step, owner, held));
-                GossipMessageBuilder letter = letters.get(whom);
-                if (letter != null) {
-                    letter.want(held.content().stamp(owner));
-                    step.gossip = step.gossip.with(held.asking(step.now.plus(ASK_AGAIN), held.asked() + 1), owner);
+            PeerRecord held = peerRecord(step, owner);
+            boolean justRequested = held.requests() > 0 && !step.now.reached(held.requestAt());
+            if (!justRequested) {
+                NodeId source = Optional.ofNullable(step.missingRecords.get(owner))
+                        .orElseGet(() -> nextSource(step, owner, held));
+                GossipMessageBuilder builder = messages.get(source);
+                if (builder != null) {
+                    builder.addRequest(held.content().recordVersion(owner));
+                    step.gossip = step.gossip.with(
+                            held.withRequest(step.now.plus(REQUEST_RETRY), held.requests() + 1), owner);
                 }
             }
         }
     }
 
     /** Tries the peer that relayed the heartbeat first, then the owner, then the other peers in turn. */
-    private static NodeId whom(StepContext step, NodeId owner, PeerRecord held) {
+    private static NodeId nextSource(StepContext step, NodeId owner, PeerRecord held) {
         List<NodeId> candidates = new ArrayList<>(List.of(held.via()));
         candidates.add(owner);
         step.settings.nodes().stream()
                 .filter(peer -> isPeer(step, peer) && !candidates.contains(peer))
                 .forEach(candidates::add);
-        return candidates.get(held.asked() % candidates.size());
+        return candidates.get(held.requests() % candidates.size());
     }
 }

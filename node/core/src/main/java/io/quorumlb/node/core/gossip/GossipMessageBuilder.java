@@ -4,9 +4,9 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.state.record.GossipMessage;
-import io.quorumlb.node.core.state.record.HeardHeartbeat;
 import io.quorumlb.node.core.state.record.Heartbeat;
 import io.quorumlb.node.core.state.record.PeerRecord;
+import io.quorumlb.node.core.state.record.ReceivedHeartbeat;
 import io.quorumlb.node.core.state.record.RecordDelta;
 import io.quorumlb.node.core.state.record.RecordVersion;
 import io.quorumlb.node.core.state.record.VersionedRecord;
@@ -20,47 +20,48 @@ import java.util.TreeMap;
 final class GossipMessageBuilder {
     private final StepContext step;
     private final NodeId peer;
-    private final SortedMap<NodeId, Heartbeat> beats = new TreeMap<>();
+    private final SortedMap<NodeId, Heartbeat> heartbeats = new TreeMap<>();
     private final SortedMap<NodeId, RecordDelta> deltas = new TreeMap<>();
     private final List<RecordVersion> held = new ArrayList<>();
-    private final List<RecordVersion> wanted = new ArrayList<>();
+    private final List<RecordVersion> requested = new ArrayList<>();
 
     GossipMessageBuilder(StepContext step, NodeId peer) {
         this.step = step;
         this.peer = peer;
     }
 
-    void beat(NodeId owner) {
-        Optional<HeardHeartbeat> last = owner.equals(step.settings.self())
-                ? step.gossip.own().beat()
-                : Optional.ofNullable(step.gossip.held().get(owner)).flatMap(PeerRecord::latest);
-        last.ifPresent(heard -> beats.put(owner, heard.asOf(step.now)));
+    void addHeartbeat(NodeId owner) {
+        Optional<ReceivedHeartbeat> last = owner.equals(step.settings.self())
+                ? step.gossip.own().heartbeat()
+                : Optional.ofNullable(step.gossip.peers().get(owner)).flatMap(PeerRecord::latest);
+        last.ifPresent(heard -> heartbeats.put(owner, heard.asOf(step.now)));
     }
 
     /** Adds the entries of a record that are newer than the given version. */
-    void since(RecordVersion stamp) {
-        VersionedRecord document = step.gossip.document(step.settings.self(), stamp.owner());
-        Optional<RecordDelta> delta = document.since(stamp);
+    void addDeltaSince(RecordVersion stamp) {
+        VersionedRecord record = step.gossip.recordOf(step.settings.self(), stamp.owner());
+        Optional<RecordDelta> delta = record.since(stamp);
         delta.ifPresent(change -> deltas.put(stamp.owner(), change));
         if (delta.isPresent() && stamp.owner().equals(step.settings.self())) {
             SortedMap<NodeId, RecordVersion> sent = new TreeMap<>(step.gossip.sent());
-            sent.put(peer, document.stamp(stamp.owner()));
+            sent.put(peer, record.recordVersion(stamp.owner()));
             step.gossip = step.gossip.sent(sent);
         }
     }
 
-    void held(NodeId owner) {
-        held.add(step.gossip.stamp(step.settings.self(), owner));
+    void addHeldVersion(NodeId owner) {
+        held.add(step.gossip.versionOf(step.settings.self(), owner));
     }
 
-    void want(RecordVersion stamp) {
-        wanted.add(stamp);
+    void addRequest(RecordVersion stamp) {
+        requested.add(stamp);
     }
 
     void send() {
-        var message = new GossipMessage(List.copyOf(beats.values()), List.copyOf(deltas.values()), held, wanted);
+        var message =
+                new GossipMessage(List.copyOf(heartbeats.values()), List.copyOf(deltas.values()), held, requested);
         if (!message.isEmpty()) {
-            step.want(new NodeEffect.Gossip(peer, message));
+            step.emit(new NodeEffect.Gossip(peer, message));
         }
     }
 }

@@ -36,36 +36,36 @@ final class BlindObservers {
      * blind until it sees a member up. A second blind observer removes the majority to compare with, which must not
      * clear the first.
      */
-    static void look(StepContext step) {
+    static void check(StepContext step) {
         NodeState state = step.state();
         SortedMap<NodeId, BlindObserver> blind = new TreeMap<>();
         if (!step.service.blind().isEmpty()) {
             Observations observations = new Observations(state, step.now);
             step.service.blind().forEach((node, since) -> {
-                if (spokenOf(step, node) && stays(step, node, since, observations)) {
+                if (isReportedHere(step, node) && isStillBlind(step, node, since, observations)) {
                     blind.put(node, since);
                 }
             });
         }
         find(state, step.now).forEach((node, found) -> {
-            if (spokenOf(step, node) && blind.putIfAbsent(node, found) == null) {
-                step.say(Severity.WARNING, "blind-observer", "blind observer: %s", found.text());
-                step.news = true;
+            if (isReportedHere(step, node) && blind.putIfAbsent(node, found) == null) {
+                step.logEvent(Severity.WARNING, "blind-observer", "blind observer: %s", found.message());
+                step.dirty = true;
             }
         });
         step.service = step.service.with(blind);
     }
 
-    private static boolean spokenOf(StepContext step, NodeId node) {
+    private static boolean isReportedHere(StepContext step, NodeId node) {
         return node.equals(step.settings.self()) || step.log.leadership() instanceof Leadership.Leading;
     }
 
-    private static boolean stays(StepContext step, NodeId node, BlindObserver blind, Observations observations) {
+    private static boolean isStillBlind(StepContext step, NodeId node, BlindObserver blind, Observations observations) {
         Pool pool = step.log.cluster().model().pools().get(blind.poolId());
         if (pool == null) {
             return false;
         }
-        SortedSet<NodeId> seers = new TreeSet<>();
+        SortedSet<NodeId> seeingNodes = new TreeSet<>();
         step.log
                 .cluster()
                 .model()
@@ -73,20 +73,20 @@ final class BlindObservers {
                 .forEach(member -> observations.of(member.id()).stream()
                         .filter(seen -> seen.health() == Health.UP
                                 && seen.age().compareTo(Verdicts.freshFor(pool.monitor())) <= 0)
-                        .forEach(seen -> seers.add(seen.observer())));
-        if (seers.contains(node)) {
-            step.say(Severity.INFO, "blind-observer-sees", "node %s reaches members again", node);
-            step.news = true;
-        } else if (seers.isEmpty()) {
-            step.say(
+                        .forEach(seen -> seeingNodes.add(seen.observer())));
+        if (seeingNodes.contains(node)) {
+            step.logEvent(Severity.INFO, "blind-observer-sees", "node %s reaches members again", node);
+            step.dirty = true;
+        } else if (seeingNodes.isEmpty()) {
+            step.logEvent(
                     Severity.INFO,
                     "blind-observer-confirmed",
                     "no node sees a member of pool %s up any more, which confirms the observations of node %s",
                     pool.name(),
                     node);
-            step.news = true;
+            step.dirty = true;
         }
-        return !seers.isEmpty() && !seers.contains(node);
+        return !seeingNodes.isEmpty() && !seeingNodes.contains(node);
     }
 
     /** Returns the nodes that are blind according to the latest observations. */
@@ -133,9 +133,9 @@ final class BlindObservers {
         if (seesDown) {
             candidate(state, state.settings().self(), new Observations(state, state.steppedAt()).own(), candidates);
         }
-        state.gossip().held().forEach((node, held) -> {
+        state.gossip().peers().forEach((node, held) -> {
             if (held.seesDown()) {
-                candidate(state, node, held.observationsThen(), candidates);
+                candidate(state, node, held.observationsAtHeartbeat(), candidates);
             }
         });
         return candidates;
@@ -147,16 +147,16 @@ final class BlindObservers {
             List<Observation> observations,
             SortedMap<Integer, SortedSet<NodeId>> candidates) {
         SortedMap<Integer, Member> members = state.cluster().model().members();
-        SortedSet<Integer> dark = new TreeSet<>();
+        SortedSet<Integer> seenDown = new TreeSet<>();
         SortedSet<Integer> seenUp = new TreeSet<>();
         for (Observation seen : observations) {
             Member member = members.get(seen.memberId());
             if (member != null) {
-                (seen.health() == Health.DOWN ? dark : seenUp).add(member.poolId());
+                (seen.health() == Health.DOWN ? seenDown : seenUp).add(member.poolId());
             }
         }
-        dark.removeAll(seenUp);
-        dark.forEach(
+        seenDown.removeAll(seenUp);
+        seenDown.forEach(
                 pool -> candidates.computeIfAbsent(pool, _ -> new TreeSet<>()).add(node));
     }
 

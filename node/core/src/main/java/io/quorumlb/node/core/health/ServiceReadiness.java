@@ -39,27 +39,28 @@ import java.util.SortedSet;
 public final class ServiceReadiness {
     private static final Duration PERIOD = Duration.ofMillis(200);
     /** A check scans all members, so large clusters run it less often. The period stays far below the grace period. */
-    private static final Duration PERIOD_A_THOUSAND = Duration.ofMillis(100);
+    private static final Duration PERIOD_PER_THOUSAND_MEMBERS = Duration.ofMillis(100);
 
-    private static final Duration PATIENCE_MIN = Duration.ofSeconds(3);
-    private static final int PATIENCE_INTERVALS = 2;
+    private static final Duration GRACE_MIN = Duration.ofSeconds(3);
+    private static final int GRACE_INTERVALS = 2;
     private static final int SHOWN_MAX = 3;
 
     private ServiceReadiness() {}
 
-    public static void due(StepContext step) {
-        if (!step.now.reached(step.service.nextLook())) {
+    public static void tick(StepContext step) {
+        if (!step.now.reached(step.service.nextCheck())) {
             return;
         }
         int thousands = step.log.cluster().model().members().size() / 1000;
-        step.service = step.service.lookedAt(step.now.plus(PERIOD).plus(PERIOD_A_THOUSAND.multipliedBy(thousands)));
-        BlindObservers.look(step);
+        step.service = step.service.withNextCheck(
+                step.now.plus(PERIOD).plus(PERIOD_PER_THOUSAND_MEMBERS.multipliedBy(thousands)));
+        BlindObservers.check(step);
         if (step.log.caughtUp()) {
-            look(step);
+            check(step);
         }
     }
 
-    private static void look(StepContext step) {
+    private static void check(StepContext step) {
         boolean in = step.log.cluster().inService(step.settings.self());
         if (in && step.service.returning()) {
             step.service = step.service.returned(false);
@@ -69,47 +70,48 @@ public final class ServiceReadiness {
             step.service =
                     step.service.leaving(step.log.cluster().outOfService().getOrDefault(step.settings.self(), ""));
         }
-        Optional<String> contradiction = contradiction(step);
-        if (contradiction.isPresent()) {
-            Optional<MonotonicTime> since = step.service.contradictedSince().or(() -> Optional.of(step.now));
+        Optional<String> fault = findFault(step);
+        if (fault.isPresent()) {
+            Optional<MonotonicTime> since = step.service.faultySince().or(() -> Optional.of(step.now));
             step.service = step.service.since(since, Optional.empty());
-            boolean lasts = step.now.since(since.get()).compareTo(patience(step)) > 0;
+            boolean lasts = step.now.since(since.get()).compareTo(gracePeriod(step)) > 0;
             if (lasts && step.service.wantsOut().isEmpty()) {
-                leave(step, contradiction.get());
+                requestLeave(step, fault.get());
             }
             return;
         }
-        Optional<MonotonicTime> good =
-                seesAll(step) ? step.service.goodSince().or(() -> Optional.of(step.now)) : Optional.empty();
+        Optional<MonotonicTime> good = seesAllEligibleUp(step)
+                ? step.service.healthySince().or(() -> Optional.of(step.now))
+                : Optional.empty();
         step.service = step.service.since(Optional.empty(), good);
-        boolean lasts = good.filter(since -> step.now.since(since).compareTo(goodRounds(step)) >= 0)
+        boolean lasts = good.filter(since -> step.now.since(since).compareTo(recoveryPeriod(step)) >= 0)
                 .isPresent();
         if (lasts && !step.service.wantsOut().isEmpty()) {
-            step.say(
+            step.logEvent(
                     Severity.INFO,
                     "service-wish",
                     "requesting return to service: local checks match the committed state");
             step.service = step.service.returned(!in);
-            step.news = true;
+            step.dirty = true;
         }
     }
 
-    private static void leave(StepContext step, String reason) {
-        step.say(Severity.WARNING, "service-wish", "requesting to leave service reason=\"%s\"", reason);
+    private static void requestLeave(StepContext step, String reason) {
+        step.logEvent(Severity.WARNING, "service-wish", "requesting to leave service reason=\"%s\"", reason);
         step.service = step.service.leaving(reason);
-        step.news = true;
+        step.dirty = true;
     }
 
-    private static Duration patience(StepContext step) {
+    private static Duration gracePeriod(StepContext step) {
         Duration longest = monitors(step).stream()
-                .map(monitor -> monitor.interval().multipliedBy(PATIENCE_INTERVALS))
+                .map(monitor -> monitor.interval().multipliedBy(GRACE_INTERVALS))
                 .max(Duration::compareTo)
-                .orElse(PATIENCE_MIN);
-        return longest.compareTo(PATIENCE_MIN) > 0 ? longest : PATIENCE_MIN;
+                .orElse(GRACE_MIN);
+        return longest.compareTo(GRACE_MIN) > 0 ? longest : GRACE_MIN;
     }
 
     /** Returns the time for which a node must be healthy before it returns: the longest rise period of any pool. */
-    private static Duration goodRounds(StepContext step) {
+    private static Duration recoveryPeriod(StepContext step) {
         return monitors(step).stream()
                 .map(monitor -> monitor.interval().multipliedBy(monitor.rise()))
                 .max(Duration::compareTo)
@@ -123,13 +125,13 @@ public final class ServiceReadiness {
     }
 
     /** Returns a reason why this node cannot forward as committed; empty if none is known. */
-    private static Optional<String> contradiction(StepContext step) {
+    private static Optional<String> findFault(StepContext step) {
         NodeState state = step.state();
-        Optional<String> differs = HashFingerprint.contradiction(state);
+        Optional<String> differs = HashFingerprint.mismatch(state);
         if (differs.isPresent()) {
             return differs;
         }
-        if (withoutRouter(step)) {
+        if (allRoutersSilent(step)) {
             return Optional.of("no router responds on " + step.settings.uplink().interfaceName());
         }
         for (Pool pool : step.log.cluster().model().pools().values()) {
@@ -138,8 +140,8 @@ public final class ServiceReadiness {
                 Optional<String> found = DigestAgreement.diverged(state, pool, generation.get())
                         .or(() -> Optional.of(generation.get())
                                 .filter(ServiceReadiness::chosenByHealth)
-                                .flatMap(chosen -> down(step, pool, chosen)))
-                        .or(() -> withoutNeighbour(state, pool, generation.get()));
+                                .flatMap(chosen -> unreachableMembers(step, pool, chosen)))
+                        .or(() -> unresolvedNeighbour(state, pool, generation.get()));
                 if (found.isPresent()) {
                     return found;
                 }
@@ -149,7 +151,7 @@ public final class ServiceReadiness {
     }
 
     /** Client packets then arrive through other nodes, but members still send some replies to this one. */
-    private static boolean withoutRouter(StepContext step) {
+    private static boolean allRoutersSilent(StepContext step) {
         return step.settings.nextHops().values().stream()
                 .map(router -> step.neighbours
                         .byKey()
@@ -162,7 +164,7 @@ public final class ServiceReadiness {
         return generation.cause() != GenerationCause.PANIC;
     }
 
-    private static Optional<String> down(StepContext step, Pool pool, PoolGeneration generation) {
+    private static Optional<String> unreachableMembers(StepContext step, Pool pool, PoolGeneration generation) {
         List<TableMember> eligible = generation.eligible();
         List<String> down = eligible.stream()
                 .filter(member ->
@@ -203,7 +205,7 @@ public final class ServiceReadiness {
 
     /** A member that an operator holds up gives no evidence about this node's link. */
     private static boolean heldUp(StepContext step, TableMember member) {
-        return step.log.cluster().held(member.id()).equals(Optional.of(Health.UP));
+        return step.log.cluster().heldHealth(member.id()).equals(Optional.of(Health.UP));
     }
 
     private static String name(StepContext step, TableMember member) {
@@ -211,7 +213,7 @@ public final class ServiceReadiness {
         return configured == null ? member.key().toString() : configured.name();
     }
 
-    private static Optional<String> withoutNeighbour(NodeState state, Pool pool, PoolGeneration generation) {
+    private static Optional<String> unresolvedNeighbour(NodeState state, Pool pool, PoolGeneration generation) {
         ServedPool serving = state.datapath().serving().get(pool.id());
         if (serving != null && serving.generation() == generation.number()) {
             return Optional.empty();
@@ -226,7 +228,7 @@ public final class ServiceReadiness {
      * Returns true if this node sees every eligible member up that any node sees up. Only then does the recovery period
      * run.
      */
-    private static boolean seesAll(StepContext step) {
+    private static boolean seesAllEligibleUp(StepContext step) {
         return step.log.cluster().model().pools().values().stream()
                 .allMatch(pool -> step.log.cluster().generation(pool.id()).stream()
                         .filter(ServiceReadiness::chosenByHealth)

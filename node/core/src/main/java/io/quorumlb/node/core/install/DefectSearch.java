@@ -29,7 +29,7 @@ final class DefectSearch {
      *
      * @throws RuntimeException if the flows cannot be computed even without any pool and listener
      */
-    static List<Defect> in(SwitchIntent intent) {
+    static List<Defect> find(SwitchIntent intent) {
         compute(intent.with(List.of(), List.of()));
         List<Defect> defects = new ArrayList<>();
         List<ServedPool> pools = new ArrayList<>();

@@ -19,22 +19,21 @@ import java.util.Optional;
  */
 public final class FlowRepair {
     /** Coalesces a burst of changes into one flow dump. */
-    private static final Duration BETWEEN_READINGS = Duration.ofMillis(200);
+    private static final Duration DUMP_INTERVAL = Duration.ofMillis(200);
 
-    private static final Duration BETWEEN_READINGS_IN_A_FIGHT = Duration.ofSeconds(1);
+    private static final Duration DUMP_INTERVAL_CONTESTED = Duration.ofSeconds(1);
 
     private FlowRepair() {}
 
     /** Schedules a flow dump ahead of the next audit, because another program changed flows. */
-    public static void touched(StepContext step) {
+    public static void onFlowsModified(StepContext step) {
         if (step.datapath.snapshot().isEmpty()) {
             return;
         }
-        Duration pause =
-                step.datapath.repairs().contested().isPresent() ? BETWEEN_READINGS_IN_A_FIGHT : BETWEEN_READINGS;
+        Duration pause = step.datapath.repairs().contested().isPresent() ? DUMP_INTERVAL_CONTESTED : DUMP_INTERVAL;
         // A dump in progress may already have passed the changed flow.
         MonotonicTime last =
-                step.datapath.phase() == Phase.IDLE ? step.datapath.reading().at() : step.now;
+                step.datapath.phase() == Phase.IDLE ? step.datapath.dump().at() : step.now;
         MonotonicTime at = last.plus(pause);
         step.datapath = step.datapath.readAgain(step.now.reached(at) ? step.now : at);
     }
@@ -44,8 +43,8 @@ public final class FlowRepair {
      *
      * @return false if the repair is rate-limited and must wait
      */
-    static boolean putRight(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent, FlowDelta delta) {
-        if (!step.datapath.comparison().held().equals(Optional.of(intent))) {
+    static boolean admitRepair(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent, FlowDelta delta) {
+        if (!step.datapath.comparison().lastMatched().equals(Optional.of(intent))) {
             return true;
         }
         RepairState before = step.datapath.repairs();
@@ -57,34 +56,34 @@ public final class FlowRepair {
         List<FlowDifference> found = FlowDifference.of(snapshot.own(), delta);
         step.datapath = step.datapath.repaired(found, step.now);
         if (before.contested().isEmpty()) {
-            step.say(
+            step.logEvent(
                     Severity.WARNING,
                     "flows-repaired",
                     "another program changed quorumlb flows; repairing %d: %s",
                     found.size(),
-                    RepairState.shown(found));
+                    RepairState.summarize(found));
             step.datapath
                     .repairs()
                     .contested()
-                    .ifPresent(flow -> step.say(
+                    .ifPresent(flow -> step.logEvent(
                             Severity.WARNING,
                             "switch-contested",
                             "another program keeps changing quorumlb flows; limiting repairs to one every %d ms flow=\"%s\"",
-                            RepairState.ONE_PER.toMillis(),
+                            RepairState.REFILL_PERIOD.toMillis(),
                             flow));
         }
         return true;
     }
 
-    static void due(StepContext step) {
-        if (step.datapath.repairs().isOver(step.now)) {
-            step.datapath = step.datapath.withRepairs(step.datapath.repairs().calmed(step.now));
-            step.say(
+    static void tick(StepContext step) {
+        if (step.datapath.repairs().isContestOver(step.now)) {
+            step.datapath = step.datapath.withRepairs(step.datapath.repairs().withoutContest(step.now));
+            step.logEvent(
                     Severity.INFO,
                     "switch-contest-over",
                     "external flow changes have stopped repaired=%d",
                     step.datapath.repairs().counts().total());
-            step.news = true;
+            step.dirty = true;
         }
     }
 }

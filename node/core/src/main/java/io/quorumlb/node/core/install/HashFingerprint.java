@@ -5,7 +5,7 @@ import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.state.DecidedBy;
+import io.quorumlb.node.core.state.DecisionInputs;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
@@ -38,94 +38,96 @@ import java.util.TreeMap;
  */
 public final class HashFingerprint {
     /** Longer than the other nodes need to report their fingerprints. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
 
-    private static final Duration GIVEN_UP = Duration.ofSeconds(30);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration PREPARE_RETRY = Duration.ofSeconds(1);
-    private static final MacAddress SOMEBODY = new MacAddress(0x0200_0000_0001L);
+    private static final MacAddress PLACEHOLDER_MAC = new MacAddress(0x0200_0000_0001L);
 
     private HashFingerprint() {}
 
-    public static void outdated(StepContext step) {
-        step.fingerprint = step.fingerprint.outdated();
+    public static void invalidate(StepContext step) {
+        step.fingerprint = step.fingerprint.invalidated();
     }
 
-    public static void taken(StepContext step, long number, Fingerprint fingerprint) {
+    public static void onTaken(StepContext step, long number, Fingerprint fingerprint) {
         if (number != step.fingerprint.number()) {
             return;
         }
         if (!step.fingerprint.known().equals(Optional.of(fingerprint))) {
-            step.say(
+            step.logEvent(
                     Severity.INFO,
                     "fingerprint-taken",
                     "hash fingerprint taken table=%s datapath=%s%s",
                     fingerprint.table(),
                     fingerprint.datapath().map(Digest::toString).orElse("none"),
-                    fingerprint.trouble().isEmpty() ? "" : " reason=\"" + fingerprint.trouble() + "\"");
-            step.news = true;
+                    fingerprint.datapathError().isEmpty() ? "" : " reason=\"" + fingerprint.datapathError() + "\"");
+            step.dirty = true;
         }
         step.fingerprint = step.fingerprint.taken(fingerprint, step.now, step.now.plus(RETRY));
     }
 
-    public static void failed(StepContext step, long number, String reason) {
+    public static void onFailed(StepContext step, long number, String reason) {
         if (number != step.fingerprint.number()) {
             return;
         }
-        if (!step.fingerprint.trouble().equals(reason)) {
-            step.say(Severity.WARNING, "fingerprint-failed", "cannot take the hash fingerprint reason=\"%s\"", reason);
-            step.news = true;
+        if (!step.fingerprint.problem().equals(reason)) {
+            step.logEvent(
+                    Severity.WARNING, "fingerprint-failed", "cannot take the hash fingerprint reason=\"%s\"", reason);
+            step.dirty = true;
         }
         step.fingerprint = step.fingerprint.failed(reason, step.now.plus(RETRY));
     }
 
-    public static void due(StepContext step) {
+    public static void tick(StepContext step) {
         step.datapath.snapshot().ifPresent(snapshot -> {
-            if (step.fingerprint.due() && step.now.reached(step.fingerprint.tryAt()) && isPrepared(snapshot)) {
-                step.fingerprint = step.fingerprint.asking(step.now.plus(GIVEN_UP));
-                step.want(new NodeEffect.TakeFingerprint(
+            if (step.fingerprint.needed() && step.now.reached(step.fingerprint.tryAt()) && isPrepared(snapshot)) {
+                step.fingerprint = step.fingerprint.requested(step.now.plus(REQUEST_TIMEOUT));
+                step.emit(new NodeEffect.TakeFingerprint(
                         step.fingerprint.number(), router(snapshot), own(step, snapshot)));
             }
         });
-        judge(step);
+        compareWithPeers(step);
     }
 
-    private static void judge(StepContext step) {
+    private static void compareWithPeers(StepContext step) {
         if (step.fingerprint.known().isEmpty()) {
             return;
         }
-        boolean patienceOver = isPatienceOver(step);
-        var inputs = DecidedBy.of(
+        boolean graceOver = isGraceOver(step);
+        var inputs = DecisionInputs.of(
                 step.settings,
                 step.log.cluster(),
-                step.gossip.held(),
+                step.gossip.peers(),
                 step.fingerprint.known(),
-                step.fingerprint.trouble(),
-                patienceOver);
-        if (inputs.isSameAs(step.fingerprint.judgedBy())) {
+                step.fingerprint.problem(),
+                graceOver);
+        if (inputs.isSameAs(step.fingerprint.comparedInputs())) {
             return;
         }
-        Optional<String> differs = contradiction(step.state());
+        Optional<String> differs = mismatch(step.state());
         boolean agreed = differs.isEmpty()
-                && (patienceOver
+                && (graceOver
                         || majority(step.state(), step.log.cluster().slotFunction())
                                 .isPresent());
-        String trouble = differs.orElse("");
-        if (!trouble.equals(step.fingerprint.trouble())) {
+        String problem = differs.orElse("");
+        if (!problem.equals(step.fingerprint.problem())) {
             if (differs.isPresent()) {
-                step.say(Severity.WARNING, "fingerprint-differs", "%s", trouble);
+                step.logEvent(Severity.WARNING, "fingerprint-differs", "%s", problem);
             } else {
-                step.say(Severity.INFO, "fingerprint-agrees", "the hash fingerprint matches the other nodes again");
+                step.logEvent(
+                        Severity.INFO, "fingerprint-agrees", "the hash fingerprint matches the other nodes again");
             }
-            step.news = true;
+            step.dirty = true;
         }
-        step.fingerprint = step.fingerprint.judged(step.fingerprint.accepted() || agreed, trouble, inputs);
+        step.fingerprint = step.fingerprint.compared(step.fingerprint.accepted() || agreed, problem, inputs);
     }
 
-    private static boolean isPatienceOver(StepContext step) {
+    private static boolean isGraceOver(StepContext step) {
         return step.fingerprint
                 .knownSince()
-                .filter(since -> step.now.reached(since.plus(PATIENCE)))
+                .filter(since -> step.now.reached(since.plus(GRACE_PERIOD)))
                 .isPresent();
     }
 
@@ -133,19 +135,19 @@ public final class HashFingerprint {
      * Returns a description of the mismatch between this switch and the committed slot function or the majority; empty
      * if none is known.
      */
-    public static Optional<String> contradiction(NodeState state) {
+    public static Optional<String> mismatch(NodeState state) {
         SlotFunction function = state.cluster().slotFunction();
         return state.fingerprint().known().flatMap(own -> {
-            if (!own.has(function)) {
+            if (!own.supports(function)) {
                 return Optional.of(
                         "fingerprint-differs: this switch does not support the committed slot function %s: %s"
-                                .formatted(function, own.trouble()));
+                                .formatted(function, own.datapathError()));
             }
             return majority(state, function)
-                    .filter(many -> !many.agrees(own, function))
-                    .map(many ->
+                    .filter(majorityValue -> !majorityValue.agrees(own, function))
+                    .map(majorityValue ->
                             "fingerprint-differs: slot function %s has fingerprint %s on this node and %s on the majority"
-                                    .formatted(function, digest(own, function), digest(many, function)));
+                                    .formatted(function, digest(own, function), digest(majorityValue, function)));
         });
     }
 
@@ -170,7 +172,9 @@ public final class HashFingerprint {
     static SortedMap<NodeId, Fingerprint> of(NodeState state, SlotFunction function) {
         SortedMap<NodeId, Fingerprint> fingerprints = new TreeMap<>();
         for (NodeId node : state.settings().nodes()) {
-            known(state, node).filter(known -> known.has(function)).ifPresent(known -> fingerprints.put(node, known));
+            known(state, node)
+                    .filter(known -> known.supports(function))
+                    .ifPresent(known -> fingerprints.put(node, known));
         }
         return fingerprints;
     }
@@ -178,7 +182,7 @@ public final class HashFingerprint {
     private static Optional<Fingerprint> known(NodeState state, NodeId node) {
         return node.equals(state.settings().self())
                 ? state.fingerprint().known()
-                : Optional.ofNullable(state.gossip().held().get(node))
+                : Optional.ofNullable(state.gossip().peers().get(node))
                         .flatMap(PeerRecord::report)
                         .flatMap(report -> report.datapath().fingerprint());
     }
@@ -193,15 +197,15 @@ public final class HashFingerprint {
      * Returns the reason why the cluster cannot switch to the slot function now; empty if all nodes verified the same
      * fingerprint.
      */
-    public static Optional<String> obstacle(NodeState state, SlotFunction function, MonotonicTime now) {
+    public static Optional<String> changeBlocker(NodeState state, SlotFunction function, MonotonicTime now) {
         SortedMap<NodeId, Fingerprint> fingerprints = of(state, function);
         for (NodeId node : state.settings().nodes()) {
             if (!ClusterViews.view(state, node, now).reachable()) {
                 return Optional.of("node %s is unreachable, so its hash fingerprint is unknown".formatted(node));
             }
             if (!fingerprints.containsKey(node)) {
-                return Optional.of(
-                        "node %s has not verified slot function %s%s".formatted(node, function, trouble(state, node)));
+                return Optional.of("node %s has not verified slot function %s%s"
+                        .formatted(node, function, errorSuffix(state, node)));
             }
         }
         Fingerprint first = fingerprints.firstEntry().getValue();
@@ -217,9 +221,9 @@ public final class HashFingerprint {
                                 fingerprints.firstKey()));
     }
 
-    private static String trouble(NodeState state, NodeId node) {
+    private static String errorSuffix(NodeState state, NodeId node) {
         return known(state, node)
-                .map(Fingerprint::trouble)
+                .map(Fingerprint::datapathError)
                 .filter(text -> !text.isEmpty())
                 .map(text -> ": " + text)
                 .orElse("");
@@ -236,7 +240,7 @@ public final class HashFingerprint {
         groups.put(SlotFunctions.FINGERPRINT_GROUP, SlotFunctions.fingerprintGroup());
         step.fingerprint = step.fingerprint.withTryAt(step.now.plus(PREPARE_RETRY));
         step.datapath = step.datapath.withPhase(SwitchState.Phase.CHANGING);
-        step.want(new NodeEffect.ChangeSwitch(
+        step.emit(new NodeEffect.ChangeSwitch(
                 FlowDelta.between(snapshot.ownFlows(), flows.values()).withGroups(snapshot.groups(), groups)));
     }
 
@@ -251,12 +255,12 @@ public final class HashFingerprint {
     private static MacAddress own(StepContext step, SwitchSnapshot snapshot) {
         return Optional.ofNullable(snapshot.ports().get(step.settings.uplink().interfaceName()))
                 .map(SwitchPort::mac)
-                .orElse(SOMEBODY);
+                .orElse(PLACEHOLDER_MAC);
     }
 
     private static MacAddress router(SwitchSnapshot snapshot) {
         return ReadBack.nextHopMacs(snapshot.flows()).values().stream()
                 .findFirst()
-                .orElse(SOMEBODY);
+                .orElse(PLACEHOLDER_MAC);
     }
 }

@@ -24,16 +24,13 @@ final class InstalledDigests {
 
     /** Returns the digests after the flows of only the given pools changed. */
     static SortedMap<Integer, Digest> changed(StepContext step, SwitchSnapshot snapshot, SortedSet<Integer> pools) {
-        return pools.isEmpty()
-                ? step.datapath.reading().installed()
-                : of(step, ReadBack.flowsOf(snapshot, pools), pools);
+        return pools.isEmpty() ? step.datapath.dump().installed() : of(step, ReadBack.flowsOf(snapshot, pools), pools);
     }
 
     /** Returns the known digests, with those of the given pools recomputed from the flows. */
     static SortedMap<Integer, Digest> of(StepContext step, FlowMap<Flow> flows, SortedSet<Integer> pools) {
         SortedMap<Integer, PoolDefinition> definitions = definitions(step);
-        SortedMap<Integer, Digest> digests =
-                new TreeMap<>(step.datapath.reading().installed());
+        SortedMap<Integer, Digest> digests = new TreeMap<>(step.datapath.dump().installed());
         definitions.keySet().removeIf(set -> !pools.contains(SlotSets.poolOf(set)));
         digests.keySet().removeIf(set -> pools.contains(SlotSets.poolOf(set)));
         digests.putAll(digests(flows.values(), definitions));

@@ -2,7 +2,7 @@ package io.quorumlb.node.core.install;
 
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.dataplane.AuditPart;
+import io.quorumlb.node.core.state.dataplane.IncrementalAudit;
 import io.quorumlb.node.core.state.dataplane.SwitchComparison;
 import io.quorumlb.node.core.state.dataplane.SwitchState.Phase;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
@@ -25,7 +25,7 @@ final class SwitchAudit {
      */
     private static final int FLOWS_MIN = 20_000;
 
-    private static final Duration WHOLE_PERIOD = Duration.ofMinutes(5);
+    private static final Duration FULL_DUMP_PERIOD = Duration.ofMinutes(5);
 
     private SwitchAudit() {}
 
@@ -33,19 +33,19 @@ final class SwitchAudit {
      * Returns true if an incremental audit is sufficient: the switch's contents are known and the last full dump is
      * recent.
      */
-    static boolean serves(StepContext step, SwitchSnapshot snapshot) {
+    static boolean isIncremental(StepContext step, SwitchSnapshot snapshot) {
         SwitchComparison comparison = step.datapath.comparison();
         return snapshot.own().size() >= FLOWS_MIN
                 && comparison.attempt().isEmpty()
-                && standing(step)
-                && !step.now.reached(step.datapath.reading().wholeAt().plus(WHOLE_PERIOD));
+                && basisIsCurrent(step)
+                && !step.now.reached(step.datapath.dump().fullDumpAt().plus(FULL_DUMP_PERIOD));
     }
 
-    private static boolean standing(StepContext step) {
+    private static boolean basisIsCurrent(StepContext step) {
         return step.datapath
                 .comparison()
                 .basis()
-                .filter(SwitchComparison.Basis::standing)
+                .filter(SwitchComparison.Basis::current)
                 .isPresent();
     }
 
@@ -54,15 +54,15 @@ final class SwitchAudit {
      *
      * @param audit true if a new audit is due
      */
-    static void due(StepContext step, SwitchSnapshot snapshot, boolean audit) {
-        Optional<AuditPart> sweep = step.datapath.reading().sweep();
+    static void tick(StepContext step, SwitchSnapshot snapshot, boolean audit) {
+        Optional<IncrementalAudit> sweep = step.datapath.dump().audit();
         if (sweep.isEmpty() && audit) {
-            sweep = Optional.of(AuditPart.of(step.now, blocks(step, snapshot)));
+            sweep = Optional.of(IncrementalAudit.of(step.now, blocks(step, snapshot)));
         }
-        sweep.filter(begun -> step.now.reached(begun.next())).ifPresent(begun -> {
-            int first = begun.left().first();
-            step.datapath = step.datapath.sweeping(begun.asked(step.now)).withPhase(Phase.READING);
-            step.want(new NodeEffect.ReadPools(IntStream.range(first, first + Cookie.POOL_BLOCK)
+        sweep.filter(progress -> step.now.reached(progress.next())).ifPresent(progress -> {
+            int first = progress.remaining().first();
+            step.datapath = step.datapath.auditing(progress.requested(step.now)).withPhase(Phase.READING);
+            step.emit(new NodeEffect.ReadPools(IntStream.range(first, first + Cookie.POOL_BLOCK)
                     .boxed()
                     .collect(Collectors.toCollection(TreeSet::new))));
         });
@@ -90,24 +90,24 @@ final class SwitchAudit {
      * Processes the dump of one part. Returns false if a full dump is needed, because the part shows a wider change or
      * the knowledge of the other flows was invalidated.
      */
-    static boolean read(
+    static boolean onPartRead(
             StepContext step, SwitchSnapshot before, SortedSet<Integer> pools, SwitchSnapshot part, long flowModsSent) {
-        if (step.datapath.reading().sweep().isEmpty() || !standing(step)) {
+        if (step.datapath.dump().audit().isEmpty() || !basisIsCurrent(step)) {
             return false;
         }
-        SwitchSnapshot snapshot = ReadBack.updated(before, pools, part);
-        Optional<SortedSet<Integer>> changed = ReadBack.changed(before, snapshot);
+        SwitchSnapshot snapshot = ReadBack.merge(before, pools, part);
+        Optional<SortedSet<Integer>> changed = ReadBack.changedPools(before, snapshot);
         if (changed.isEmpty()) {
             return false;
         }
-        step.datapath = step.datapath.swept(
+        step.datapath = step.datapath.auditPartRead(
                 snapshot,
                 InstalledDigests.changed(step, snapshot, changed.get()),
                 changed.get(),
                 step.now,
                 flowModsSent);
-        if (step.datapath.reading().sweep().isEmpty()) {
-            TrafficCounting.read(step, snapshot);
+        if (step.datapath.dump().audit().isEmpty()) {
+            TrafficCounters.onSwitchRead(step, snapshot);
         }
         return true;
     }

@@ -10,23 +10,23 @@ import io.quorumlb.ovs.pipeline.SlotFunctions;
 final class SwitchOutages {
     private SwitchOutages() {}
 
-    static void gone(StepContext step) {
+    static void onLost(StepContext step) {
         // A switch that was never read has no outage: the node has just started.
         if (step.datapath.snapshot().isPresent()) {
-            step.datapath = step.datapath.withOutage(step.datapath.outage().gone(step.now));
+            step.datapath = step.datapath.withOutage(step.datapath.outage().lost(step.now));
         }
     }
 
-    static void read(StepContext step, SwitchSnapshot snapshot) {
+    static void onRead(StepContext step, SwitchSnapshot snapshot) {
         SwitchOutage outage = step.datapath.outage();
-        if (outage.goneSince().isPresent() && !outage.empty() && isNew(snapshot)) {
+        if (outage.downSince().isPresent() && !outage.empty() && isNew(snapshot)) {
             step.datapath = step.datapath.withOutage(outage.foundEmpty());
-            step.say(
+            step.logEvent(
                     Severity.WARNING,
                     "switch-restarted",
                     "Open vSwitch restarted and lost its flows; reinstalling them gone_ms=%d",
-                    step.now.since(outage.goneSince().get()).toMillis());
-            step.news = true;
+                    step.now.since(outage.downSince().get()).toMillis());
+            step.dirty = true;
         }
     }
 
@@ -40,18 +40,18 @@ final class SwitchOutages {
     }
 
     /** Ends the outage once the switch is verified to hold the desired flows. */
-    static void over(StepContext step) {
+    static void onVerified(StepContext step) {
         SwitchOutage outage = step.datapath.outage();
-        outage.goneSince().ifPresent(since -> {
-            step.datapath = step.datapath.withOutage(outage.over(step.now));
-            step.say(
+        outage.downSince().ifPresent(since -> {
+            step.datapath = step.datapath.withOutage(outage.ended(step.now));
+            step.logEvent(
                     Severity.INFO,
                     "switch-back",
                     outage.empty()
                             ? "switch is forwarding again and its flows are verified down_ms=%d"
                             : "switch is reachable again and kept its flows, verified gone_ms=%d",
                     step.now.since(since).toMillis());
-            step.news = true;
+            step.dirty = true;
         });
     }
 }

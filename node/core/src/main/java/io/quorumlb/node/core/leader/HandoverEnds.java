@@ -45,13 +45,13 @@ public final class HandoverEnds {
 
     private HandoverEnds() {}
 
-    public static void due(StepContext step) {
+    public static void tick(StepContext step) {
         if (!(step.log.leadership() instanceof Leadership.Leading)
                 || !step.log.caughtUp()
-                || !step.now.reached(step.duties.handoversAt())) {
+                || !step.now.reached(step.leaderTasks.nextHandoverCheck())) {
             return;
         }
-        step.duties = step.duties.withHandoversAt(step.now.plus(PERIOD));
+        step.leaderTasks = step.leaderTasks.withNextHandoverCheck(step.now.plus(PERIOD));
         List<Pool> changing = step.log.cluster().model().pools().values().stream()
                 .filter(pool -> !step.proposals.containsKey(pool.id()) && isInHandover(step, pool))
                 .toList();
@@ -72,7 +72,7 @@ public final class HandoverEnds {
                         () -> next(step, nodes, pool).ifPresent(due::add));
             }
         }
-        due.forEach(next -> GenerationProposals.propose(step, next.pool(), next.command(), 0, 0));
+        due.forEach(next -> GenerationProposer.propose(step, next.pool(), next.command(), 0, 0));
     }
 
     private static boolean isInHandover(StepContext step, Pool pool) {
@@ -89,19 +89,19 @@ public final class HandoverEnds {
         return step.log
                 .cluster()
                 .generation(pool.id())
-                .flatMap(last -> step.lead
+                .flatMap(last -> step.planning
                         .pool(pool.id())
                         .generationAt()
                         .flatMap(at -> next(step, nodes, last, step.now.since(at))))
-                .filter(_ -> standsStill(step, pool))
+                .filter(_ -> isQuiescent(step, pool))
                 .map(command -> new Due(pool, command));
     }
 
     /** What is planned comes first, and what an operator has let pass counts for the present generation only. */
-    static boolean standsStill(StepContext step, Pool pool) {
+    static boolean isQuiescent(StepContext step, Pool pool) {
         long present = step.log.cluster().generationNumber(pool.id());
         return pool.override().filter(word -> word.baseGeneration() == present).isEmpty()
-                && !(GenerationProposals.plan(step.state(), pool, step.now) instanceof Plan.Commit);
+                && !(GenerationProposer.plan(step.state(), pool, step.now) instanceof Plan.Commit);
     }
 
     /** The connections of one that was silent before the change have long come to the others. */
@@ -169,7 +169,7 @@ public final class HandoverEnds {
         return nodes.stream()
                 .allMatch(node -> node.reachable()
                         && ClusterViews.report(node, generation.poolId())
-                                .filter(pool -> pool.generation() == generation.number() && !pool.older())
+                                .filter(pool -> pool.generation() == generation.number() && !pool.hasOlderConnections())
                                 .isPresent());
     }
 
@@ -187,7 +187,7 @@ public final class HandoverEnds {
                 last.expected(),
                 reason,
                 last.cause(),
-                Command.CommitGeneration.Footing.PREVIOUS,
+                Command.CommitGeneration.Basis.PREVIOUS,
                 List.of(),
                 false,
                 handoverFrom,

@@ -10,8 +10,8 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.HealthMonitor;
+import io.quorumlb.consensus.plan.EligibilityReason;
 import io.quorumlb.consensus.plan.PoolView;
-import io.quorumlb.consensus.plan.Ruling;
 import io.quorumlb.consensus.plan.Verdict;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
@@ -23,9 +23,9 @@ import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.MemberHistory;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.PlanningState;
-import io.quorumlb.node.core.state.PlanningState.Led;
+import io.quorumlb.node.core.state.PlanningState.LeaderTerm;
 import io.quorumlb.node.core.state.PoolHistory;
-import io.quorumlb.node.core.state.PoolHistory.Fallen;
+import io.quorumlb.node.core.state.PoolHistory.RecentFailure;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.state.record.GossipState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -42,85 +42,86 @@ public final class HealthHistory {
     private HealthHistory() {}
 
     /** Records newly committed generations, monitor changes and guard overrides. */
-    public static void advanced(StepContext step, ClusterState old, ClusterState next) {
+    public static void onLogAdvanced(StepContext step, ClusterState old, ClusterState next) {
         SortedSet<Integer> changed =
                 new TreeSet<>(next.model().pools().changedSince(old.model().pools()));
         changed.addAll(next.history().changedSince(old.history()));
         changed.forEach(id -> next.model()
                 .pools()
                 .find(id)
-                .ifPresent(
-                        pool -> Containment.pool(step, id, "health history", () -> advanced(step, old, next, pool))));
+                .ifPresent(pool ->
+                        Containment.pool(step, id, "health history", () -> onLogAdvanced(step, old, next, pool))));
     }
 
-    private static void advanced(StepContext step, ClusterState old, ClusterState next, Pool pool) {
+    private static void onLogAdvanced(StepContext step, ClusterState old, ClusterState next, Pool pool) {
         old.model()
                 .pools()
                 .find(pool.id())
                 .map(Pool::monitor)
                 .filter(monitor -> !monitor.equals(pool.monitor()))
-                .ifPresent(monitor -> step.lead = step.lead.withPool(
+                .ifPresent(monitor -> step.planning = step.planning.withPool(
                         pool.id(),
-                        step.lead
+                        step.planning
                                 .pool(pool.id())
                                 // The next probe may still be scheduled with the old interval.
                                 .withMonitorKnownAt(Optional.of(
-                                        step.now.plus(monitor.interval()).plus(trial(pool.monitor()))))));
+                                        step.now.plus(monitor.interval()).plus(monitorTrialPeriod(pool.monitor()))))));
         Optional<PoolGeneration> before = old.generation(pool.id());
         Optional<PoolGeneration> after = next.generation(pool.id());
         if (after.isPresent() && !before.map(PoolGeneration::number).equals(after.map(PoolGeneration::number))) {
-            PoolHistory track = step.lead.pool(pool.id());
+            PoolHistory history = step.planning.pool(pool.id());
             PoolHistory applied = before.isPresent() || after.get().number() == 1
-                    ? track.withApplied(after.get().number(), step.now)
-                    : track;
-            boolean another = before.filter(after.get()::goesOnWithHandover).isEmpty();
-            step.lead = step.lead.withPool(
+                    ? history.withApplied(after.get().number(), step.now)
+                    : history;
+            boolean another = before.filter(after.get()::continuesHandover).isEmpty();
+            step.planning = step.planning.withPool(
                     pool.id(),
                     another
-                            ? applied.withGeneration(step.now, fallen(step, track, pool, before, after.get(), next))
+                            ? applied.withGeneration(
+                                    step.now, recentFailures(step, history, pool, before, after.get(), next))
                             : applied);
         }
-        Optional<GuardOverride> forgiven = pool.override()
+        Optional<GuardOverride> flapOverride = pool.override()
                 .filter(override -> override.guards().contains(Guard.FLAPPING))
                 .filter(override -> !old.model()
                         .pools()
                         .find(pool.id())
                         .flatMap(Pool::override)
                         .equals(Optional.of(override)));
-        if (forgiven.isPresent()) {
-            forgive(step, next, pool);
+        if (flapOverride.isPresent()) {
+            resetFlapPenalties(step, next, pool);
         }
     }
 
     /** Without a reset, the next plan would again suppress a member that an operator has just admitted. */
-    private static void forgive(StepContext step, ClusterState cluster, Pool pool) {
-        IdMap<MemberHistory> members = step.lead.members();
+    private static void resetFlapPenalties(StepContext step, ClusterState cluster, Pool pool) {
+        IdMap<MemberHistory> members = step.planning.members();
         for (Member member : cluster.model().membersOf(pool.id())) {
-            MemberHistory track = members.get(member.id());
-            members = track == null ? members : members.with(member.id(), track.withoutPenalty(step.now));
+            MemberHistory history = members.get(member.id());
+            members = history == null ? members : members.with(member.id(), history.withoutPenalty(step.now));
         }
-        step.lead = step.lead.withMembers(members);
+        step.planning = step.planning.withMembers(members);
     }
 
-    private static SortedMap<Integer, Fallen> fallen(
+    private static SortedMap<Integer, RecentFailure> recentFailures(
             StepContext step,
-            PoolHistory track,
+            PoolHistory history,
             Pool pool,
             Optional<PoolGeneration> before,
             PoolGeneration after,
             ClusterState cluster) {
-        SortedMap<Integer, Fallen> fallen = new TreeMap<>(track.fallen());
+        SortedMap<Integer, RecentFailure> fallen = new TreeMap<>(history.recentFailures());
         fallen.values().removeIf(fall -> step.now.since(fall.at()).compareTo(window(pool)) > 0);
         for (TableMember member : after.members()) {
             int weight = before.flatMap(generation -> generation.member(member.id()))
                     .map(TableMember::effectiveWeight)
                     .orElse(0);
             Member configured = cluster.model().members().get(member.id());
-            boolean byHealth = configured != null && cluster.wants(configured) && configured.ceiling() > 0;
+            boolean byHealth = configured != null && cluster.acceptsTraffic(configured) && configured.ceiling() > 0;
             if (member.effectiveWeight() > 0) {
                 fallen.remove(member.id());
             } else if (weight > 0 && byHealth) {
-                fallen.put(member.id(), new Fallen(weight, step.now));
+                fallen.put(member.id(), new RecentFailure(weight, step.now));
             }
         }
         return fallen;
@@ -132,12 +133,12 @@ public final class HealthHistory {
     }
 
     /** Updates the scanned pools with the voters' current observations, and drops deleted members and pools. */
-    static void look(StepContext step, PlanningScope.Look look, Observations observations) {
-        IdMap<MemberHistory> members = step.lead.members();
-        IdMap<PoolHistory> pools = step.lead.pools();
+    static void update(StepContext step, PlanningScope.Scan scan, Observations observations) {
+        IdMap<MemberHistory> members = step.planning.members();
+        IdMap<PoolHistory> pools = step.planning.pools();
         SortedSet<NodeId> voters = step.settings.voters();
         Model model = step.log.cluster().model();
-        Model before = step.lead.basis().map(last -> last.cluster().model()).orElse(Model.empty());
+        Model before = step.planning.basis().map(last -> last.cluster().model()).orElse(Model.empty());
         for (int id : model.members().changedSince(before.members())) {
             Member member = model.members().get(id);
             members = member == null || member.retired() ? members.without(id) : members;
@@ -145,39 +146,44 @@ public final class HealthHistory {
         for (int id : model.pools().changedSince(before.pools())) {
             pools = model.pools().containsKey(id) ? pools : pools.without(id);
         }
-        for (Pool pool : look.pools()) {
-            SortedSet<NodeId> heard = new TreeSet<>();
+        for (Pool pool : scan.pools()) {
+            SortedSet<NodeId> observers = new TreeSet<>();
             Duration limit = Verdicts.freshFor(pool.monitor());
             for (Member member : model.presentMembersOf(pool.id())) {
                 List<Observation> fresh = Verdicts.fresh(observations.of(member.id()), voters, limit);
-                fresh.forEach(seen -> heard.add(seen.observer()));
+                fresh.forEach(seen -> observers.add(seen.observer()));
                 members = members.with(
                         member.id(),
-                        step.lead
+                        step.planning
                                 .member(member.id(), step.now)
                                 .after(
                                         fresh,
                                         Verdicts.of(fresh, voters),
                                         Optional.of(pool.guards().flapping())
-                                                .filter(_ -> step.log.cluster().wants(member)),
+                                                .filter(_ -> step.log.cluster().acceptsTraffic(member)),
                                         step.now));
             }
-            PoolHistory track = step.lead.pool(pool.id());
-            boolean majority = heard.size() >= step.settings.majority();
+            PoolHistory history = step.planning.pool(pool.id());
+            boolean majority = observers.size() >= step.settings.majority();
             pools = pools.with(
                     pool.id(),
-                    track.withFallenSince(step.now, window(pool))
+                    history.withoutExpiredFailures(step.now, window(pool))
                             .withFreshSince(
-                                    majority ? track.freshSince().or(() -> Optional.of(step.now)) : Optional.empty()));
+                                    majority
+                                            ? history.freshSince().or(() -> Optional.of(step.now))
+                                            : Optional.empty()));
         }
-        step.lead = new PlanningState(members, pools, step.now, Optional.of(look.basis()), led(step));
+        step.planning = new PlanningState(members, pools, step.now, Optional.of(scan.basis()), leaderTerm(step));
     }
 
-    private static Optional<Led> led(StepContext step) {
+    private static Optional<LeaderTerm> leaderTerm(StepContext step) {
         if (!(step.log.leadership() instanceof Leadership.Leading(long term))) {
             return Optional.empty();
         }
-        return step.lead.led().filter(led -> led.term() == term).or(() -> Optional.of(new Led(term, step.now)));
+        return step.planning
+                .leaderTerm()
+                .filter(leaderTerm -> leaderTerm.term() == term)
+                .or(() -> Optional.of(new LeaderTerm(term, step.now)));
     }
 
     /** Returns the planner's input for the pool. */
@@ -188,7 +194,7 @@ public final class HealthHistory {
     /** Returns the planner's input for the pool under the given configuration. */
     public static PoolView view(
             NodeState state, ClusterState cluster, Pool pool, Observations observations, MonotonicTime now) {
-        PlanningState lead = state.lead();
+        PlanningState planning = state.planning();
         SortedMap<Integer, Verdict> verdicts = new TreeMap<>();
         SortedSet<Integer> disputed = new TreeSet<>();
         SortedSet<Integer> young = new TreeSet<>();
@@ -196,43 +202,47 @@ public final class HealthHistory {
         SortedSet<Integer> flapping = new TreeSet<>();
         SortedSet<Integer> letIn = new TreeSet<>();
         // While blind observers recover member by member, the remaining members must not look like a small failure.
-        boolean massFailure = lead.pool(pool.id())
+        boolean massFailure = planning.pool(pool.id())
                 .massFailureAt()
-                .filter(at -> within(now, at, patience(pool.monitor())))
+                .filter(at -> within(now, at, disputeWindow(pool.monitor())))
                 .isPresent();
         Duration limit = Verdicts.freshFor(pool.monitor());
         SortedSet<NodeId> voters = state.settings().voters();
         for (Member member : cluster.model().presentMembersOf(pool.id())) {
             List<Observation> fresh = Verdicts.fresh(observations.of(member.id()), voters, limit);
             Verdict verdict = Verdicts.of(fresh, voters);
-            MemberHistory track = lead.member(member.id(), now);
+            MemberHistory history = planning.member(member.id(), now);
             verdicts.put(member.id(), verdict);
             if (Verdicts.disputed(fresh, verdict)) {
                 disputed.add(member.id());
                 // A voter that already suspects the member is about to agree, so there is no need to wait.
                 boolean firm = Verdicts.firmlyDisputed(fresh, verdict)
-                        && within(now, track.decidedAt(), patience(pool.monitor()));
+                        && within(now, history.decidedAt(), disputeWindow(pool.monitor()));
                 if (firm || massFailure) {
                     young.add(member.id());
                 }
             }
-            if (track.decided().equals(Optional.of(Health.DOWN))) {
+            if (history.decided().equals(Optional.of(Health.DOWN))) {
                 lastSeenDown.add(member.id());
             }
-            if (track.penalty(now, pool.guards().flapping()).heldDown()) {
+            if (history.penalty(now, pool.guards().flapping()).heldDown()) {
                 flapping.add(member.id());
             }
-            if (lead.pool(pool.id()).generationAt().filter(track::letInSince).isPresent()) {
+            if (planning.pool(pool.id())
+                    .generationAt()
+                    .filter(history::admittedSince)
+                    .isPresent()) {
                 letIn.add(member.id());
             }
         }
         SortedMap<Integer, Integer> recent = new TreeMap<>();
-        lead.pool(pool.id()).fallen().forEach((member, fall) -> {
+        planning.pool(pool.id()).recentFailures().forEach((member, fall) -> {
             if (now.since(fall.at()).compareTo(window(pool)) <= 0) {
                 recent.put(member, fall.weight());
             }
         });
-        return new PoolView(verdicts, disputed, young, lastSeenDown, flapping, recent, letIn, moment(lead, pool, now));
+        return new PoolView(
+                verdicts, disputed, young, lastSeenDown, flapping, recent, letIn, moment(planning, pool, now));
     }
 
     private static boolean within(MonotonicTime now, MonotonicTime at, Duration time) {
@@ -240,52 +250,54 @@ public final class HealthHistory {
     }
 
     /** Returns the time within which an observer that went blind fails its probes of all members. */
-    private static Duration patience(HealthMonitor monitor) {
+    private static Duration disputeWindow(HealthMonitor monitor) {
         return monitor.interval().plus(monitor.timeout());
     }
 
     /**
      * Returns the time within which every healthy voter detects a member that fails all probes and gossips the result.
      */
-    private static Duration trial(HealthMonitor monitor) {
+    private static Duration monitorTrialPeriod(HealthMonitor monitor) {
         return monitor.interval()
                 .multipliedBy(monitor.fall())
                 .plus(monitor.timeout())
                 .plus(GossipState.PERIOD);
     }
 
-    private static boolean untried(Pool pool, PoolHistory track, MonotonicTime now) {
+    private static boolean isMonitorUntested(Pool pool, PoolHistory history, MonotonicTime now) {
         return pool.monitorUntried()
-                && track.monitorKnownAt()
-                        .or(() -> track.freshSince()
+                && history.monitorKnownAt()
+                        .or(() -> history.freshSince()
                                 .map(since ->
-                                        since.plus(pool.monitor().interval()).plus(trial(pool.monitor()))))
+                                        since.plus(pool.monitor().interval()).plus(monitorTrialPeriod(pool.monitor()))))
                         .filter(now::reached)
                         .isEmpty();
     }
 
-    private static PoolView.Moment moment(PlanningState lead, Pool pool, MonotonicTime now) {
-        PoolHistory track = lead.pool(pool.id());
-        boolean leadsSinceShort = lead.led()
-                .filter(led -> now.since(led.since()).compareTo(pool.guards().settleMax()) < 0)
+    private static PoolView.Phase moment(PlanningState planning, Pool pool, MonotonicTime now) {
+        PoolHistory history = planning.pool(pool.id());
+        boolean newLeader = planning.leaderTerm()
+                .filter(leaderTerm ->
+                        now.since(leaderTerm.since()).compareTo(pool.guards().settleMax()) < 0)
                 .isPresent();
-        boolean hearsEnough = track.freshSince()
+        boolean hasQuorumOfObservations = history.freshSince()
                 .filter(since -> now.since(since).compareTo(pool.monitor().interval()) >= 0)
                 .isPresent();
-        if (leadsSinceShort && !hearsEnough) {
-            return PoolView.Moment.SETTLING;
+        if (newLeader && !hasQuorumOfObservations) {
+            return PoolView.Phase.SETTLING;
         }
-        if (untried(pool, track, now)) {
-            return PoolView.Moment.UNTRIED;
+        if (isMonitorUntested(pool, history, now)) {
+            return PoolView.Phase.UNTRIED;
         }
-        boolean tooSoon = track.generationAt()
+        boolean tooSoon = history.generationAt()
                 .filter(at -> now.since(at).compareTo(pool.guards().generationInterval()) < 0)
                 .isPresent();
-        return tooSoon ? PoolView.Moment.TOO_SOON : PoolView.Moment.FREE;
+        return tooSoon ? PoolView.Phase.TOO_SOON : PoolView.Phase.FREE;
     }
 
     /** Returns the reason for a member's eligibility, as this node would decide it as leader. */
-    public static Ruling ruling(NodeState state, Pool pool, Member member, MonotonicTime now) {
-        return Ruling.of(state.cluster(), pool, member, view(state, pool, new Observations(state, now), now));
+    public static EligibilityReason eligibility(NodeState state, Pool pool, Member member, MonotonicTime now) {
+        return EligibilityReason.of(
+                state.cluster(), pool, member, view(state, pool, new Observations(state, now), now));
     }
 }

@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.leader;
 
-import io.quorumlb.consensus.log.DiskPace;
+import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
@@ -36,73 +36,73 @@ import java.util.stream.Stream;
  */
 public final class LeaderStepDown {
     private static final Duration FRESH_MIN = Duration.ofMillis(1500);
-    private static final int DEAF_LIMITS = 3;
-    private static final Duration HAND_OVER_AGAIN = Duration.ofSeconds(10);
+    private static final int DEAF_FRESHNESS_PERIODS = 3;
+    private static final Duration TRANSFER_RETRY = Duration.ofSeconds(10);
 
     private LeaderStepDown() {}
 
-    public static void due(StepContext step) {
+    public static void tick(StepContext step) {
         if (!(step.log.leadership() instanceof Leadership.Leading)
                 || !step.log.caughtUp()
-                || !GenerationProposals.looks(step)) {
+                || !GenerationProposer.isScanDue(step)) {
             return;
         }
         NodeState state = step.state();
         if (step.committed.diverged()) {
             // Any node may take over, also one in maintenance: this one commits nothing any more.
-            handOver(step, "leader-diverged", remaining(state, step.now), step.committed.trouble());
+            transferLeadership(step, "leader-diverged", anyOtherVoter(state, step.now), step.committed.mismatch());
             return;
         }
-        if (isMaintained(step)) {
-            best(state, step.now)
-                    .or(() -> remaining(state, step.now))
-                    .ifPresent(
-                            node -> handOver(step, "leader-leaves", Optional.of(node), "this node is in maintenance"));
+        if (inMaintenance(step)) {
+            bestInformedVoter(state, step.now)
+                    .or(() -> anyOtherVoter(state, step.now))
+                    .ifPresent(node -> transferLeadership(
+                            step, "leader-leaves", Optional.of(node), "this node is in maintenance"));
             return;
         }
-        Optional<DigestAgreement.Refuted> refuted = DigestAgreement.refuted(state);
-        if (refuted.isPresent()) {
-            refuted.get().better().stream()
+        Optional<DigestAgreement.Outvoted> outvoted = DigestAgreement.outvoted(state);
+        if (outvoted.isPresent()) {
+            outvoted.get().agreeingNodes().stream()
                     .filter(node -> ClusterViews.view(state, node, step.now).reachable())
                     .findFirst()
-                    .ifPresent(node -> handOver(
+                    .ifPresent(node -> transferLeadership(
                             step,
                             "leader-refuted",
                             Optional.of(node),
-                            refuted.get().reason()));
+                            outvoted.get().reason()));
             return;
         }
-        if (step.log.health().disk() == DiskPace.STUCK) {
-            withFastDisk(state, step.now)
-                    .ifPresent(node -> handOver(
+        if (step.log.health().disk() == DiskLatency.STUCK) {
+            voterWithHealthyDisk(state, step.now)
+                    .ifPresent(node -> transferLeadership(
                             step,
                             "leader-stuck",
                             Optional.of(node),
                             "a write to its Raft log disk has been pending for 2 s"));
         }
-        UnservedNodes.look(step)
-                .ifPresent(node -> following(state, step.now)
-                        .ifPresent(heir -> handOver(
+        LeaderlessFollowers.check(step)
+                .ifPresent(node -> followerWithLog(state, step.now)
+                        .ifPresent(successor -> transferLeadership(
                                 step,
                                 "leader-unheard",
-                                Optional.of(heir),
+                                Optional.of(successor),
                                 "node %s receives no Raft log from this leader".formatted(node))));
-        listen(step, state);
+        checkGossipQuorum(step, state);
     }
 
     /** Returns a reachable voter that receives the Raft log. */
-    private static Optional<NodeId> following(NodeState state, MonotonicTime now) {
-        return others(state, now)
+    private static Optional<NodeId> followerWithLog(NodeState state, MonotonicTime now) {
+        return otherVoters(state, now)
                 .filter(node -> ClusterViews.view(state, node, now)
                         .freshReport()
-                        .filter(report -> !UnservedNodes.searches(report))
+                        .filter(report -> !LeaderlessFollowers.hasNoLeader(report))
                         .isPresent())
                 .findFirst();
     }
 
     /** Returns a reachable voter with a healthy disk. A leader that cannot store a snapshot stops applying entries. */
-    private static Optional<NodeId> withFastDisk(NodeState state, MonotonicTime now) {
-        return others(state, now)
+    private static Optional<NodeId> voterWithHealthyDisk(NodeState state, MonotonicTime now) {
+        return otherVoters(state, now)
                 .filter(node -> ClusterViews.view(state, node, now)
                         .freshReport()
                         .filter(report -> !report.problems().contains(LogHealth.SLOW_DISK))
@@ -110,68 +110,72 @@ public final class LeaderStepDown {
                 .findFirst();
     }
 
-    private static boolean isMaintained(StepContext step) {
+    private static boolean inMaintenance(StepContext step) {
         return step.log.cluster().nodes().maintenance(step.settings.self()).isPresent();
     }
 
     /** Returns any reachable voter that is not in maintenance. */
-    private static Optional<NodeId> remaining(NodeState state, MonotonicTime now) {
-        return others(state, now).findFirst();
+    private static Optional<NodeId> anyOtherVoter(NodeState state, MonotonicTime now) {
+        return otherVoters(state, now).findFirst();
     }
 
-    private static Stream<NodeId> others(NodeState state, MonotonicTime now) {
+    private static Stream<NodeId> otherVoters(NodeState state, MonotonicTime now) {
         return state.settings().voters().stream()
                 .filter(node -> !node.equals(state.settings().self())
                         && state.cluster().nodes().maintenance(node).isEmpty()
                         && ClusterViews.view(state, node, now).reachable());
     }
 
-    private static void listen(StepContext step, NodeState state) {
+    private static void checkGossipQuorum(StepContext step, NodeState state) {
         Duration limit = freshFor(state);
-        long heard = heard(state, step.now, limit);
-        if (heard >= state.settings().majority()) {
-            step.duties = step.duties.withDeafSince(Optional.empty());
+        long freshVoters = countFreshVoters(state, step.now, limit);
+        if (freshVoters >= state.settings().majority()) {
+            step.leaderTasks = step.leaderTasks.withNoGossipQuorumSince(Optional.empty());
             return;
         }
-        MonotonicTime since = step.duties.deafSince().orElse(step.now);
-        step.duties = step.duties.withDeafSince(Optional.of(since));
-        if (step.now.since(since).compareTo(limit.multipliedBy(DEAF_LIMITS)) > 0) {
-            handOver(step, "leader-deaf", best(state, step.now), hearing(state, heard));
+        MonotonicTime since = step.leaderTasks.noGossipQuorumSince().orElse(step.now);
+        step.leaderTasks = step.leaderTasks.withNoGossipQuorumSince(Optional.of(since));
+        if (step.now.since(since).compareTo(limit.multipliedBy(DEAF_FRESHNESS_PERIODS)) > 0) {
+            transferLeadership(
+                    step, "leader-deaf", bestInformedVoter(state, step.now), describeGossipQuorum(state, freshVoters));
         }
     }
 
-    private static long heard(NodeState state, MonotonicTime now, Duration limit) {
+    private static long countFreshVoters(NodeState state, MonotonicTime now, Duration limit) {
         return 1
-                + state.gossip().held().keySet().stream()
-                        .filter(node -> state.settings().voters().contains(node) && hears(state, node, now, limit))
+                + state.gossip().peers().keySet().stream()
+                        .filter(node ->
+                                state.settings().voters().contains(node) && hasFreshRecord(state, node, now, limit))
                         .count();
     }
 
-    private static String hearing(NodeState state, long heard) {
+    private static String describeGossipQuorum(NodeState state, long freshVoters) {
         return "receives gossip from %d of %d voters (%d required)"
                 .formatted(
-                        heard,
+                        freshVoters,
                         state.settings().voters().size(),
                         state.settings().majority());
     }
 
     /** Returns a description if this node leads and lacked fresh records from a majority at its last check. */
-    public static Optional<String> deafness(NodeState state, MonotonicTime now) {
+    public static Optional<String> gossipQuorumLoss(NodeState state, MonotonicTime now) {
         boolean deaf = state.log().leadership() instanceof Leadership.Leading
-                && state.duties().deafSince().isPresent();
-        return deaf ? Optional.of(hearing(state, heard(state, now, freshFor(state)))) : Optional.empty();
+                && state.leaderTasks().noGossipQuorumSince().isPresent();
+        return deaf
+                ? Optional.of(describeGossipQuorum(state, countFreshVoters(state, now, freshFor(state))))
+                : Optional.empty();
     }
 
-    private static void handOver(StepContext step, String code, Optional<NodeId> to, String reason) {
-        if (step.now.reached(step.duties.mayHandOverAt())) {
-            step.duties = step.duties.handedOver(step.now.plus(HAND_OVER_AGAIN));
-            step.say(
-                    isMaintained(step) ? Severity.INFO : Severity.WARNING,
+    private static void transferLeadership(StepContext step, String code, Optional<NodeId> to, String reason) {
+        if (step.now.reached(step.leaderTasks.nextTransferAt())) {
+            step.leaderTasks = step.leaderTasks.transferred(step.now.plus(TRANSFER_RETRY));
+            step.logEvent(
+                    inMaintenance(step) ? Severity.INFO : Severity.WARNING,
                     code,
                     "transferring leadership to %s reason=\"%s\"",
                     to.map(NodeId::value).orElse("any other voter"),
                     reason);
-            step.want(new NodeEffect.HandOver(to, reason));
+            step.emit(new NodeEffect.TransferLeadership(to, reason));
         }
     }
 
@@ -184,8 +188,8 @@ public final class LeaderStepDown {
     }
 
     /** If no members are configured, a fresh record without observations is sufficient. */
-    private static boolean hears(NodeState state, NodeId node, MonotonicTime now, Duration limit) {
-        PeerRecord held = state.gossip().held().get(node);
+    private static boolean hasFreshRecord(NodeState state, NodeId node, MonotonicTime now, Duration limit) {
+        PeerRecord held = state.gossip().peers().get(node);
         if (held == null
                 || held.age(now).filter(age -> age.compareTo(limit) <= 0).isEmpty()) {
             return false;
@@ -198,16 +202,16 @@ public final class LeaderStepDown {
      * Returns the other voter whose last record had the most fresh observations. A voter that fell silent earlier than
      * the others is skipped: it is paused or dead, could not lead, and would start elections when it resumes.
      */
-    private static Optional<NodeId> best(NodeState state, MonotonicTime now) {
-        Duration silent = state.gossip().held().entrySet().stream()
+    private static Optional<NodeId> bestInformedVoter(NodeState state, MonotonicTime now) {
+        Duration silent = state.gossip().peers().entrySet().stream()
                 .filter(held -> state.settings().voters().contains(held.getKey()))
                 .flatMap(held -> held.getValue().age(now).stream())
                 .min(Duration::compareTo)
                 .orElse(Duration.ZERO)
                 .plus(freshFor(state));
         SortedMap<NodeId, Long> counts = new TreeMap<>();
-        state.gossip().held().forEach((node, held) -> {
-            long fresh = held.observationsThen().stream()
+        state.gossip().peers().forEach((node, held) -> {
+            long fresh = held.observationsAtHeartbeat().stream()
                     .filter(seen -> fresh(state, seen))
                     .count();
             if (fresh > 0

@@ -8,7 +8,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.report.NodeDisks;
+import io.quorumlb.node.core.report.DataDirectoryIds;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
@@ -23,28 +23,28 @@ import java.util.Optional;
  * table.
  */
 public final class MembershipChanges {
-    private static final int SINCE = 1;
+    private static final int FEATURE_LEVEL_MIN = 1;
 
     private MembershipChanges() {}
 
-    public static void due(StepContext step) {
+    public static void tick(StepContext step) {
         boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
         // Runs once per heartbeat. The commands are idempotent.
         if (leads
-                && step.now.reached(step.gossip.nextBeat())
-                && step.log.cluster().featureLevel() >= SINCE) {
+                && step.now.reached(step.gossip.nextHeartbeat())
+                && step.log.cluster().featureLevel() >= FEATURE_LEVEL_MIN) {
             NodeState state = step.state();
-            next(state, step.now).ifPresent(command -> step.want(new NodeEffect.Propose(command)));
+            next(state, step.now).ifPresent(command -> step.emit(new NodeEffect.Propose(command)));
         }
     }
 
     private static Optional<Command> next(NodeState state, MonotonicTime now) {
         ClusterNodes nodes = state.cluster().nodes();
         if (nodes.members().isEmpty()) {
-            return founding(state, now);
+            return bootstrap(state, now);
         }
         for (ClusterNode node : nodes.members().values()) {
-            String disk = NodeDisks.of(state, node.id(), now);
+            String disk = DataDirectoryIds.of(state, node.id(), now);
             if (node.disk().isEmpty() && !disk.isEmpty()) {
                 return Optional.of(new Command.SetNode(Optional.of(node), node.withDisk(disk)));
             }
@@ -56,17 +56,17 @@ public final class MembershipChanges {
     }
 
     /** Waits for all nodes: a node that has not reported may run a version without data directory IDs. */
-    private static Optional<Command> founding(NodeState state, MonotonicTime now) {
-        List<ClusterNode> founders = new ArrayList<>();
+    private static Optional<Command> bootstrap(NodeState state, MonotonicTime now) {
+        List<ClusterNode> initialNodes = new ArrayList<>();
         for (NodeId node : state.settings().nodes()) {
-            IpAddress address = state.settings().roster().addresses().get(node);
-            String disk = NodeDisks.of(state, node, now);
+            IpAddress address = state.settings().membership().addresses().get(node);
+            String disk = DataDirectoryIds.of(state, node, now);
             if (address == null || disk.isEmpty()) {
                 return Optional.empty();
             }
-            founders.add(new ClusterNode(node, address, VotingRole.VOTER, disk));
+            initialNodes.add(new ClusterNode(node, address, VotingRole.VOTER, disk));
         }
-        return Optional.of(new Command.FoundCluster(founders));
+        return Optional.of(new Command.BootstrapCluster(initialNodes));
     }
 
     private static boolean isReady(NodeState state, NodeId node, MonotonicTime now) {

@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlanningScope {
     /** Up to this member count, every scan covers all pools. */
-    static final int ALL_MAX = 1000;
+    static final int FULL_SCAN_MEMBERS_MAX = 1000;
 
     /** Above it, the number of unchanged members added per round-robin step. */
-    private static final int QUIET_MEMBERS = 100;
+    private static final int ROUND_ROBIN_MEMBERS = 100;
 
     /** The interval between round-robin steps, so that a scan triggered by one member stays cheap. */
-    private static final Duration QUIET_PERIOD = Duration.ofMillis(100);
+    private static final Duration ROUND_ROBIN_PERIOD = Duration.ofMillis(100);
 
     private PlanningScope() {}
 
@@ -51,7 +51,7 @@ final class PlanningScope {
      * @param pools the pools to scan
      * @param basis the inputs of the scan
      */
-    record Look(List<Pool> pools, PlanningBasis basis) {}
+    record Scan(List<Pool> pools, PlanningBasis basis) {}
 
     /**
      * Returns the next scan.
@@ -59,22 +59,23 @@ final class PlanningScope {
      * @param freed the pools whose proposal has finished
      * @param all true to force a scan of all pools
      */
-    static Look next(StepContext step, SortedSet<Integer> freed, boolean all) {
+    static Scan next(StepContext step, SortedSet<Integer> freed, boolean all) {
         Model model = step.log.cluster().model();
         SortedMap<NodeId, SortedSet<Duration>> fresh = fresh(step);
-        Optional<SortedSet<Integer>> news = all || model.members().size() <= ALL_MAX
+        Optional<SortedSet<Integer>> changed = all || model.members().size() <= FULL_SCAN_MEMBERS_MAX
                 ? Optional.empty()
-                : step.lead.basis().flatMap(last -> news(step, last, fresh));
+                : step.planning.basis().flatMap(last -> changedPools(step, last, fresh));
         SortedSet<Integer> ids = new TreeSet<>();
-        int turnOf = step.lead.basis().map(PlanningBasis::turnOf).orElse(0);
-        MonotonicTime turnAt = step.lead.basis().map(PlanningBasis::turnAt).orElse(step.now);
-        if (news.isPresent()) {
-            ids.addAll(news.get());
+        int cursor = step.planning.basis().map(PlanningBasis::cursor).orElse(0);
+        MonotonicTime cursorMovedAt =
+                step.planning.basis().map(PlanningBasis::cursorMovedAt).orElse(step.now);
+        if (changed.isPresent()) {
+            ids.addAll(changed.get());
             ids.addAll(freed);
-            restless(step, ids);
-            if (step.now.reached(turnAt.plus(QUIET_PERIOD))) {
-                turnOf = inTurn(model, turnOf, ids);
-                turnAt = step.now;
+            addTimeDependentPools(step, ids);
+            if (step.now.reached(cursorMovedAt.plus(ROUND_ROBIN_PERIOD))) {
+                cursor = addRoundRobinPools(model, cursor, ids);
+                cursorMovedAt = step.now;
             }
         } else {
             ids.addAll(model.pools().keySet());
@@ -84,7 +85,7 @@ final class PlanningScope {
         int members = pools.stream()
                 .mapToInt(pool -> model.membersOf(pool.id()).size())
                 .sum();
-        return new Look(
+        return new Scan(
                 pools,
                 new PlanningBasis(
                         step.log.cluster(),
@@ -92,13 +93,13 @@ final class PlanningScope {
                         step.probes,
                         held(step),
                         fresh,
-                        turnOf,
-                        turnAt,
+                        cursor,
+                        cursorMovedAt,
                         members));
     }
 
     /** Returns the pools whose inputs changed since the last scan; empty if any pool may be affected. */
-    private static Optional<SortedSet<Integer>> news(
+    private static Optional<SortedSet<Integer>> changedPools(
             StepContext step, PlanningBasis last, SortedMap<NodeId, SortedSet<Duration>> fresh) {
         if (!last.leadership().equals(step.log.leadership())) {
             return Optional.empty();
@@ -106,7 +107,7 @@ final class PlanningScope {
         ClusterState before = last.cluster();
         ClusterState now = step.log.cluster();
         SortedSet<Integer> pools = now.poolsChangedSince(before);
-        SortedSet<Duration> intervals = turned(last.fresh(), fresh);
+        SortedSet<Duration> intervals = freshnessChanges(last.fresh(), fresh);
         if (!intervals.isEmpty()) {
             now.model().pools().forEach((id, pool) -> {
                 if (intervals.contains(pool.monitor().interval())) {
@@ -114,10 +115,10 @@ final class PlanningScope {
                 }
             });
         }
-        SortedSet<Integer> members = seenOtherwise(step, last.probes());
-        for (var record : step.gossip.held().entrySet()) {
+        SortedSet<Integer> members = changedLocalObservations(step, last.probes());
+        for (var record : step.gossip.peers().entrySet()) {
             VersionedRecord content = record.getValue().content();
-            RecordVersion known = last.held().getOrDefault(record.getKey(), RecordVersion.nothing(record.getKey()));
+            RecordVersion known = last.held().getOrDefault(record.getKey(), RecordVersion.none(record.getKey()));
             if (known.incarnation() != content.incarnation()) {
                 return Optional.empty();
             }
@@ -131,17 +132,17 @@ final class PlanningScope {
     }
 
     /** Returns the members whose local observation changed. Nearly every probe repeats the previous result. */
-    private static SortedSet<Integer> seenOtherwise(StepContext step, IdMap<MemberProbe> before) {
-        SortedSet<Integer> otherwise = new TreeSet<>();
+    private static SortedSet<Integer> changedLocalObservations(StepContext step, IdMap<MemberProbe> before) {
+        SortedSet<Integer> changed = new TreeSet<>();
         for (int id : step.probes.changedSince(before)) {
-            if (!saysTheSame(step, id, before.get(id), step.probes.get(id))) {
-                otherwise.add(id);
+            if (!isSameObservation(step, id, before.get(id), step.probes.get(id))) {
+                changed.add(id);
             }
         }
-        return otherwise;
+        return changed;
     }
 
-    private static boolean saysTheSame(
+    private static boolean isSameObservation(
             StepContext step, int id, @Nullable MemberProbe before, @Nullable MemberProbe now) {
         if (before == null || now == null || !before.health().equals(now.health())) {
             return false;
@@ -156,8 +157,8 @@ final class PlanningScope {
     private static SortedMap<NodeId, RecordVersion> held(StepContext step) {
         SortedMap<NodeId, RecordVersion> held = new TreeMap<>();
         step.gossip
-                .held()
-                .forEach((node, record) -> held.put(node, record.content().stamp(node)));
+                .peers()
+                .forEach((node, record) -> held.put(node, record.content().recordVersion(node)));
         return held;
     }
 
@@ -167,25 +168,26 @@ final class PlanningScope {
         OwnRecord own = step.gossip.own();
         fresh.put(step.settings.self(), fresh(own.bounds(), step.now.since(own.boundsAt())));
         step.gossip
-                .held()
+                .peers()
                 .forEach((node, record) -> record.covering()
-                        .ifPresent(heard -> fresh.put(node, fresh(heard.beat().bounds(), heard.age(step.now)))));
+                        .ifPresent(
+                                heard -> fresh.put(node, fresh(heard.heartbeat().bounds(), heard.age(step.now)))));
         return fresh;
     }
 
     /** Returns the probe intervals for which some node's observations became fresh or stale. */
-    private static SortedSet<Duration> turned(
+    private static SortedSet<Duration> freshnessChanges(
             SortedMap<NodeId, SortedSet<Duration>> before, SortedMap<NodeId, SortedSet<Duration>> now) {
         SortedSet<NodeId> nodes = new TreeSet<>(before.keySet());
         nodes.addAll(now.keySet());
-        SortedSet<Duration> turned = new TreeSet<>();
+        SortedSet<Duration> changes = new TreeSet<>();
         for (NodeId node : nodes) {
             SortedSet<Duration> old = before.getOrDefault(node, Collections.emptySortedSet());
             SortedSet<Duration> present = now.getOrDefault(node, Collections.emptySortedSet());
-            old.stream().filter(interval -> !present.contains(interval)).forEach(turned::add);
-            present.stream().filter(interval -> !old.contains(interval)).forEach(turned::add);
+            old.stream().filter(interval -> !present.contains(interval)).forEach(changes::add);
+            present.stream().filter(interval -> !old.contains(interval)).forEach(changes::add);
         }
-        return turned;
+        return changes;
     }
 
     private static SortedSet<Duration> fresh(SortedMap<Duration, Duration> bounds, Duration since) {
@@ -199,30 +201,30 @@ final class PlanningScope {
     }
 
     /** Adds the pools whose plan may change without new input, because a timer is running. */
-    private static void restless(StepContext step, SortedSet<Integer> ids) {
+    private static void addTimeDependentPools(StepContext step, SortedSet<Integer> ids) {
         boolean leads = step.log.leadership() instanceof Leadership.Leading;
-        step.lead.pools().forEach((id, track) -> {
-            if (track.restless(leads)) {
+        step.planning.pools().forEach((id, history) -> {
+            if (history.isTimeDependent(leads)) {
                 ids.add(id);
             }
         });
     }
 
     /** Adds the next pools in round-robin order, and returns the new cursor. */
-    private static int inTurn(Model model, int last, SortedSet<Integer> ids) {
+    private static int addRoundRobinPools(Model model, int last, SortedSet<Integer> ids) {
         int members = 0;
-        int turnOf = last;
-        for (int rounds = 0; rounds < 2 && members < QUIET_MEMBERS; rounds++) {
+        int cursor = last;
+        for (int rounds = 0; rounds < 2 && members < ROUND_ROBIN_MEMBERS; rounds++) {
             for (int id : model.pools().keySet()) {
-                if (id > turnOf && members < QUIET_MEMBERS) {
+                if (id > cursor && members < ROUND_ROBIN_MEMBERS) {
                     members += Math.max(1, model.membersOf(id).size());
                     ids.add(id);
-                    turnOf = id;
+                    cursor = id;
                 }
             }
             // Wraps around after the last pool.
-            turnOf = members < QUIET_MEMBERS ? 0 : turnOf;
+            cursor = members < ROUND_ROBIN_MEMBERS ? 0 : cursor;
         }
-        return turnOf;
+        return cursor;
     }
 }

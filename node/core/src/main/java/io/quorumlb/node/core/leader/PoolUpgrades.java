@@ -8,7 +8,7 @@ import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.plan.UpgradePlan;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.Digest;
-import io.quorumlb.maglev.TableRefusal;
+import io.quorumlb.maglev.TableError;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.state.Containment;
@@ -33,10 +33,10 @@ public final class PoolUpgrades {
     private PoolUpgrades() {}
 
     /** Shares its timer with {@link HandoverEnds}, which runs next and resets it. */
-    public static void due(StepContext step) {
+    public static void tick(StepContext step) {
         if (!(step.log.leadership() instanceof Leadership.Leading)
                 || !step.log.caughtUp()
-                || !step.now.reached(step.duties.handoversAt())) {
+                || !step.now.reached(step.leaderTasks.nextHandoverCheck())) {
             return;
         }
         for (Pool pool : step.log.cluster().model().pools().values()) {
@@ -45,23 +45,23 @@ public final class PoolUpgrades {
                         step,
                         pool.id(),
                         "pool upgrade",
-                        () -> due(step, pool, pool.upgrade().get()));
+                        () -> tick(step, pool, pool.upgrade().get()));
             }
         }
     }
 
-    private static void due(StepContext step, Pool pool, PoolUpgrade upgrade) {
-        long clock = step.log.clock().reckoned(step.log.cluster(), step.now);
+    private static void tick(StepContext step, Pool pool, PoolUpgrade upgrade) {
+        long clock = step.log.clock().estimate(step.log.cluster(), step.now);
         if (clock >= upgrade.untilMillis()) {
-            step.want(new NodeEffect.Propose(new Command.PassTime(clock)));
+            step.emit(new NodeEffect.Propose(new Command.AdvanceClock(clock)));
             return;
         }
-        if (step.proposals.containsKey(pool.id()) || !HandoverEnds.standsStill(step, pool)) {
+        if (step.proposals.containsKey(pool.id()) || !HandoverEnds.isQuiescent(step, pool)) {
             return;
         }
         NodeState state = step.state();
-        List<Standing> nodes = nodes(state, pool, step.now);
-        if (nodes.isEmpty() || !nodes.stream().allMatch(Standing::agrees)) {
+        List<NodeProgress> nodes = nodes(state, pool, step.now);
+        if (nodes.isEmpty() || !nodes.stream().allMatch(NodeProgress::agrees)) {
             return;
         }
         UpgradePlan plan = UpgradePlan.of(
@@ -72,8 +72,8 @@ public final class PoolUpgrades {
         // Commits only the exact table that all nodes built.
         if (built(state, pool, step.now).values().stream()
                 .allMatch(plan.command().expected()::equals)) {
-            GenerationProposals.propose(
-                    step, pool, plan.command(), plan.movement().moved(), plan.breaks());
+            GenerationProposer.propose(
+                    step, pool, plan.command(), plan.movement().moved(), plan.brokenSlots());
         }
     }
 
@@ -84,10 +84,10 @@ public final class PoolUpgrades {
      * @param agrees true if it built the same table as most nodes
      * @param reason a human-readable reason if it does not agree
      */
-    public record Standing(NodeId node, boolean agrees, String reason) {}
+    public record NodeProgress(NodeId node, boolean agrees, String reason) {}
 
     /** Returns the upgrade progress of each node in service, by node ID; empty if no upgrade is pending. */
-    public static List<Standing> nodes(NodeState state, Pool pool, MonotonicTime now) {
+    public static List<NodeProgress> nodes(NodeState state, Pool pool, MonotonicTime now) {
         Optional<PoolGeneration> generation = state.cluster().generation(pool.id());
         if (pool.upgrade().isEmpty() || generation.isEmpty()) {
             return List.of();
@@ -96,23 +96,23 @@ public final class PoolUpgrades {
         Optional<String> impossible = generation
                 .get()
                 .definition(upgrade.algorithm(), upgrade.slots())
-                .refusal()
-                .map(TableRefusal::message);
+                .validate()
+                .map(TableError::message);
         SortedMap<NodeId, Digest> built = built(state, pool, now);
         Optional<Digest> most = built.values().stream()
                 .max((one, other) -> Integer.compare(
                         Collections.frequency(built.values(), one), Collections.frequency(built.values(), other)));
-        List<Standing> nodes = new ArrayList<>();
+        List<NodeProgress> nodes = new ArrayList<>();
         for (NodeId node : state.settings().nodes()) {
             if (state.cluster().inService(node)) {
-                Optional<String> reason = impossible.or(() -> objection(state, pool, node, built, most, now));
-                nodes.add(new Standing(node, reason.isEmpty(), reason.orElse("")));
+                Optional<String> reason = impossible.or(() -> blocker(state, pool, node, built, most, now));
+                nodes.add(new NodeProgress(node, reason.isEmpty(), reason.orElse("")));
             }
         }
         return List.copyOf(nodes);
     }
 
-    private static Optional<String> objection(
+    private static Optional<String> blocker(
             NodeState state,
             Pool pool,
             NodeId node,
@@ -121,7 +121,7 @@ public final class PoolUpgrades {
             MonotonicTime now) {
         NodeView view = ClusterViews.view(state, node, now);
         if (!view.reachable()) {
-            return Optional.of(ClusterViews.unreachable(view));
+            return Optional.of(ClusterViews.describeUnreachable(view));
         }
         Optional<Digest> digest = Optional.ofNullable(built.get(node));
         if (digest.isPresent()) {
@@ -145,7 +145,7 @@ public final class PoolUpgrades {
             if (view.reachable() && state.cluster().inService(node)) {
                 ClusterViews.report(view, pool.id())
                         .filter(report -> report.generation() == generation)
-                        .flatMap(PoolReport::coming)
+                        .flatMap(PoolReport::upgradeDigest)
                         .ifPresent(digest -> built.put(node, digest));
             }
         }

@@ -25,82 +25,82 @@ import java.util.TreeSet;
  * not help.
  */
 public final class ServiceGrants {
-    private static final Duration PROPOSAL_LOST = Duration.ofSeconds(5);
+    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMillis(200);
-    private static final Duration REFUSED_RETRY = Duration.ofSeconds(2);
+    private static final Duration REJECTED_RETRY = Duration.ofSeconds(2);
 
     /** If no node in service announces for this long, the nodes that left are brought back. */
-    private static final Duration NOBODY_SERVES = Duration.ofSeconds(3);
+    private static final Duration NO_ANNOUNCER_LIMIT = Duration.ofSeconds(3);
 
     private ServiceGrants() {}
 
-    public static void proposalFinished(StepContext step, Command.SetService command, ProposeOutcome outcome) {
-        if (!step.duties.proposed().equals(Optional.of(command))) {
+    public static void onProposalFinished(StepContext step, Command.SetService command, ProposeOutcome outcome) {
+        if (!step.leaderTasks.proposed().equals(Optional.of(command))) {
             return;
         }
         switch (outcome) {
             case ProposeOutcome.Committed(Outcome.Done _) -> {
                 // The entry arrives through the Raft log. Until then it must not be proposed again.
             }
-            case ProposeOutcome.Committed(Outcome.Refused refused) -> {
-                step.say(
+            case ProposeOutcome.Committed(Outcome.Rejected rejection) -> {
+                step.logEvent(
                         Severity.WARNING,
                         "service-refused",
                         "service change rejected node=%s service=%s reason=\"%s\"",
                         command.node(),
                         command.service(),
-                        refused.message());
-                step.duties = step.duties.withBlockedUntil(step.now.plus(REFUSED_RETRY));
+                        rejection.message());
+                step.leaderTasks = step.leaderTasks.withBlockedUntil(step.now.plus(REJECTED_RETRY));
             }
             case ProposeOutcome.NotLeader _, ProposeOutcome.TooNew _, ProposeOutcome.Unknown _ ->
-                step.duties = step.duties.withBlockedUntil(step.now.plus(RETRY));
+                step.leaderTasks = step.leaderTasks.withBlockedUntil(step.now.plus(RETRY));
         }
     }
 
-    public static void due(StepContext step) {
-        boolean settled = step.duties
+    public static void tick(StepContext step) {
+        boolean settled = step.leaderTasks
                 .proposed()
                 .filter(command -> step.log.cluster().inService(command.node()) == (command.service() == Service.IN)
-                        || step.now.reached(step.duties.blockedUntil()))
+                        || step.now.reached(step.leaderTasks.blockedUntil()))
                 .isPresent();
         if (settled) {
-            step.duties = step.duties.withProposed(Optional.empty());
+            step.leaderTasks = step.leaderTasks.withProposed(Optional.empty());
         }
         boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
-        if (!leads || step.duties.proposed().isPresent() || nobodyAsks(step)) {
+        if (!leads || step.leaderTasks.proposed().isPresent() || noRequests(step)) {
             return;
         }
         List<NodeView> nodes = step.settings.nodes().stream()
                 .map(node -> ClusterViews.view(step.state(), node, step.now))
                 .toList();
-        noticeService(step, nodes);
+        trackAnnouncers(step, nodes);
         next(step, nodes).ifPresent(command -> {
-            step.duties = step.duties.proposing(command, step.now.plus(PROPOSAL_LOST));
-            step.want(new NodeEffect.Propose(command));
+            step.leaderTasks = step.leaderTasks.proposing(command, step.now.plus(PROPOSAL_TIMEOUT));
+            step.emit(new NodeEffect.Propose(command));
         });
     }
 
     /** The common case: all nodes are in service and none has asked to leave. */
-    private static boolean nobodyAsks(StepContext step) {
+    private static boolean noRequests(StepContext step) {
         return step.log.cluster().outOfService().isEmpty()
                 && step.service.wantsOut().isEmpty()
-                && step.gossip.held().values().stream()
+                && step.gossip.peers().values().stream()
                         .flatMap(held -> held.report().stream())
                         .allMatch(report -> report.wantsOut().isEmpty());
     }
 
-    private static void noticeService(StepContext step, List<NodeView> nodes) {
+    private static void trackAnnouncers(StepContext step, List<NodeView> nodes) {
         boolean served = nodes.stream().anyMatch(node -> serves(step, node));
         Optional<MonotonicTime> since =
-                served ? Optional.empty() : step.duties.nobodyServesSince().or(() -> Optional.of(step.now));
-        step.duties = step.duties.withNobodyServesSince(since);
+                served ? Optional.empty() : step.leaderTasks.noneServingSince().or(() -> Optional.of(step.now));
+        step.leaderTasks = step.leaderTasks.withNoneServingSince(since);
     }
 
     private static boolean serves(StepContext step, NodeView node) {
         return node.reachable()
-                && step.log.cluster().nodes().carries(node.node())
+                && step.log.cluster().nodes().isForwarding(node.node())
                 && node.record()
-                        .filter(heard -> heard.report().announced() || RouteState.allWithdrawn(step.log.cluster()))
+                        .filter(record -> record.report().announced() || RouteState.allWithdrawn(step.log.cluster()))
                         .isPresent();
     }
 
@@ -109,31 +109,31 @@ public final class ServiceGrants {
         nodes.stream()
                 .filter(node -> serves(step, node) && wantsOut(node).isEmpty())
                 .forEach(node -> staying.add(node.node()));
-        boolean nobodyServes = step.duties
-                .nobodyServesSince()
-                .filter(since -> step.now.since(since).compareTo(NOBODY_SERVES) > 0)
+        boolean noneServing = step.leaderTasks
+                .noneServingSince()
+                .filter(since -> step.now.since(since).compareTo(NO_ANNOUNCER_LIMIT) > 0)
                 .isPresent();
         for (NodeView node : nodes) {
             boolean in = step.log.cluster().inService(node.node());
-            Optional<String> wish = wantsOut(node);
+            Optional<String> leaveReason = wantsOut(node);
             if (!node.reachable()) {
                 continue;
             }
             boolean returns =
-                    node.record().filter(heard -> heard.report().wantsIn()).isPresent();
-            if (!in && (returns || nobodyServes)) {
+                    node.record().filter(record -> record.report().wantsIn()).isPresent();
+            if (!in && (returns || noneServing)) {
                 String reason =
                         returns ? "local checks match the committed state again" : "no other node is forwarding";
                 return Optional.of(new Command.SetService(node.node(), Service.IN, reason, staying));
             }
-            if (in && wish.isPresent() && staying.stream().anyMatch(other -> !other.equals(node.node()))) {
-                return Optional.of(new Command.SetService(node.node(), Service.OUT, wish.get(), staying));
+            if (in && leaveReason.isPresent() && staying.stream().anyMatch(other -> !other.equals(node.node()))) {
+                return Optional.of(new Command.SetService(node.node(), Service.OUT, leaveReason.get(), staying));
             }
         }
         return Optional.empty();
     }
 
     private static Optional<String> wantsOut(NodeView node) {
-        return node.record().map(heard -> heard.report().wantsOut()).filter(wish -> !wish.isEmpty());
+        return node.record().map(record -> record.report().wantsOut()).filter(leaveReason -> !leaveReason.isEmpty());
     }
 }

@@ -22,40 +22,40 @@ public final class SlotFunctionChoice {
     private static final Duration RETRY = Duration.ofMillis(500);
 
     /** Longer than a newly started node needs to verify its slot functions. */
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration FINGERPRINT_WAIT = Duration.ofSeconds(15);
 
     private SlotFunctionChoice() {}
 
-    public static void due(StepContext step) {
+    public static void tick(StepContext step) {
         boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
         if (!leads
                 || step.log.cluster().featureLevel() == 0
-                || !step.now.reached(step.duties.settlesAt())
-                || !isOpen(step.log.cluster())) {
+                || !step.now.reached(step.leaderTasks.nextClusterSettingsCheck())
+                || !isUndecided(step.log.cluster())) {
             return;
         }
-        if (HashFingerprint.obstacle(step.state(), BEST, step.now).isEmpty()) {
-            step.duties = step.duties.withSettlesAt(step.now.plus(RETRY));
-            step.say(
+        if (HashFingerprint.changeBlocker(step.state(), BEST, step.now).isEmpty()) {
+            step.leaderTasks = step.leaderTasks.withNextClusterSettingsCheck(step.now.plus(RETRY));
+            step.logEvent(
                     Severity.INFO,
                     "slot-function-proposed",
                     "no traffic is forwarded yet and all nodes verified the cheaper slot function; proposing it function=%s",
                     BEST);
-            step.want(new NodeEffect.Propose(new Command.SetSlotFunction(BEST)));
+            step.emit(new NodeEffect.Propose(new Command.SetSlotFunction(BEST)));
         }
     }
 
     /** Returns true if the first members should wait, because the nodes are about to report their fingerprints. */
     static boolean pending(StepContext step) {
-        return !step.now.reached(step.log.leadershipSince().plus(PATIENCE))
-                && isOpen(step.log.cluster())
-                && !FeatureLevelRise.isHeldAtZero(step.state(), step.now)
+        return !step.now.reached(step.log.leadershipSince().plus(FINGERPRINT_WAIT))
+                && isUndecided(step.log.cluster())
+                && !FeatureLevelUpgrade.hasLevelZeroNode(step.state(), step.now)
                 && (!HashFingerprint.allKnown(step.state())
-                        || HashFingerprint.obstacle(step.state(), BEST, step.now)
+                        || HashFingerprint.changeBlocker(step.state(), BEST, step.now)
                                 .isEmpty());
     }
 
-    private static boolean isOpen(ClusterState cluster) {
+    private static boolean isUndecided(ClusterState cluster) {
         return !cluster.hashing().chosen()
                 && cluster.history().values().stream()
                         .flatMap(List::stream)

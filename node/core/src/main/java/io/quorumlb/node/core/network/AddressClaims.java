@@ -5,17 +5,17 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.state.network.Neighbour;
-import io.quorumlb.node.core.state.network.Neighbour.Asking;
-import io.quorumlb.node.core.state.network.Neighbour.Rival;
+import io.quorumlb.node.core.state.network.Neighbour.Claim;
+import io.quorumlb.node.core.state.network.Neighbour.Polling;
+import io.quorumlb.node.core.state.network.Neighbour.Problem;
 import io.quorumlb.node.core.state.network.Neighbour.Source;
-import io.quorumlb.node.core.state.network.Neighbour.Trouble;
 import io.quorumlb.node.core.state.network.NeighbourKey;
 import io.quorumlb.node.core.state.network.NetworkView;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.packet.NeighbourEntry;
-import io.quorumlb.ovs.packet.NeighbourEntry.Hold;
-import io.quorumlb.ovs.packet.NeighbourQuestion;
-import io.quorumlb.ovs.packet.NeighbourSighting;
+import io.quorumlb.ovs.packet.NeighbourEntry.Lifetime;
+import io.quorumlb.ovs.packet.NeighbourRequest;
+import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,28 +32,28 @@ import java.util.TreeMap;
  */
 public final class AddressClaims {
     /** The kernel's entry is used only if the neighbour has not responded to this node for this long. */
-    private static final Duration KERNEL_AFTER = Duration.ofSeconds(30);
+    private static final Duration KERNEL_FALLBACK_AFTER = Duration.ofSeconds(30);
 
     /** A claim expires if it is not repeated within this time. */
-    private static final Duration RIVAL_KEPT = Duration.ofSeconds(10);
+    private static final Duration CLAIM_EXPIRY = Duration.ofSeconds(10);
 
     /** If a request is evaluated this late, its responses may still be queued. */
     private static final Duration LATE = Duration.ofSeconds(1);
 
-    private static final int CONTESTED = 2;
+    private static final int CONFLICT_THRESHOLD = 2;
 
     private AddressClaims() {}
 
-    public static void heard(StepContext step, List<NeighbourSighting> sightings) {
+    public static void onUpdates(StepContext step, List<NeighbourUpdate> updates) {
         SortedMap<NeighbourKey, Neighbour> changed = new TreeMap<>();
-        for (NeighbourSighting sighting : sightings) {
-            var key = new NeighbourKey(sighting.interfaceName(), sighting.address());
+        for (NeighbourUpdate update : updates) {
+            var key = new NeighbourKey(update.interfaceName(), update.address());
             Neighbour before = step.neighbours.byKey().get(key);
             if (before != null) {
                 Neighbour known = changed.getOrDefault(key, before);
-                Neighbour after = switch (sighting.origin()) {
-                    case NETWORK -> station(step, key, known, sighting.mac());
-                    case KERNEL -> kernel(step, key, known, sighting.mac());
+                Neighbour after = switch (update.origin()) {
+                    case NETWORK -> fromNetwork(step, key, known, update.mac());
+                    case KERNEL -> fromKernel(step, key, known, update.mac());
                 };
                 changed.put(key, after);
             }
@@ -65,143 +65,143 @@ public final class AddressClaims {
      * Checks the static MAC addresses against the learned ones, and updates the kernel for those that an operator
      * changed.
      */
-    static void configured(StepContext step, SortedMap<NeighbourKey, Neighbour> wanted) {
-        wanted.replaceAll((key, known) -> {
+    static void applyStaticMacs(StepContext step, SortedMap<NeighbourKey, Neighbour> desired) {
+        desired.replaceAll((key, known) -> {
             Optional<MacAddress> before =
                     Optional.ofNullable(step.neighbours.byKey().get(key)).flatMap(Neighbour::configured);
             if (!before.equals(known.configured())) {
-                correct(step, key, known);
+                updateKernel(step, key, known);
             }
-            return differing(step, key, known);
+            return checkStaticMac(step, key, known);
         });
     }
 
     /** Processes the kernel's whole neighbour table. */
-    static void read(StepContext step, NetworkView view) {
+    static void onKernelTable(StepContext step, NetworkView view) {
         SortedMap<NeighbourKey, Neighbour> changed = new TreeMap<>();
         for (Map.Entry<NeighbourKey, Neighbour> entry : step.neighbours.byKey().entrySet()) {
             Optional.ofNullable(view.neighbours().get(entry.getKey().interfaceName()))
                     .flatMap(macs -> Optional.ofNullable(macs.get(entry.getKey().address())))
-                    .map(mac -> kernel(step, entry.getKey(), entry.getValue(), mac))
+                    .map(mac -> fromKernel(step, entry.getKey(), entry.getValue(), mac))
                     .filter(after -> !after.equals(entry.getValue()))
                     .ifPresent(after -> changed.put(entry.getKey(), after));
         }
         step.neighbours = step.neighbours.with(changed);
     }
 
-    private static Neighbour station(StepContext step, NeighbourKey key, Neighbour known, MacAddress mac) {
+    private static Neighbour fromNetwork(StepContext step, NeighbourKey key, Neighbour known, MacAddress mac) {
         if (known.learned().isEmpty()) {
-            return differing(step, key, known.learned(mac, Source.NETWORK, step.now, Optional.of(step.now)));
+            return checkStaticMac(step, key, known.learned(mac, Source.NETWORK, step.now, Optional.of(step.now)));
         }
         if (known.learned().get().equals(mac)) {
             return known.confirmed(step.now);
         }
-        boolean isNew = known.rival().filter(rival -> rival.mac().equals(mac)).isEmpty();
-        Neighbour claimed = known.with(Optional.of(new Rival(mac, step.now)));
-        return isNew ? claimed.with(claimed.asking().soon(step.now)) : claimed;
+        boolean isNew = known.claim().filter(rival -> rival.mac().equals(mac)).isEmpty();
+        Neighbour claimed = known.with(Optional.of(new Claim(mac, step.now)));
+        return isNew ? claimed.with(claimed.polling().soon(step.now)) : claimed;
     }
 
-    private static Neighbour kernel(StepContext step, NeighbourKey key, Neighbour known, MacAddress mac) {
+    private static Neighbour fromKernel(StepContext step, NeighbourKey key, Neighbour known, MacAddress mac) {
         Neighbour after = known;
         if (known.learned().isEmpty()) {
             after = known.learned(mac, Source.KERNEL, step.now, Optional.empty());
         } else if (!known.learned().get().equals(mac)) {
-            boolean stationsSilent = known.confirmed()
-                    .filter(at -> step.now.since(at).compareTo(KERNEL_AFTER) < 0)
+            boolean hostSilent = known.confirmed()
+                    .filter(at -> step.now.since(at).compareTo(KERNEL_FALLBACK_AFTER) < 0)
                     .isEmpty();
-            after = stationsSilent
-                    ? replaced(step, key, known, mac, Source.KERNEL, Optional.empty())
-                    : known.with(known.asking().soon(step.now));
+            after = hostSilent
+                    ? replaceMac(step, key, known, mac, Source.KERNEL, Optional.empty())
+                    : known.with(known.polling().soon(step.now));
         }
         // The kernel must send probes to the same MAC address as the switch. It may have learned of a move first.
         boolean sure = after.configured().isPresent()
-                || (known.answered() && known.asking().judgedAt().isEmpty());
+                || (known.responded() && known.polling().evaluateAt().isEmpty());
         if (sure && !after.mac().equals(Optional.of(mac))) {
-            correct(step, key, after);
+            updateKernel(step, key, after);
         }
         return after;
     }
 
-    private static void correct(StepContext step, NeighbourKey key, Neighbour known) {
-        Hold hold = known.configured().isPresent() ? Hold.UNTIL_TOLD : Hold.UNTIL_LEARNED;
+    private static void updateKernel(StepContext step, NeighbourKey key, Neighbour known) {
+        Lifetime hold = known.configured().isPresent() ? Lifetime.PERMANENT : Lifetime.DYNAMIC;
         known.mac()
-                .ifPresent(mac -> step.want(new NodeEffect.CorrectNeighbour(
+                .ifPresent(mac -> step.emit(new NodeEffect.CorrectNeighbour(
                         new NeighbourEntry(key.interfaceName(), key.address(), mac, hold))));
     }
 
     /** Skips the evaluation of requests that were never sent. The next request follows on schedule. */
-    public static void notAsked(StepContext step, List<NeighbourQuestion> questions) {
-        SortedMap<NeighbourKey, Neighbour> unweighed = new TreeMap<>();
-        for (NeighbourQuestion question : questions) {
-            var key = new NeighbourKey(question.interfaceName(), question.target());
+    public static void onRequestsNotSent(StepContext step, List<NeighbourRequest> requests) {
+        SortedMap<NeighbourKey, Neighbour> skipped = new TreeMap<>();
+        for (NeighbourRequest request : requests) {
+            var key = new NeighbourKey(request.interfaceName(), request.target());
             Neighbour known = step.neighbours.byKey().get(key);
             if (known != null) {
-                Asking asking = known.asking();
-                unweighed.put(key, known.with(asking.judged(asking.unanswered(), asking.contested())));
+                Polling polling = known.polling();
+                skipped.put(key, known.with(polling.evaluated(polling.unanswered(), polling.contested())));
             }
         }
-        step.neighbours = step.neighbours.with(unweighed);
+        step.neighbours = step.neighbours.with(skipped);
     }
 
     /** Evaluates the requests whose response timeout has elapsed. */
-    static void judge(StepContext step) {
-        SortedMap<NeighbourKey, Neighbour> judged = new TreeMap<>();
+    static void evaluate(StepContext step) {
+        SortedMap<NeighbourKey, Neighbour> evaluated = new TreeMap<>();
         step.neighbours.byKey().forEach((key, known) -> {
-            Optional<MonotonicTime> at = known.asking().judgedAt();
+            Optional<MonotonicTime> at = known.polling().evaluateAt();
             if (at.isPresent() && step.now.reached(at.get())) {
-                judged.put(key, judge(step, key, known, at.get()));
+                evaluated.put(key, evaluate(step, key, known, at.get()));
             }
         });
-        step.neighbours = step.neighbours.with(judged);
+        step.neighbours = step.neighbours.with(evaluated);
     }
 
-    private static Neighbour judge(StepContext step, NeighbourKey key, Neighbour known, MonotonicTime at) {
+    private static Neighbour evaluate(StepContext step, NeighbourKey key, Neighbour known, MonotonicTime at) {
         if (step.now.since(at).compareTo(LATE) > 0) {
             return known.with(
-                    known.asking().judged(known.asking().unanswered(), 0).soon(step.now));
+                    known.polling().evaluated(known.polling().unanswered(), 0).soon(step.now));
         }
-        boolean present = known.answered();
-        Optional<Rival> rival =
-                known.rival().filter(other -> step.now.since(other.heard()).compareTo(RIVAL_KEPT) < 0);
+        boolean present = known.responded();
+        Optional<Claim> rival =
+                known.claim().filter(other -> step.now.since(other.receivedAt()).compareTo(CLAIM_EXPIRY) < 0);
         if (!present && rival.filter(other -> claims(other, known)).isPresent()) {
-            Neighbour moved = replaced(
+            Neighbour moved = replaceMac(
                     step,
                     key,
                     known,
                     rival.get().mac(),
                     Source.NETWORK,
-                    Optional.of(rival.get().heard()));
-            return moved.with(moved.asking().judged(0, 0));
+                    Optional.of(rival.get().receivedAt()));
+            return moved.with(moved.polling().evaluated(0, 0));
         }
-        int unanswered = present ? 0 : known.asking().unanswered() + 1;
-        int contested = present && known.rivalAnswered() ? known.asking().contested() + 1 : 0;
-        Neighbour after = known.with(rival).with(known.asking().judged(unanswered, contested));
-        if (contested >= CONTESTED) {
-            return conflicting(step, key, after);
+        int unanswered = present ? 0 : known.polling().unanswered() + 1;
+        int contested = present && known.claimantResponded() ? known.polling().contested() + 1 : 0;
+        Neighbour after = known.with(rival).with(known.polling().evaluated(unanswered, contested));
+        if (contested >= CONFLICT_THRESHOLD) {
+            return markConflict(step, key, after);
         }
         if (contested > 0) {
             // The old host may have responded just before the address moved, so ask again.
-            return after.with(after.asking().soon(step.now));
+            return after.with(after.polling().soon(step.now));
         }
-        return rival.isEmpty() && after.trouble() == Trouble.CONFLICT ? after.with(Trouble.NONE) : after;
+        return rival.isEmpty() && after.problem() == Problem.CONFLICT ? after.with(Problem.NONE) : after;
     }
 
     /** Returns true if the claim triggered the last request or was repeated after it. */
-    private static boolean claims(Rival rival, Neighbour known) {
-        return known.asking()
-                .asked()
-                .filter(asked -> asked.since(rival.heard()).compareTo(NeighbourResolution.PERIOD) < 0)
+    private static boolean claims(Claim rival, Neighbour known) {
+        return known.polling()
+                .requestedAt()
+                .filter(asked -> asked.since(rival.receivedAt()).compareTo(NeighbourResolution.PERIOD) < 0)
                 .isPresent();
     }
 
-    private static Neighbour replaced(
+    private static Neighbour replaceMac(
             StepContext step,
             NeighbourKey key,
             Neighbour known,
             MacAddress mac,
             Source from,
             Optional<MonotonicTime> heard) {
-        step.say(
+        step.logEvent(
                 Severity.INFO,
                 "neighbour-changed",
                 "neighbour MAC address changed address=%s interface=%s from=%s to=%s heard_from=%s",
@@ -211,40 +211,40 @@ public final class AddressClaims {
                 mac,
                 from);
         step.neighbours = step.neighbours.changed();
-        Neighbour moved =
-                differing(step, key, known.learned(mac, from, step.now, heard).with(Trouble.NONE));
+        Neighbour moved = checkStaticMac(
+                step, key, known.learned(mac, from, step.now, heard).with(Problem.NONE));
         if (from == Source.NETWORK) {
-            correct(step, key, moved);
+            updateKernel(step, key, moved);
         }
         return moved;
     }
 
-    private static Neighbour conflicting(StepContext step, NeighbourKey key, Neighbour known) {
-        if (known.trouble() != Trouble.CONFLICT && known.configured().isEmpty()) {
-            step.say(
+    private static Neighbour markConflict(StepContext step, NeighbourKey key, Neighbour known) {
+        if (known.problem() != Problem.CONFLICT && known.configured().isEmpty()) {
+            step.logEvent(
                     Severity.WARNING,
                     "neighbour-conflict",
                     "two hosts claim the same IP address address=%s interface=%s used=%s other=%s",
                     key.address(),
                     key.interfaceName(),
                     known.learned().map(MacAddress::toString).orElse("none"),
-                    known.rival().map(rival -> rival.mac().toString()).orElse("none"));
-            return known.with(Trouble.CONFLICT);
+                    known.claim().map(rival -> rival.mac().toString()).orElse("none"));
+            return known.with(Problem.CONFLICT);
         }
         return known;
     }
 
     /** Logs once that the learned MAC address differs from the static one. */
-    static Neighbour differing(StepContext step, NeighbourKey key, Neighbour known) {
+    static Neighbour checkStaticMac(StepContext step, NeighbourKey key, Neighbour known) {
         boolean differs = known.source() == Source.NETWORK
                 && known.configured()
                         .filter(mac -> !known.learned().equals(Optional.of(mac)))
                         .isPresent();
         if (!differs) {
-            return known.trouble() == Trouble.CONFIGURED_DIFFERS ? known.with(Trouble.NONE) : known;
+            return known.problem() == Problem.CONFIGURED_DIFFERS ? known.with(Problem.NONE) : known;
         }
-        if (known.trouble() != Trouble.CONFIGURED_DIFFERS) {
-            step.say(
+        if (known.problem() != Problem.CONFIGURED_DIFFERS) {
+            step.logEvent(
                     Severity.WARNING,
                     "static-neighbour-differs",
                     "static MAC address differs from the responding host's address=%s interface=%s configured=%s answers=%s",
@@ -253,6 +253,6 @@ public final class AddressClaims {
                     known.configured().map(MacAddress::toString).orElse("none"),
                     known.learned().map(MacAddress::toString).orElse("none"));
         }
-        return known.with(Trouble.CONFIGURED_DIFFERS);
+        return known.with(Problem.CONFIGURED_DIFFERS);
     }
 }

@@ -40,7 +40,7 @@ public final class AttachmentCheck {
      * Returns the reason why this node cannot forward an address family: a missing next hop or local address. A source
      * that was not read yet is not checked.
      */
-    public static Optional<String> trouble(
+    public static Optional<String> familyProblem(
             NodeSettings settings, Model model, Optional<NetworkView> view, IpFamily family) {
         if (!settings.nextHops().containsKey(family)) {
             return Optional.of("no %s next hop is configured on the uplink".formatted(family));
@@ -48,7 +48,7 @@ public final class AttachmentCheck {
         SortedMap<String, InterfaceAddress> interfaces =
                 view.map(NetworkView::interfaces).orElse(new TreeMap<>());
         InterfaceAddress uplink = interfaces.get(settings.uplink().interfaceName());
-        if (uplink != null && !uplink.speaks(family)) {
+        if (uplink != null && !uplink.hasRoutable(family)) {
             return Optional.of("uplink interface %s has no %s address"
                     .formatted(settings.uplink().interfaceName(), family));
         }

@@ -2,7 +2,7 @@ package io.quorumlb.node.core.network;
 
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.core.state.DecidedBy;
+import io.quorumlb.node.core.state.DecisionInputs;
 import io.quorumlb.node.core.state.GatewayArpState;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeStability;
@@ -26,7 +26,7 @@ import java.util.TreeSet;
  * second. They restart when the preferred owner recovers, because its switch responded to requests while it was paused.
  */
 public final class GatewayArp {
-    private static final List<Duration> TIMES = List.of(
+    private static final List<Duration> SEND_OFFSETS = List.of(
             Duration.ZERO,
             Duration.ofMillis(100),
             Duration.ofMillis(300),
@@ -36,24 +36,25 @@ public final class GatewayArp {
 
     private GatewayArp() {}
 
-    public static void due(StepContext step) {
+    public static void tick(StepContext step) {
         if (!step.log.caughtUp() || step.datapath.snapshot().isEmpty()) {
             // The gateways in the switch are unknown, or may have moved to another node.
             step.gateways = step.gateways.withoutAdvertisements();
             return;
         }
-        step.datapath.proven().ifPresent(proven -> {
-            var inputs = DecidedBy.of(step.settings, step.log.cluster(), proven, step.gateways.standings());
-            if (!inputs.isSameAs(step.gateways.advertisedBy())) {
-                advertise(step, proven);
-                if (step.gateways.advertisements().values().stream().allMatch(told -> told.sent() == TIMES.size())) {
-                    step.gateways = step.gateways.withAdvertisedBy(inputs);
+        step.datapath.verified().ifPresent(verified -> {
+            var inputs = DecisionInputs.of(step.settings, step.log.cluster(), verified, step.gateways.stability());
+            if (!inputs.isSameAs(step.gateways.advertisedInputs())) {
+                advertise(step, verified);
+                if (step.gateways.advertisements().values().stream()
+                        .allMatch(progress -> progress.sent() == SEND_OFFSETS.size())) {
+                    step.gateways = step.gateways.withAdvertisedInputs(inputs);
                 }
             }
         });
     }
 
-    private static void advertise(StepContext step, SwitchIntent proven) {
+    private static void advertise(StepContext step, SwitchIntent verified) {
         SortedMap<GatewayId, GatewayArpState> next = new TreeMap<>();
         for (GatewayId gateway : step.log.cluster().gateways()) {
             Optional<SegmentPort> port = step.log
@@ -61,7 +62,7 @@ public final class GatewayArp {
                     .model()
                     .segments()
                     .find(gateway.segmentId())
-                    .flatMap(segment -> Optional.ofNullable(proven.segments().get(segment.name())));
+                    .flatMap(segment -> Optional.ofNullable(verified.segments().get(segment.name())));
             boolean own = step.log.cluster().ownerOf(gateway).equals(step.settings.self());
             if (port.isEmpty() || !own) {
                 continue;
@@ -69,7 +70,7 @@ public final class GatewayArp {
             SortedSet<IpAddress> answered = new TreeSet<>(step.log.cluster().addressesOf(gateway));
             answered.retainAll(port.get().gateways());
             if (!answered.isEmpty()) {
-                next.put(gateway, advertised(step, begun(step, gateway), port.get(), answered));
+                next.put(gateway, sendIfDue(step, currentAdvertisement(step, gateway), port.get(), answered));
             }
         }
         if (!next.equals(step.gateways.advertisements())) {
@@ -81,30 +82,31 @@ public final class GatewayArp {
      * Returns the advertisement in progress, or a new one if there is none or the preferred owner recovered after it
      * began.
      */
-    private static GatewayArpState begun(StepContext step, GatewayId gateway) {
+    private static GatewayArpState currentAdvertisement(StepContext step, GatewayId gateway) {
         GatewayArpState first = new GatewayArpState(step.now, 0);
         GatewayArpState present = step.gateways.advertisements().getOrDefault(gateway, first);
-        boolean homeIsBack = !gateway.home().equals(step.settings.self())
+        boolean preferredOwnerIsBack = !gateway.home().equals(step.settings.self())
                 && step.gateways
-                        .standings()
+                        .stability()
                         .getOrDefault(gateway.home(), NodeStability.NONE)
                         .steadySince()
                         .filter(since -> !present.since().reached(since))
                         .isPresent();
-        return homeIsBack ? first : present;
+        return preferredOwnerIsBack ? first : present;
     }
 
-    private static GatewayArpState advertised(
+    private static GatewayArpState sendIfDue(
             StepContext step, GatewayArpState advertisement, SegmentPort port, SortedSet<IpAddress> addresses) {
         int sent = advertisement.sent();
-        if (sent == TIMES.size() || !step.now.reached(advertisement.since().plus(TIMES.get(sent)))) {
+        if (sent == SEND_OFFSETS.size()
+                || !step.now.reached(advertisement.since().plus(SEND_OFFSETS.get(sent)))) {
             return advertisement;
         }
         List<AddressFrame> frames = addresses.stream()
                 .flatMap(address -> AddressFrame.announcements(port.port().mac(), address).stream())
                 .toList();
-        step.want(new NodeEffect.SendFrames(port.port().number(), frames));
-        MulticastGroups.due(step);
+        step.emit(new NodeEffect.SendFrames(port.port().number(), frames));
+        MulticastGroups.reconcile(step);
         return new GatewayArpState(advertisement.since(), sent + 1);
     }
 }

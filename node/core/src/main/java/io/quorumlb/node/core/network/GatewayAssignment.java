@@ -35,26 +35,26 @@ public final class GatewayAssignment {
     private static final Duration PERIOD = Duration.ofMillis(50);
 
     /** Longer than a switch restart takes. */
-    private static final Duration SWITCH_RESTARTS = Duration.ofSeconds(1);
+    private static final Duration SWITCH_RESTART_GRACE = Duration.ofSeconds(1);
 
     /** By then the watchdog has demoted the routes, and no controller updates the switch. */
-    private static final Duration ABANDONED = Duration.ofSeconds(20);
+    private static final Duration CONTROLLER_DOWN_LIMIT = Duration.ofSeconds(20);
 
     /** Nodes do not all start at the same time. */
-    private static final Duration NEVER_HEARD = Duration.ofSeconds(10);
+    private static final Duration STARTUP_GRACE = Duration.ofSeconds(10);
 
     /** The same limit as for node reachability in the cluster view. */
-    private static final Duration HEARD = Duration.ofSeconds(2);
+    private static final Duration REACHABLE_LIMIT = Duration.ofSeconds(2);
 
     /** Keeps gateways from flapping with an unstable node. */
-    private static final Duration SETTLED = Duration.ofSeconds(10);
+    private static final Duration FAILBACK_DELAY = Duration.ofSeconds(10);
 
-    private static final Duration PROPOSAL_LOST = Duration.ofSeconds(2);
+    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofMillis(200);
 
     private GatewayAssignment() {}
 
-    public static void proposalFinished(StepContext step, Command.AssignGateways command, ProposeOutcome outcome) {
+    public static void onProposalFinished(StepContext step, Command.AssignGateways command, ProposeOutcome outcome) {
         boolean done = outcome instanceof ProposeOutcome.Committed(Outcome.Done _);
         if (!done && step.gateways.proposed().equals(Optional.of(command))) {
             step.gateways = step.gateways.withBlockedUntil(step.now.plus(RETRY));
@@ -62,31 +62,31 @@ public final class GatewayAssignment {
     }
 
     /** Restarts the failback delay of a node whose gateways moved away, however short its failure was. */
-    public static void advanced(StepContext step, ClusterState old, ClusterState cluster) {
-        SortedMap<NodeId, NodeStability> standings = new TreeMap<>(step.gateways.standings());
+    public static void onLogAdvanced(StepContext step, ClusterState old, ClusterState cluster) {
+        SortedMap<NodeId, NodeStability> stability = new TreeMap<>(step.gateways.stability());
         for (GatewayId gateway : cluster.movedGateways().keySet()) {
             if (!old.movedGateways().containsKey(gateway)) {
-                standings.put(gateway.home(), NodeStability.NONE);
+                stability.put(gateway.home(), NodeStability.NONE);
             }
         }
-        step.gateways = step.gateways.withStandings(standings, step.gateways.nextLook());
+        step.gateways = step.gateways.withStability(stability, step.gateways.nextCheck());
         if (!old.movedGateways().equals(cluster.movedGateways())) {
             // Replies now arrive at a node whose switch may have restarted since.
-            step.want(new NodeEffect.TellAgain());
+            step.emit(new NodeEffect.ResendVipMarks());
         }
     }
 
-    public static void due(StepContext step) {
-        if (!step.now.reached(step.gateways.nextLook())) {
+    public static void tick(StepContext step) {
+        if (!step.now.reached(step.gateways.nextCheck())) {
             return;
         }
-        SortedMap<NodeId, NodeStability> standings = new TreeMap<>();
+        SortedMap<NodeId, NodeStability> stability = new TreeMap<>();
         for (NodeId node : step.settings.nodes()) {
-            NodeStability before = step.gateways.standings().getOrDefault(node, NodeStability.NONE);
-            boolean steady = steady(step, node) && (before.steadySince().isPresent() || proven(step, node));
-            standings.put(node, before.next(withoutSwitch(step, node), steady, step.now));
+            NodeStability before = step.gateways.stability().getOrDefault(node, NodeStability.NONE);
+            boolean steady = isSteady(step, node) && (before.steadySince().isPresent() || isVerified(step, node));
+            stability.put(node, before.next(withoutSwitch(step, node), steady, step.now));
         }
-        step.gateways = step.gateways.withStandings(standings, step.now.plus(PERIOD));
+        step.gateways = step.gateways.withStability(stability, step.now.plus(PERIOD));
         boolean settled = step.gateways
                 .proposed()
                 .filter(command -> command.moved().equals(step.log.cluster().movedGateways())
@@ -105,9 +105,9 @@ public final class GatewayAssignment {
         SortedMap<NodeId, GatewayCandidate> fitness = new TreeMap<>();
         List<String> reasons = new ArrayList<>();
         for (NodeId node : step.settings.nodes()) {
-            Optional<String> lost = lost(step, node);
+            Optional<String> lost = failureReason(step, node);
             lost.ifPresent(why -> reasons.add(node + " " + why));
-            fitness.put(node, lost.isPresent() ? GatewayCandidate.LOST : alive(step, node));
+            fitness.put(node, lost.isPresent() ? GatewayCandidate.LOST : candidacy(step, node));
         }
         // The gateways of a removed node stay with the other nodes permanently.
         step.log.cluster().gateways().stream()
@@ -119,69 +119,74 @@ public final class GatewayAssignment {
         if (!next.equals(before)) {
             String reason = reasons.isEmpty() ? "all preferred owners are healthy" : String.join("; ", reasons);
             var command = new Command.AssignGateways(before, next, reason);
-            step.gateways = step.gateways.proposing(command, step.now.plus(PROPOSAL_LOST));
-            step.say(
+            step.gateways = step.gateways.proposing(command, step.now.plus(PROPOSAL_TIMEOUT));
+            step.logEvent(
                     Severity.INFO,
                     "gateways-proposed",
                     "gateway assignment proposed away=%d reason=\"%s\"",
                     next.size(),
                     reason);
-            step.want(new NodeEffect.Propose(command));
+            step.emit(new NodeEffect.Propose(command));
         }
     }
 
     /** Returns the reason why the node must not own gateways; empty if it may. */
-    private static Optional<String> lost(StepContext step, NodeId node) {
+    private static Optional<String> failureReason(StepContext step, NodeId node) {
         if (!step.log.cluster().inService(node)) {
             return Optional.of("is out of service");
         }
-        if (!step.log.cluster().nodes().carries(node)) {
+        if (!step.log.cluster().nodes().isForwarding(node)) {
             return Optional.of("is in maintenance");
         }
-        Optional<MonotonicTime> trouble =
-                step.gateways.standings().getOrDefault(node, NodeStability.NONE).troubleSince();
-        if (trouble.filter(since -> step.now.since(since).compareTo(SWITCH_RESTARTS) > 0)
+        Optional<MonotonicTime> switchDownSince =
+                step.gateways.stability().getOrDefault(node, NodeStability.NONE).switchDownSince();
+        if (switchDownSince
+                .filter(since -> step.now.since(since).compareTo(SWITCH_RESTART_GRACE) > 0)
                 .isPresent()) {
             return Optional.of("cannot reach its switch");
         }
-        return PeerPathProbe.silent(step, node) ? dead(step, node) : Optional.empty();
+        return PeerPathProbe.silent(step, node) ? silenceReason(step, node) : Optional.empty();
     }
 
-    private static Optional<String> dead(StepContext step, NodeId node) {
+    private static Optional<String> silenceReason(StepContext step, NodeId node) {
         Duration silence = PeerPathProbe.silence(step, node);
         if (report(step, node).isEmpty()) {
-            return silence.compareTo(NEVER_HEARD) > 0 ? Optional.of("has never reported") : Optional.empty();
+            return silence.compareTo(STARTUP_GRACE) > 0 ? Optional.of("has never reported") : Optional.empty();
         }
         String silent = "silent for %d ms".formatted(silence.toMillis());
-        if (silence.compareTo(ABANDONED) > 0) {
+        if (silence.compareTo(CONTROLLER_DOWN_LIMIT) > 0) {
             return Optional.of(silent + " and its controller has not restarted");
         }
-        return PeerPathProbe.finding(step, node) == PeerPathState.Finding.DEAD
+        return PeerPathProbe.finding(step, node) == PeerPathState.Result.DEAD
                 ? Optional.of(silent + " and its datapath does not respond")
                 : Optional.empty();
     }
 
-    private static GatewayCandidate alive(StepContext step, NodeId node) {
+    private static GatewayCandidate candidacy(StepContext step, NodeId node) {
         Optional<MonotonicTime> steady =
-                step.gateways.standings().getOrDefault(node, NodeStability.NONE).steadySince();
+                step.gateways.stability().getOrDefault(node, NodeStability.NONE).steadySince();
         if (steady.isEmpty() || PeerPathProbe.silent(step, node)) {
             return GatewayCandidate.HOLDS;
         }
-        return step.now.since(steady.get()).compareTo(SETTLED) >= 0 ? GatewayCandidate.SETTLED : GatewayCandidate.TAKES;
+        return step.now.since(steady.get()).compareTo(FAILBACK_DELAY) >= 0
+                ? GatewayCandidate.SETTLED
+                : GatewayCandidate.TAKES;
     }
 
     private static Optional<NodeReport> report(StepContext step, NodeId node) {
-        return Optional.ofNullable(step.gossip.held().get(node)).flatMap(PeerRecord::report);
+        return Optional.ofNullable(step.gossip.peers().get(node)).flatMap(PeerRecord::report);
     }
 
     private static boolean withoutSwitch(StepContext step, NodeId node) {
         return node.equals(step.settings.self())
-                ? step.datapath.snapshot().isEmpty() && !step.datapath.reading().isUntried()
-                : report(step, node).filter(said -> said.datapath().failed()).isPresent();
+                ? step.datapath.snapshot().isEmpty() && !step.datapath.dump().isUntried()
+                : report(step, node)
+                        .filter(nodeReport -> nodeReport.datapath().failed())
+                        .isPresent();
     }
 
-    private static boolean steady(StepContext step, NodeId node) {
-        if (!step.log.cluster().nodes().carries(node)) {
+    private static boolean isSteady(StepContext step, NodeId node) {
+        if (!step.log.cluster().nodes().isForwarding(node)) {
             return false;
         }
         if (node.equals(step.settings.self())) {
@@ -189,14 +194,14 @@ public final class GatewayAssignment {
                     && step.datapath.snapshot().isPresent()
                     && step.service.wantsOut().isEmpty();
         }
-        return PeerPathProbe.silence(step, node).compareTo(HEARD) < 0
+        return PeerPathProbe.silence(step, node).compareTo(REACHABLE_LIMIT) < 0
                 && report(step, node).filter(GatewayAssignment::forwards).isPresent();
     }
 
     /** A node becomes stable only after a verification: before that, INSTALLING may mean an empty switch. */
-    private static boolean proven(StepContext step, NodeId node) {
+    private static boolean isVerified(StepContext step, NodeId node) {
         return node.equals(step.settings.self())
-                ? step.datapath.proven().isPresent()
+                ? step.datapath.verified().isPresent()
                 : report(step, node).stream().allMatch(NodeReport::settled);
     }
 

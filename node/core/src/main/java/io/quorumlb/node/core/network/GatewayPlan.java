@@ -44,11 +44,11 @@ final class GatewayPlan {
             moved.remove(gateway);
         } else if (of(owner) == GatewayCandidate.LOST) {
             // If no node is fit, the gateway stays: moving it would not help.
-            heir(gateway).ifPresent(heir -> give(gateway, heir));
+            failoverOwner(gateway).ifPresent(failoverOwner -> assign(gateway, failoverOwner));
         }
     }
 
-    private void give(GatewayId gateway, NodeId owner) {
+    private void assign(GatewayId gateway, NodeId owner) {
         if (owner.equals(gateway.home())) {
             moved.remove(gateway);
         } else {
@@ -60,12 +60,12 @@ final class GatewayPlan {
      * Returns the node with the fewest gateways, first in this segment and then overall. Ties go to the next node after
      * the preferred owner.
      */
-    private Optional<NodeId> heir(GatewayId gateway) {
+    private Optional<NodeId> failoverOwner(GatewayId gateway) {
         Segment segment = state.model().segments().get(gateway.segmentId());
         if (segment == null) {
             return Optional.empty();
         }
-        List<NodeId> ring = new ArrayList<>(segment.homes());
+        List<NodeId> ring = new ArrayList<>(segment.preferredOwners());
         int home = ring.indexOf(gateway.home());
         return ring.stream()
                 .filter(node -> of(node).compareTo(GatewayCandidate.TAKES) >= 0)

@@ -24,29 +24,30 @@ final class MulticastGroups {
     private MulticastGroups() {}
 
     /** Reconciles the kernel's group memberships. Changes nothing while the flows are unverified. */
-    static void due(StepContext step) {
-        step.datapath.proven().ifPresent(proven -> join(step, proven));
+    static void reconcile(StepContext step) {
+        step.datapath.verified().ifPresent(verified -> join(step, verified));
     }
 
-    private static void join(StepContext step, SwitchIntent proven) {
-        join(step, step.settings.uplink(), proven.listeners().stream().map(ServedListener::vip));
-        proven.segments()
+    private static void join(StepContext step, SwitchIntent verified) {
+        join(step, step.settings.uplink(), verified.listeners().stream().map(ServedListener::vip));
+        verified.segments()
                 .forEach((segment, port) -> Optional.ofNullable(
                                 step.settings.segments().get(segment))
                         .ifPresent(attachment -> join(step, attachment, port.gateways().stream())));
     }
 
-    private static void join(StepContext step, Attachment attachment, Stream<IpAddress> answered) {
+    private static void join(StepContext step, Attachment attachment, Stream<IpAddress> addresses) {
         String name = attachment.interfaceName();
         Optional<SortedSet<Ipv6Address>> joined = step.network
                 .view()
                 .flatMap(view -> Optional.ofNullable(view.interfaces().get(name)))
                 .map(InterfaceAddress::groups);
-        SortedSet<Ipv6Address> wanted = answered.filter(Ipv6Address.class::isInstance)
+        SortedSet<Ipv6Address> desired = addresses
+                .filter(Ipv6Address.class::isInstance)
                 .map(address -> NeighbourFrame.solicitedNode((Ipv6Address) address))
                 .collect(Collectors.toCollection(TreeSet::new));
-        if (joined.filter(groups -> !groups.equals(wanted)).isPresent()) {
-            step.want(new NodeEffect.JoinGroups(name, wanted));
+        if (joined.filter(groups -> !groups.equals(desired)).isPresent()) {
+            step.emit(new NodeEffect.JoinGroups(name, desired));
         }
     }
 }

@@ -9,11 +9,11 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.state.dataplane.BuiltTable;
 import io.quorumlb.node.core.state.network.Neighbour;
-import io.quorumlb.node.core.state.network.Neighbour.Asking;
+import io.quorumlb.node.core.state.network.Neighbour.Polling;
 import io.quorumlb.node.core.state.network.NeighbourKey;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.time.PhasedSchedule;
-import io.quorumlb.ovs.packet.NeighbourQuestion;
+import io.quorumlb.ovs.packet.NeighbourRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,49 +34,50 @@ public final class NeighbourResolution {
     static final Duration PERIOD = Duration.ofSeconds(1);
 
     /** A live host responds within this time. */
-    static final Duration PATIENCE = Duration.ofMillis(500);
+    static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(500);
 
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration SCAN_PERIOD = Duration.ofMillis(20);
     /** Limits requests to 500 per second, with a burst of 500. */
-    private static final Duration QUESTION = Duration.ofMillis(2);
+    private static final Duration REQUEST_SPACING = Duration.ofMillis(2);
 
-    private static final int QUESTIONS_AT_ONCE_MAX = 500;
+    private static final int REQUEST_BURST = 500;
 
     private NeighbourResolution() {}
 
-    public static void due(StepContext step) {
+    public static void tick(StepContext step) {
         Model model = step.log.cluster().model();
         SortedSet<NeighbourKey> deleted =
-                step.now.reached(step.neighbours.nextLook()) ? deleted(step) : step.neighbours.deleted();
-        if (step.neighbours.areOf(model) && step.neighbours.deleted().equals(deleted)) {
+                step.now.reached(step.neighbours.nextScan()) ? deleted(step) : step.neighbours.deleted();
+        if (step.neighbours.coversModel(model) && step.neighbours.deleted().equals(deleted)) {
             step.neighbours = step.neighbours.at(model);
         } else {
-            SortedMap<NeighbourKey, Neighbour> wanted = wanted(step);
-            deleted.forEach(key -> want(step, wanted, key, Optional.empty()));
-            AddressClaims.configured(step, wanted);
-            step.neighbours = step.neighbours.at(model, deleted, wanted);
-            step.network.view().ifPresent(view -> AddressClaims.read(step, view));
+            SortedMap<NeighbourKey, Neighbour> required = requiredNeighbours(step);
+            deleted.forEach(key -> require(step, required, key, Optional.empty()));
+            AddressClaims.applyStaticMacs(step, required);
+            step.neighbours = step.neighbours.at(model, deleted, required);
+            step.network.view().ifPresent(view -> AddressClaims.onKernelTable(step, view));
         }
-        if (!step.now.reached(step.neighbours.nextLook())) {
+        if (!step.now.reached(step.neighbours.nextScan())) {
             return;
         }
-        step.neighbours = step.neighbours.withNextLook(step.now.plus(LOOK));
-        AddressClaims.judge(step);
-        ask(step);
+        step.neighbours = step.neighbours.withNextScan(step.now.plus(SCAN_PERIOD));
+        AddressClaims.evaluate(step);
+        sendRequests(step);
     }
 
     /** Returns the neighbours that the node sends to, with their current state. */
-    private static SortedMap<NeighbourKey, Neighbour> wanted(StepContext step) {
-        SortedMap<NeighbourKey, Neighbour> wanted = new TreeMap<>();
+    private static SortedMap<NeighbourKey, Neighbour> requiredNeighbours(StepContext step) {
+        SortedMap<NeighbourKey, Neighbour> required = new TreeMap<>();
         String uplink = step.settings.uplink().interfaceName();
         step.settings
                 .nextHops()
                 .values()
-                .forEach(router -> want(step, wanted, new NeighbourKey(uplink, router), Optional.empty()));
+                .forEach(router -> require(step, required, new NeighbourKey(uplink, router), Optional.empty()));
         step.log.cluster().model().members().values().stream()
                 .filter(member -> !member.retired())
-                .forEach(member -> key(step, member).ifPresent(key -> want(step, wanted, key, member.staticMac())));
-        return wanted;
+                .forEach(
+                        member -> key(step, member).ifPresent(key -> require(step, required, key, member.staticMac())));
+        return required;
     }
 
     /**
@@ -85,7 +86,7 @@ public final class NeighbourResolution {
     private static SortedSet<NeighbourKey> deleted(StepContext step) {
         SortedSet<NeighbourKey> keys = new TreeSet<>();
         for (BuiltTable table : step.datapath.built().values()) {
-            for (TableMember member : table.elders().deleted().values()) {
+            for (TableMember member : table.previousOwners().deleted().values()) {
                 IpAddress address = member.key().address();
                 step.log.cluster().model().segments().values().stream()
                         .filter(segment -> segment.contains(address))
@@ -101,15 +102,16 @@ public final class NeighbourResolution {
      * One member's static MAC address applies to all members at that IP address. The state machine rejects conflicting
      * ones.
      */
-    private static void want(
+    private static void require(
             StepContext step,
-            SortedMap<NeighbourKey, Neighbour> wanted,
+            SortedMap<NeighbourKey, Neighbour> required,
             NeighbourKey key,
             Optional<MacAddress> configured) {
-        Optional<Neighbour> listed = Optional.ofNullable(wanted.get(key));
+        Optional<Neighbour> listed = Optional.ofNullable(required.get(key));
         Neighbour known = Optional.ofNullable(step.neighbours.byKey().get(key))
                 .orElseGet(() -> Neighbour.unknown(Optional.empty(), step.now));
-        wanted.put(key, known.configuredAs(listed.flatMap(Neighbour::configured).or(() -> configured)));
+        required.put(
+                key, known.configuredAs(listed.flatMap(Neighbour::configured).or(() -> configured)));
     }
 
     /** Returns where the member's address is resolved; empty if this node has no attachment to its segment. */
@@ -125,7 +127,7 @@ public final class NeighbourResolution {
     }
 
     /** Resolves a member's address at once after a failed probe, because the address may have moved. */
-    public static void doubt(StepContext step, int memberId) {
+    public static void onProbeFailed(StepContext step, int memberId) {
         step.log
                 .cluster()
                 .model()
@@ -134,55 +136,57 @@ public final class NeighbourResolution {
                 .flatMap(member -> key(step, member))
                 .ifPresent(key -> {
                     Neighbour known = step.neighbours.byKey().get(key);
-                    if (known != null && !step.now.reached(known.asking().next())) {
+                    if (known != null && !step.now.reached(known.polling().next())) {
                         SortedMap<NeighbourKey, Neighbour> one = new TreeMap<>();
-                        one.put(key, known.with(known.asking().soon(step.now)));
+                        one.put(key, known.with(known.polling().soon(step.now)));
                         step.neighbours = step.neighbours.with(one);
                     }
                 });
     }
 
-    private static void ask(StepContext step) {
+    private static void sendRequests(StepContext step) {
         Duration period = period(step.neighbours.byKey().size());
-        SortedMap<NeighbourKey, Neighbour> asked = new TreeMap<>();
-        List<NeighbourQuestion> questions = new ArrayList<>();
+        SortedMap<NeighbourKey, Neighbour> requested = new TreeMap<>();
+        List<NeighbourRequest> requests = new ArrayList<>();
         for (var entry : step.neighbours.byKey().entrySet()) {
-            Asking asking = entry.getValue().asking();
-            if (asking.judgedAt().isEmpty()
-                    && step.now.reached(asking.next())
-                    && step.neighbours.questions().permits(step.now, QUESTION, QUESTIONS_AT_ONCE_MAX)) {
-                Optional<NeighbourQuestion> question = question(step, entry.getKey());
-                if (question.isPresent()) {
-                    questions.add(question.get());
+            Polling polling = entry.getValue().polling();
+            if (polling.evaluateAt().isEmpty()
+                    && step.now.reached(polling.next())
+                    && step.neighbours.requestBudget().permits(step.now, REQUEST_SPACING, REQUEST_BURST)) {
+                Optional<NeighbourRequest> request = request(step, entry.getKey());
+                if (request.isPresent()) {
+                    requests.add(request.get());
                     MonotonicTime next = PhasedSchedule.next(
                             step.now,
                             step.settings.self().value() + "/" + entry.getKey().address(),
                             period);
-                    asked.put(entry.getKey(), entry.getValue().with(asking.question(step.now, PATIENCE, next)));
-                    step.neighbours = step.neighbours.withQuestions(
-                            step.neighbours.questions().spent(step.now, QUESTION));
+                    requested.put(
+                            entry.getKey(),
+                            entry.getValue().with(polling.requestSent(step.now, RESPONSE_TIMEOUT, next)));
+                    step.neighbours = step.neighbours.withRequestBudget(
+                            step.neighbours.requestBudget().spent(step.now, REQUEST_SPACING));
                 }
             }
         }
-        step.neighbours = step.neighbours.with(asked);
-        if (!questions.isEmpty()) {
-            step.want(new NodeEffect.AskNeighbours(questions));
+        step.neighbours = step.neighbours.with(requested);
+        if (!requests.isEmpty()) {
+            step.emit(new NodeEffect.ResolveNeighbours(requests));
         }
     }
 
     /** Returns the polling period for the given number of addresses. */
     public static Duration period(int addresses) {
-        Duration needed = QUESTION.multipliedBy(addresses);
+        Duration needed = REQUEST_SPACING.multipliedBy(addresses);
         return needed.compareTo(PERIOD) > 0 ? needed : PERIOD;
     }
 
     /** Returns the request for an address; empty while the node has no address of that family on the interface. */
-    static Optional<NeighbourQuestion> question(StepContext step, NeighbourKey key) {
+    static Optional<NeighbourRequest> request(StepContext step, NeighbourKey key) {
         return step.network
                 .view()
                 .flatMap(view -> Optional.ofNullable(view.interfaces().get(key.interfaceName())))
                 .flatMap(link -> nearest(link.addresses(), key.address())
-                        .map(own -> new NeighbourQuestion(key.interfaceName(), link.mac(), own, key.address())));
+                        .map(own -> new NeighbourRequest(key.interfaceName(), link.mac(), own, key.address())));
     }
 
     /** Returns the local address with the longest common prefix with the target, which is the one in its subnet. */

@@ -35,16 +35,16 @@ public final class PeerPathProbe {
     private PeerPathProbe() {}
 
     /** The source and target of a probe. */
-    private record Line(IpAddress source, NeighbourKey target) {}
+    private record ProbePath(IpAddress source, NeighbourKey target) {}
 
-    public static void looked(StepContext step, NodeId node, boolean answers) {
-        PeerPathState track = step.gateways.paths().get(node);
-        if (track != null) {
-            put(step, node, track.found(answers, step.now));
+    public static void onProbeResult(StepContext step, NodeId node, boolean responded) {
+        PeerPathState pathState = step.gateways.paths().get(node);
+        if (pathState != null) {
+            put(step, node, pathState.withResult(responded, step.now));
         }
     }
 
-    public static void due(StepContext step) {
+    public static void tick(StepContext step) {
         for (NodeId node : step.settings.nodes()) {
             if (node.equals(step.settings.self())) {
                 continue;
@@ -52,7 +52,7 @@ public final class PeerPathProbe {
             if (silence(step, node).compareTo(SILENT) < 0) {
                 forget(step, node);
             } else {
-                look(step, node);
+                probe(step, node);
             }
         }
     }
@@ -62,11 +62,11 @@ public final class PeerPathProbe {
      * or resumed.
      */
     static Duration silence(StepContext step, NodeId node) {
-        Duration listening = step.now.since(step.gateways.listeningSince());
-        return Optional.ofNullable(step.gossip.held().get(node))
+        Duration observedFor = step.now.since(step.gateways.observingSince());
+        return Optional.ofNullable(step.gossip.peers().get(node))
                 .flatMap(held -> held.age(step.now))
-                .filter(age -> age.compareTo(listening) < 0)
-                .orElse(listening);
+                .filter(age -> age.compareTo(observedFor) < 0)
+                .orElse(observedFor);
     }
 
     /** Returns true if the node's heartbeat is overdue. */
@@ -75,25 +75,25 @@ public final class PeerPathProbe {
     }
 
     /** Returns the combined result of all nodes' probes. A response to any node outweighs a timeout here. */
-    static PeerPathState.Finding finding(StepContext step, NodeId node) {
-        boolean answeredElsewhere = step.settings.nodes().stream()
+    static PeerPathState.Result finding(StepContext step, NodeId node) {
+        boolean respondedElsewhere = step.settings.nodes().stream()
                 .filter(other -> !silent(step, other))
-                .flatMap(other -> Optional.ofNullable(step.gossip.held().get(other)).stream())
+                .flatMap(other -> Optional.ofNullable(step.gossip.peers().get(other)).stream())
                 .flatMap(held -> held.report().stream())
-                .anyMatch(report -> report.gateways().answering().contains(node));
-        if (answeredElsewhere) {
-            return PeerPathState.Finding.ANSWERS;
+                .anyMatch(report -> report.gateways().responding().contains(node));
+        if (respondedElsewhere) {
+            return PeerPathState.Result.ANSWERS;
         }
         return Optional.ofNullable(step.gateways.paths().get(node))
-                .map(PeerPathState::finding)
-                .orElse(PeerPathState.Finding.UNDECIDED);
+                .map(PeerPathState::result)
+                .orElse(PeerPathState.Result.UNDECIDED);
     }
 
     /** Returns the silent nodes whose datapath responds to this node. */
     public static SortedSet<NodeId> answering(NodeState state) {
         SortedSet<NodeId> answering = new TreeSet<>();
-        state.gateways().paths().forEach((node, track) -> {
-            if (track.finding() == PeerPathState.Finding.ANSWERS) {
+        state.gateways().paths().forEach((node, pathState) -> {
+            if (pathState.result() == PeerPathState.Result.ANSWERS) {
                 answering.add(node);
             }
         });
@@ -101,70 +101,70 @@ public final class PeerPathProbe {
     }
 
     /** Returns this node's local addresses by segment name. */
-    public static SortedMap<String, IpAddress> ownAddresses(NodeSettings settings, Optional<NetworkView> network) {
+    public static SortedMap<String, IpAddress> localAddresses(NodeSettings settings, Optional<NetworkView> network) {
         SortedMap<String, IpAddress> addresses = new TreeMap<>();
         settings.segments()
                 .forEach((segment, attachment) -> network.map(
                                 view -> view.interfaces().get(attachment.interfaceName()))
-                        .ifPresent(own -> addresses.put(segment, own.main())));
+                        .ifPresent(own -> addresses.put(segment, own.primary())));
         return addresses;
     }
 
-    private static void look(StepContext step, NodeId node) {
-        PeerPathState track = step.gateways.paths().getOrDefault(node, PeerPathState.first(step.now));
-        List<Line> lines = lines(step, node);
-        if (step.now.reached(track.nextLook()) && !lines.isEmpty()) {
-            if (track.looks() == 0) {
-                askWhere(step, lines);
+    private static void probe(StepContext step, NodeId node) {
+        PeerPathState pathState = step.gateways.paths().getOrDefault(node, PeerPathState.first(step.now));
+        List<ProbePath> paths = probePaths(step, node);
+        if (step.now.reached(pathState.nextProbe()) && !paths.isEmpty()) {
+            if (pathState.probesSent() == 0) {
+                refreshMacs(step, paths);
             }
             // Rotates through the segments, so that one broken link is not mistaken for a dead node.
-            Line line = lines.get(track.looks() % lines.size());
-            track = track.lookedAt(step.now.plus(PERIOD));
-            step.want(
-                    new NodeEffect.LookAtPath(node, line.source(), line.target().address()));
+            ProbePath path = paths.get(pathState.probesSent() % paths.size());
+            pathState = pathState.probeSent(step.now.plus(PERIOD));
+            step.emit(new NodeEffect.ProbePeerPath(
+                    node, path.source(), path.target().address()));
         }
-        put(step, node, track);
+        put(step, node, pathState);
     }
 
     /**
      * The kernel may have cached the peer's MAC address from before its switch took over the interface, and would need
      * seconds to notice. The ARP or ND response corrects it.
      */
-    private static void askWhere(StepContext step, List<Line> lines) {
-        step.want(new NodeEffect.AskNeighbours(lines.stream()
-                .flatMap(line -> NeighbourResolution.question(step, line.target()).stream())
+    private static void refreshMacs(StepContext step, List<ProbePath> paths) {
+        step.emit(new NodeEffect.ResolveNeighbours(paths.stream()
+                .flatMap(path -> NeighbourResolution.request(step, path.target()).stream())
                 .toList()));
     }
 
-    private static List<Line> lines(StepContext step, NodeId node) {
-        SortedMap<String, IpAddress> own = ownAddresses(step.settings, step.network.view());
-        List<Line> lines = new ArrayList<>();
-        Optional.ofNullable(step.gossip.held().get(node))
+    private static List<ProbePath> probePaths(StepContext step, NodeId node) {
+        SortedMap<String, IpAddress> own = localAddresses(step.settings, step.network.view());
+        List<ProbePath> paths = new ArrayList<>();
+        Optional.ofNullable(step.gossip.peers().get(node))
                 .flatMap(PeerRecord::report)
                 .ifPresent(report -> report.gateways().addresses().forEach((segment, target) -> {
                     IpAddress source = own.get(segment);
                     Attachment attachment = step.settings.segments().get(segment);
                     if (source != null && attachment != null) {
-                        lines.add(new Line(source, new NeighbourKey(attachment.interfaceName(), target)));
+                        paths.add(new ProbePath(source, new NeighbourKey(attachment.interfaceName(), target)));
                     }
                 }));
-        return lines;
+        return paths;
     }
 
     private static void forget(StepContext step, NodeId node) {
-        PeerPathState track = step.gateways.paths().get(node);
-        if (track != null) {
+        PeerPathState pathState = step.gateways.paths().get(node);
+        if (pathState != null) {
             SortedMap<NodeId, PeerPathState> paths = new TreeMap<>(step.gateways.paths());
             paths.remove(node);
             step.gateways = step.gateways.withPaths(paths);
-            step.news |= track.finding() == PeerPathState.Finding.ANSWERS;
+            step.dirty |= pathState.result() == PeerPathState.Result.ANSWERS;
         }
     }
 
-    private static void put(StepContext step, NodeId node, PeerPathState track) {
+    private static void put(StepContext step, NodeId node, PeerPathState pathState) {
         SortedMap<NodeId, PeerPathState> paths = new TreeMap<>(step.gateways.paths());
-        PeerPathState before = paths.put(node, track);
+        PeerPathState before = paths.put(node, pathState);
         step.gateways = step.gateways.withPaths(paths);
-        step.news |= before != null && before.finding() != track.finding();
+        step.dirty |= before != null && before.result() != pathState.result();
     }
 }

@@ -14,16 +14,16 @@ public final class AddedNetworkCheck {
     private AddedNetworkCheck() {}
 
     /** Returns a network that the change adds to an existing segment and in which this node has no address. */
-    public static Optional<IpPrefix> withoutLocalAddress(NodeState state, Segment wanted) {
+    public static Optional<IpPrefix> withoutLocalAddress(NodeState state, Segment desired) {
         return state.cluster()
                 .model()
-                .segment(wanted.name())
+                .segment(desired.name())
                 .flatMap(present -> Optional.ofNullable(
-                                state.settings().segments().get(wanted.name()))
+                                state.settings().segments().get(desired.name()))
                         .flatMap(attachment -> state.network()
                                 .view()
                                 .map(view -> view.interfaces().get(attachment.interfaceName())))
-                        .flatMap(local -> wanted.networks().stream()
+                        .flatMap(local -> desired.networks().stream()
                                 .map(Segment.Network::prefix)
                                 .filter(prefix ->
                                         present.network(prefix.family()).isEmpty() && !local.isIn(prefix))

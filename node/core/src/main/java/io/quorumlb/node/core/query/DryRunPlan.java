@@ -49,20 +49,20 @@ public final class DryRunPlan {
         SortedMap<Integer, Verdict> verdicts = new TreeMap<>(known.verdicts());
         SortedMap<Integer, Member> present = state.cluster().model().members();
         verdicts.replaceAll((member, verdict) -> present.containsKey(member) ? verdict : new Verdict.Up(0));
-        SortedSet<Integer> letIn = new TreeSet<>(known.letIn());
+        SortedSet<Integer> letIn = new TreeSet<>(known.admitted());
         next.model().presentMembersOf(pool.id()).stream()
-                .filter(next::wants)
+                .filter(next::acceptsTraffic)
                 .map(Member::id)
-                .filter(id -> present.containsKey(id) && !state.cluster().wants(present.get(id)))
+                .filter(id -> present.containsKey(id) && !state.cluster().acceptsTraffic(present.get(id)))
                 .forEach(letIn::add);
         return new PoolView(
                 verdicts,
                 known.disputed(),
-                known.young(),
+                known.newlyDisputed(),
                 known.lastSeenDown(),
                 known.flapping(),
                 known.recentlyDown(),
                 letIn,
-                PoolView.Moment.FREE);
+                PoolView.Phase.FREE);
     }
 }

@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param node the node
  * @param generation the generation with which the pool forwards; 0 if no pool matches the packet
  * @param predicted the path that the controller computes; empty while it has no switch
- * @param found the path that the switch traced; empty if the trace failed
- * @param trouble the reason why the trace failed; empty if it succeeded
+ * @param traced the path that the switch traced; empty if the trace failed
+ * @param error the reason why the trace failed; empty if it succeeded
  */
 public record NodeTrace(
-        NodeId node, long generation, Optional<PacketPath> predicted, Optional<PacketPath> found, String trouble) {}
+        NodeId node, long generation, Optional<PacketPath> predicted, Optional<PacketPath> traced, String error) {}

@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.query;
 
-import io.quorumlb.consensus.log.DiskPace;
+import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.leader.LeaderStepDown;
 import io.quorumlb.node.core.network.AttachmentCheck;
@@ -9,9 +9,9 @@ import io.quorumlb.node.core.query.Symptom.Kind;
 import io.quorumlb.node.core.state.BlindObserver;
 import io.quorumlb.node.core.state.LogHealth;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.dataplane.FlowDumpState;
 import io.quorumlb.node.core.state.dataplane.RepairState;
 import io.quorumlb.node.core.state.dataplane.SwitchProblem;
-import io.quorumlb.node.core.state.dataplane.SwitchReading;
 import io.quorumlb.node.core.state.dataplane.SwitchSetup;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.SwitchDatabase;
@@ -54,7 +54,7 @@ public final class Symptoms {
     }
 
     private void flows() {
-        SwitchReading reading = state.datapath().reading();
+        FlowDumpState reading = state.datapath().dump();
         if (reading.snapshot().isEmpty() && !reading.isUntried()) {
             add(Kind.SWITCH_UNREACHABLE, "cannot reach Open vSwitch: " + reading.failure());
         }
@@ -88,7 +88,7 @@ public final class Symptoms {
         if (!setup.failure().isEmpty()) {
             add(Kind.DATABASE_UNREACHABLE, "cannot read OVSDB: " + setup.failure());
         }
-        setup.problems().forEach(problem -> add(kind(problem), problem.sentence()));
+        setup.problems().forEach(problem -> add(kind(problem), problem.message()));
         setup.database()
                 .map(SwitchDatabase::settings)
                 .ifPresent(settings -> SETTINGS.stream()
@@ -134,24 +134,25 @@ public final class Symptoms {
     }
 
     private void rest() {
-        if (state.log().health().disk() != DiskPace.WELL) {
+        if (state.log().health().disk() != DiskLatency.WELL) {
             add(Kind.SLOW_DISK, LogHealth.SLOW_DISK);
         }
         if (!state.announcement().problem().isEmpty()) {
             add(Kind.ANNOUNCER, state.announcement().problem());
         }
-        if (!state.committed().trouble().isEmpty()) {
-            add(Kind.COMMITTED_STATE, state.committed().trouble());
+        if (!state.committed().mismatch().isEmpty()) {
+            add(Kind.COMMITTED_STATE, state.committed().mismatch());
         }
-        if (!state.fingerprint().trouble().isEmpty()) {
-            add(Kind.SLOT_FUNCTION, state.fingerprint().trouble());
+        if (!state.fingerprint().problem().isEmpty()) {
+            add(Kind.SLOT_FUNCTION, state.fingerprint().problem());
         }
-        NetworkPolling.unasked(state).ifPresent(sentence -> add(Kind.CANNOT_ASK, sentence));
-        LeaderStepDown.deafness(state, now).ifPresent(hearing -> add(Kind.DEAF_LEADER, "the leader " + hearing));
+        NetworkPolling.sendFailure(state).ifPresent(sentence -> add(Kind.CANNOT_ASK, sentence));
+        LeaderStepDown.gossipQuorumLoss(state, now)
+                .ifPresent(hearing -> add(Kind.DEAF_LEADER, "the leader " + hearing));
         state.service().blind().forEach(this::blind);
     }
 
     private void blind(NodeId node, BlindObserver blind) {
-        found.add(new Symptom(Kind.BLIND, node, blind.text()));
+        found.add(new Symptom(Kind.BLIND, node, blind.message()));
     }
 }

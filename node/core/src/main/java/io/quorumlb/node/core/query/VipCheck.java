@@ -22,7 +22,7 @@ public final class VipCheck {
     /**
      * Returns the reason why the address cannot become a VIP, with the next step; empty if it can or already is one.
      */
-    public static Optional<String> objection(NodeState state, IpAddress vip) {
+    public static Optional<String> conflict(NodeState state, IpAddress vip) {
         if (state.cluster().model().hasVip(vip)) {
             return Optional.empty();
         }
@@ -32,12 +32,12 @@ public final class VipCheck {
                     "VIP %s is outside the allowed VIP prefixes %s; choose an address inside them, or add its prefix to vipPrefixes on every node"
                             .formatted(vip, rules.prefixes()));
         }
-        return holder(state, vip)
-                .map(holder -> "VIP %s is in use by %s, which would become unreachable; choose an unused address"
-                        .formatted(vip, holder));
+        return describeOwner(state, vip)
+                .map(owner -> "VIP %s is in use by %s, which would become unreachable; choose an unused address"
+                        .formatted(vip, owner));
     }
 
-    private static Optional<String> holder(NodeState state, IpAddress address) {
+    private static Optional<String> describeOwner(NodeState state, IpAddress address) {
         NodeSettings settings = state.settings();
         if (settings.nextHops().containsValue(address)) {
             return Optional.of("the next hop of node '%s'".formatted(settings.self()));
@@ -55,12 +55,12 @@ public final class VipCheck {
             return Optional.of(state.settings().self());
         }
         for (Map.Entry<NodeId, IpAddress> node :
-                state.settings().roster().addresses().entrySet()) {
+                state.settings().membership().addresses().entrySet()) {
             if (node.getValue().equals(address)) {
                 return Optional.of(node.getKey());
             }
         }
-        for (Map.Entry<NodeId, PeerRecord> node : state.gossip().held().entrySet()) {
+        for (Map.Entry<NodeId, PeerRecord> node : state.gossip().peers().entrySet()) {
             if (node.getValue().report().stream()
                     .anyMatch(report -> report.gateways().uplinkAddresses().contains(address))) {
                 return Optional.of(node.getKey());

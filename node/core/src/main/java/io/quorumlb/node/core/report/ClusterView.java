@@ -12,10 +12,10 @@ import java.util.Optional;
  *
  * @param converged true if every node is reachable and has verified every pool's current generation; nodes in
  *     maintenance do not count
- * @param verdict a one-line summary, for example {@code CONVERGED 3/3}
+ * @param summary a one-line summary, for example {@code CONVERGED 3/3}
  * @param nodes every node of the cluster, by ID
  */
-public record ClusterView(boolean converged, String verdict, List<NodeView> nodes) {
+public record ClusterView(boolean converged, String summary, List<NodeView> nodes) {
     /**
      * One node of the cluster.
      *

@@ -35,21 +35,22 @@ public final class ClusterViews {
                 .toList();
         List<String> gaps = new ArrayList<>();
         int converged = 0;
-        List<String> maintained = new ArrayList<>();
+        List<String> inMaintenance = new ArrayList<>();
         for (NodeView node : nodes) {
             if (state.cluster().nodes().maintenance(node.node()).isPresent()) {
-                maintained.add(node.node().value());
+                inMaintenance.add(node.node().value());
                 continue;
             }
-            Optional<String> gap = gap(state, node);
+            Optional<String> gap = convergenceGap(state, node);
             gap.ifPresent(text -> gaps.add(node.node() + " " + text));
             converged += gap.isEmpty() ? 1 : 0;
         }
-        String count = converged + "/" + (nodes.size() - maintained.size());
-        String aside = maintained.isEmpty() ? "" : ", in maintenance: " + String.join(", ", maintained);
+        String count = converged + "/" + (nodes.size() - inMaintenance.size());
+        String maintenanceNote = inMaintenance.isEmpty() ? "" : ", in maintenance: " + String.join(", ", inMaintenance);
         return gaps.isEmpty()
-                ? new ClusterView(true, "CONVERGED " + count + aside, nodes)
-                : new ClusterView(false, "NOT CONVERGED " + count + aside + ": " + String.join("; ", gaps), nodes);
+                ? new ClusterView(true, "CONVERGED " + count + maintenanceNote, nodes)
+                : new ClusterView(
+                        false, "NOT CONVERGED " + count + maintenanceNote + ": " + String.join("; ", gaps), nodes);
     }
 
     public static NodeView view(NodeState state, NodeId node, MonotonicTime now) {
@@ -62,7 +63,7 @@ public final class ClusterViews {
                     ReportBuilder.report(state, now));
             return new NodeView(node, true, Duration.ZERO, Optional.of(own));
         }
-        return Optional.ofNullable(state.gossip().held().get(node))
+        return Optional.ofNullable(state.gossip().peers().get(node))
                 .flatMap(held -> held.asOf(now))
                 .map(record ->
                         new NodeView(node, record.age().compareTo(REACHABLE) <= 0, record.age(), Optional.of(record)))
@@ -84,16 +85,16 @@ public final class ClusterViews {
     }
 
     /** Returns a description of why the node has not converged; empty if it has. */
-    private static Optional<String> gap(NodeState state, NodeView node) {
+    private static Optional<String> convergenceGap(NodeState state, NodeView node) {
         Optional<String> joining = JoinProgress.blocker(state, node);
         if (joining.isPresent()) {
             return joining;
         }
         if (!node.reachable()) {
-            return Optional.of(unreachable(node));
+            return Optional.of(describeUnreachable(node));
         }
         for (Pool pool : state.cluster().model().pools().values()) {
-            Optional<String> gap = gap(state, node, pool);
+            Optional<String> gap = convergenceGap(state, node, pool);
             if (gap.isPresent()) {
                 return gap;
             }
@@ -101,24 +102,24 @@ public final class ClusterViews {
         return Optional.empty();
     }
 
-    public static String unreachable(NodeView node) {
+    public static String describeUnreachable(NodeView node) {
         return node.record().isEmpty()
                 ? "has never reported"
                 : String.format(
                         Locale.ROOT,
                         "unreachable for %.1f s%s",
                         node.age().toMillis() / 1000.0,
-                        lastWord(node).map(word -> ", it " + word).orElse(""));
+                        exitReason(node).map(reason -> ", it " + reason).orElse(""));
     }
 
     /** Returns the exit reason that an unreachable node reported last, in the form {@code has stopped: ...}. */
-    public static Optional<String> lastWord(NodeView node) {
+    public static Optional<String> exitReason(NodeView node) {
         return node.record()
                 .filter(_ -> !node.reachable())
                 .flatMap(record -> record.report().stopped());
     }
 
-    private static Optional<String> gap(NodeState state, NodeView node, Pool pool) {
+    private static Optional<String> convergenceGap(NodeState state, NodeView node, Pool pool) {
         Optional<PoolReport> report = report(node, pool.id());
         if (report.isEmpty()) {
             return Optional.of("has not applied pool " + pool.name() + " yet");

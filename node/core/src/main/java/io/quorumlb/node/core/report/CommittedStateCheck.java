@@ -2,9 +2,9 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.Digest;
-import io.quorumlb.node.core.state.CommittedState;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
+import io.quorumlb.node.core.state.StateDigestState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.state.record.CommittedDigest;
 import io.quorumlb.node.core.state.record.PeerRecord;
@@ -25,61 +25,64 @@ public final class CommittedStateCheck {
     private static final Duration PERIOD = Duration.ofMinutes(1);
 
     /** An unchanged state is checked again, because memory can be corrupted at any time. */
-    private static final Duration AGAIN = Duration.ofMinutes(10);
+    private static final Duration RECHECK_PERIOD = Duration.ofMinutes(10);
 
     private CommittedStateCheck() {}
 
-    public static void due(StepContext step) {
-        if (!step.heardOf.isEmpty()) {
-            judge(step);
+    public static void tick(StepContext step) {
+        if (!step.updatedPeers.isEmpty()) {
+            compareWithMajority(step);
         }
-        CommittedState state = step.committed;
+        StateDigestState state = step.committed;
         long applied = step.log.appliedIndex();
         if (applied != state.index()) {
             step.committed = state.at(applied, step.now);
             return;
         }
         Optional<CommittedDigest> known = state.known();
-        Duration pause = known.isEmpty() ? Duration.ZERO : known.get().index() == applied ? AGAIN : PERIOD;
+        Duration pause = known.isEmpty() ? Duration.ZERO : known.get().index() == applied ? RECHECK_PERIOD : PERIOD;
         boolean quiet = step.now.reached(state.since().plus(QUIET));
         if (applied > 0
                 && quiet
                 && step.log.caughtUp()
-                && step.now.reached(state.askedAt().plus(pause))) {
-            step.committed = state.asked(step.now);
-            step.want(new NodeEffect.DigestCommitted(applied, step.log.cluster()));
+                && step.now.reached(state.requestedAt().plus(pause))) {
+            step.committed = state.requested(step.now);
+            step.emit(new NodeEffect.ComputeStateDigest(applied, step.log.cluster()));
         }
     }
 
-    public static void digested(StepContext step, CommittedDigest digest) {
-        step.news |= !step.committed.known().equals(Optional.of(digest));
+    public static void onDigestComputed(StepContext step, CommittedDigest digest) {
+        step.dirty |= !step.committed.known().equals(Optional.of(digest));
         step.committed = step.committed.with(digest);
-        judge(step);
+        compareWithMajority(step);
     }
 
     /**
      * Only digests at the same Raft index are comparable. The last result stands until there are comparable digests
      * again.
      */
-    private static void judge(StepContext step) {
-        step.committed.known().ifPresent(own -> majority(step, own.index()).ifPresent(many -> judge(step, own, many)));
+    private static void compareWithMajority(StepContext step) {
+        step.committed
+                .known()
+                .ifPresent(own -> majority(step, own.index())
+                        .ifPresent(majorityDigest -> compareWithMajority(step, own, majorityDigest)));
     }
 
-    private static void judge(StepContext step, CommittedDigest own, Digest many) {
-        boolean agrees = many.equals(own.digest());
-        if (agrees == step.committed.trouble().isEmpty()) {
+    private static void compareWithMajority(StepContext step, CommittedDigest own, Digest majorityDigest) {
+        boolean agrees = majorityDigest.equals(own.digest());
+        if (agrees == step.committed.mismatch().isEmpty()) {
             return;
         }
         if (agrees) {
-            step.committed = step.committed.judged("");
-            step.say(Severity.INFO, "state-agrees", "committed state matches the majority again");
+            step.committed = step.committed.withMismatch("");
+            step.logEvent(Severity.INFO, "state-agrees", "committed state matches the majority again");
         } else {
-            step.committed = step.committed.judged(
+            step.committed = step.committed.withMismatch(
                     "committed state differs from the majority: at Raft index %d this node has digest %s, the majority has %s"
-                            .formatted(own.index(), own.digest(), many));
-            step.say(Severity.WARNING, "state-differs", "%s", step.committed.trouble());
+                            .formatted(own.index(), own.digest(), majorityDigest));
+            step.logEvent(Severity.WARNING, "state-differs", "%s", step.committed.mismatch());
         }
-        step.news = true;
+        step.dirty = true;
     }
 
     /** Returns the digest that a majority of all voters reported for a Raft index. */
@@ -88,7 +91,7 @@ public final class CommittedStateCheck {
         for (NodeId node : step.settings.voters()) {
             Optional<CommittedDigest> known = node.equals(step.settings.self())
                     ? step.committed.known()
-                    : Optional.ofNullable(step.gossip.held().get(node))
+                    : Optional.ofNullable(step.gossip.peers().get(node))
                             .flatMap(PeerRecord::report)
                             .filter(report -> report.featureLevel() == step.settings.featureLevel())
                             .flatMap(report -> report.committed());

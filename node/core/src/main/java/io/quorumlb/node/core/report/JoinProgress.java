@@ -44,7 +44,9 @@ public final class JoinProgress {
         return "its controller at %s is unreachable%s; start it, or run 'lbctl node replace %s' if it has lost its Raft log"
                 .formatted(
                         node.address(),
-                        ClusterViews.lastWord(view).map(word -> ", it " + word).orElse(""),
+                        ClusterViews.exitReason(view)
+                                .map(reason -> ", it " + reason)
+                                .orElse(""),
                         node.id());
     }
 

@@ -34,26 +34,26 @@ public final class LastCommit {
      *
      * @param wallMillis the current time in milliseconds since the epoch
      */
-    public static String verdict(NodeState state, ClusterView view, MonotonicTime now, long wallMillis) {
+    public static String summary(NodeState state, ClusterView view, MonotonicTime now, long wallMillis) {
         Duration leaderless = leaderless(state, now);
         if (leaderless.isZero()) {
-            return view.verdict();
+            return view.summary();
         }
         long last = millis(state.cluster());
         String unreachable = view.nodes().stream()
                 .filter(node -> !node.reachable())
-                .map(node -> "; %s %s".formatted(node.node(), ClusterViews.unreachable(node)))
+                .map(node -> "; %s %s".formatted(node.node(), ClusterViews.describeUnreachable(node)))
                 .collect(Collectors.joining());
         return "FROZEN for %s, last commit %s: no Raft leader, so changes are blocked; forwarding continues%s"
                 .formatted(
-                        words(leaderless),
+                        format(leaderless),
                         last == 0
                                 ? "at an unknown time"
-                                : words(Duration.ofMillis(Math.max(0, wallMillis - last))) + " ago",
+                                : format(Duration.ofMillis(Math.max(0, wallMillis - last))) + " ago",
                         unreachable);
     }
 
-    private static String words(Duration duration) {
+    private static String format(Duration duration) {
         if (duration.toMinutes() == 0) {
             return "%d s".formatted(duration.toSeconds());
         }

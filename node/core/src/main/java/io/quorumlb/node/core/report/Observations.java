@@ -24,7 +24,7 @@ public final class Observations {
     /** Returns the observations of all nodes. */
     public List<Observation> all() {
         List<Observation> all = new ArrayList<>(own());
-        state.gossip().held().values().forEach(held -> all.addAll(held.observations(now)));
+        state.gossip().peers().values().forEach(held -> all.addAll(held.observations(now)));
         return Collections.unmodifiableList(all);
     }
 
@@ -32,7 +32,7 @@ public final class Observations {
     public List<Observation> of(int memberId) {
         List<Observation> found = new ArrayList<>();
         own(memberId).ifPresent(found::add);
-        for (PeerRecord held : state.gossip().held().values()) {
+        for (PeerRecord held : state.gossip().peers().values()) {
             held.observation(memberId, now).ifPresent(found::add);
         }
         return Collections.unmodifiableList(found);

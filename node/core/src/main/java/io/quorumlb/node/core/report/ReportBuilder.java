@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.report;
 
-import io.quorumlb.consensus.log.DiskPace;
+import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
@@ -54,7 +54,7 @@ public final class ReportBuilder {
 
     public static NodeReport report(NodeState state, MonotonicTime now) {
         SortedMap<NodeId, Duration> peers = new TreeMap<>();
-        state.gossip().held().forEach((node, held) -> held.age(now).ifPresent(age -> peers.put(node, age)));
+        state.gossip().peers().forEach((node, held) -> held.age(now).ifPresent(age -> peers.put(node, age)));
         RouteState announcement = state.announcement();
         return new NodeReport(
                 state.leadership(),
@@ -79,12 +79,12 @@ public final class ReportBuilder {
     private static GatewayReport gateways(NodeState state) {
         SortedSet<IpAddress> answersFor = new TreeSet<>();
         if (state.log().caughtUp()) {
-            state.datapath().proven().stream()
-                    .flatMap(proven -> proven.segments().values().stream())
+            state.datapath().verified().stream()
+                    .flatMap(verified -> verified.segments().values().stream())
                     .forEach(segment -> answersFor.addAll(segment.gateways()));
         }
         return new GatewayReport(
-                PeerPathProbe.ownAddresses(state.settings(), state.network().view()),
+                PeerPathProbe.localAddresses(state.settings(), state.network().view()),
                 PeerPathProbe.answering(state),
                 answersFor,
                 uplinkAddresses(state));
@@ -106,25 +106,25 @@ public final class ReportBuilder {
         SwitchState datapath = state.datapath();
         return new SwitchReport(
                 datapath.snapshot().isPresent(),
-                datapath.reading().isUntried(),
-                datapath.reading().failure(),
+                datapath.dump().isUntried(),
+                datapath.dump().failure(),
                 datapath.setup().database().map(SwitchDatabase::version).orElse(""),
                 datapath.setup().database().map(SwitchSetup::datapath).orElse(""),
                 datapath.snapshot().map(snapshot -> snapshot.foreign().size()).orElse(0),
                 datapath.repairs().counts(),
                 datapath.repairs().contested().isPresent(),
-                datapath.reading().flowModsSent(),
-                datapath.reading().failClosed(),
+                datapath.dump().flowModsSent(),
+                datapath.dump().failClosed(),
                 datapath.outage().restarts(),
                 datapath.outage().last(),
-                datapath.snapshot().isPresent() ? now.since(datapath.reading().at()) : Duration.ZERO,
+                datapath.snapshot().isPresent() ? now.since(datapath.dump().at()) : Duration.ZERO,
                 state.fingerprint().known());
     }
 
     private static List<PoolReport> pools(NodeState state, MonotonicTime now) {
-        SortedMap<Integer, ServedPool> proven = state.datapath().comparison().provenPools();
+        SortedMap<Integer, ServedPool> verified = state.datapath().comparison().verifiedPools();
         return state.cluster().model().pools().values().stream()
-                .map(pool -> pool(state, pool, Optional.ofNullable(proven.get(pool.id())), now))
+                .map(pool -> pool(state, pool, Optional.ofNullable(verified.get(pool.id())), now))
                 .toList();
     }
 
@@ -132,7 +132,8 @@ public final class ReportBuilder {
         return pool(
                 state,
                 pool,
-                Optional.ofNullable(state.datapath().comparison().provenPools().get(pool.id())),
+                Optional.ofNullable(
+                        state.datapath().comparison().verifiedPools().get(pool.id())),
                 now);
     }
 
@@ -143,10 +144,10 @@ public final class ReportBuilder {
         Optional<BuiltTable> built = Optional.ofNullable(datapath.built().get(pool.id()))
                 .filter(table -> generation.equals(Optional.of(table.generation())));
         Optional<Digest> installed =
-                Optional.ofNullable(datapath.reading().installed().get(pool.id()));
+                Optional.ofNullable(datapath.dump().installed().get(pool.id()));
         Optional<Digest> expected = generation.map(PoolGeneration::expected);
-        InstallState proven = installState(state, pool, inSwitch, generation, built, installed);
-        InstallState install = proven == InstallState.CONVERGED ? service(state, now) : proven;
+        InstallState verified = installState(state, pool, inSwitch, generation, built, installed);
+        InstallState install = verified == InstallState.CONVERGED ? service(state, now) : verified;
         return new PoolReport(
                 pool.id(),
                 state.cluster().generationNumber(pool.id()),
@@ -158,14 +159,14 @@ public final class ReportBuilder {
                         .of(Defect.Scope.POOL, pool.id())
                         .map(defect -> Defects.describe(state.cluster().model(), defect))
                         .orElseGet(() -> detail(state, install, built)),
-                state.lead().pool(pool.id()).holds(),
-                Optional.ofNullable(datapath.reading().installed().get(SlotSets.failOpen(pool.id()))),
-                built.flatMap(BuiltTable::coming).map(BuiltTable.Coming::digest),
-                generation.filter(it -> it.handoverFrom() > 0).isPresent() && older(state, pool, now));
+                state.planning().pool(pool.id()).holds(),
+                Optional.ofNullable(datapath.dump().installed().get(SlotSets.failOpen(pool.id()))),
+                built.flatMap(BuiltTable::upgradeTable).map(BuiltTable.UpgradeTable::digest),
+                generation.filter(it -> it.handoverFrom() > 0).isPresent() && hasOlderConnections(state, pool, now));
     }
 
-    private static boolean older(NodeState state, Pool pool, MonotonicTime now) {
-        return Optional.ofNullable(state.counters().olderHeard().get(pool.id()))
+    private static boolean hasOlderConnections(NodeState state, Pool pool, MonotonicTime now) {
+        return Optional.ofNullable(state.counters().olderActiveAt().get(pool.id()))
                 .filter(heard -> now.since(heard).compareTo(SILENCE) >= 0)
                 .isEmpty();
     }
@@ -173,7 +174,7 @@ public final class ReportBuilder {
     private static InstallState installState(
             NodeState state,
             Pool pool,
-            Optional<ServedPool> proven,
+            Optional<ServedPool> verified,
             Optional<PoolGeneration> generation,
             Optional<BuiltTable> built,
             Optional<Digest> installed) {
@@ -185,16 +186,16 @@ public final class ReportBuilder {
             return InstallState.LAGGING;
         }
         if (generation.isEmpty()) {
-            return datapath.proven().isPresent() ? InstallState.CONVERGED : InstallState.INSTALLING;
+            return datapath.verified().isPresent() ? InstallState.CONVERGED : InstallState.INSTALLING;
         }
         if (built.isPresent() && !built.get().asExpected()) {
             return DigestAgreement.diverged(state, pool, generation.get()).isPresent()
                     ? InstallState.DIVERGED
                     : InstallState.MISMATCH;
         }
-        if (proven.map(ServedPool::generation)
+        if (verified.map(ServedPool::generation)
                         .equals(Optional.of(generation.get().number()))
-                && failOpenProven(datapath, pool.id(), proven)
+                && isFailOpenVerified(datapath, pool.id(), verified)
                 && installed.equals(Optional.of(generation.get().expected()))) {
             return InstallState.CONVERGED;
         }
@@ -215,15 +216,15 @@ public final class ReportBuilder {
     }
 
     /** The fail-open table can change without a new generation, when a member that is down is drained. */
-    private static boolean failOpenProven(SwitchState datapath, int poolId, Optional<ServedPool> proven) {
-        Optional<SlotTable> wanted =
+    private static boolean isFailOpenVerified(SwitchState datapath, int poolId, Optional<ServedPool> verified) {
+        Optional<SlotTable> desired =
                 Optional.ofNullable(datapath.serving().get(poolId)).flatMap(ServedPool::failOpen);
-        return proven.flatMap(ServedPool::failOpen).equals(wanted);
+        return verified.flatMap(ServedPool::failOpen).equals(desired);
     }
 
     private static String detail(NodeState state, InstallState install, Optional<BuiltTable> built) {
         return switch (install) {
-            case NO_SWITCH -> state.datapath().reading().failure();
+            case NO_SWITCH -> state.datapath().dump().failure();
             case LAGGING -> "has not caught up with the Raft log yet";
             case MISMATCH, DIVERGED ->
                 "built %s"
@@ -236,9 +237,9 @@ public final class ReportBuilder {
             case INSTALLING ->
                 state.fingerprint().accepted()
                         ? ""
-                        : state.fingerprint().trouble().isEmpty()
+                        : state.fingerprint().problem().isEmpty()
                                 ? "waiting for the hash fingerprints of this switch and its peers"
-                                : state.fingerprint().trouble();
+                                : state.fingerprint().problem();
             case CONVERGED -> "";
         };
     }
@@ -263,14 +264,14 @@ public final class ReportBuilder {
         if (!state.log().health().failure().isEmpty()) {
             problems.add(NodeReport.stopped(state.log().health().failure()));
         }
-        if (state.log().health().disk() != DiskPace.WELL) {
+        if (state.log().health().disk() != DiskLatency.WELL) {
             problems.add(LogHealth.SLOW_DISK);
         }
-        if (state.log().searches()) {
+        if (state.log().isLeaderless()) {
             problems.add("no Raft leader: changes are blocked; forwarding continues with the last generation");
         }
         problems.addAll(Defects.describeAll(state));
-        problems.addAll(NodeDisks.lost(state));
+        problems.addAll(DataDirectoryIds.lost(state));
         problems.addAll(UnservedListeners.of(state.cluster()));
         state.datapath()
                 .snapshot()
@@ -283,8 +284,7 @@ public final class ReportBuilder {
                                                 snapshot.foreign().getFirst().flow()));
                             }
                         },
-                        () -> problems.add(
-                                "switch: " + state.datapath().reading().failure()));
+                        () -> problems.add("switch: " + state.datapath().dump().failure()));
         state.datapath()
                 .repairs()
                 .contested()
@@ -292,18 +292,18 @@ public final class ReportBuilder {
                         "another program keeps changing quorumlb flows, including %s; find that controller or script and stop it"
                                 .formatted(flow)));
         SwitchSetup setup = state.datapath().setup();
-        setup.problems().forEach(problem -> problems.add(problem.sentence()));
+        setup.problems().forEach(problem -> problems.add(problem.message()));
         if (!setup.failure().isEmpty()) {
             problems.add("cannot read OVSDB: " + setup.failure());
         }
         if (!state.announcement().problem().isEmpty()) {
             problems.add("announcer: " + state.announcement().problem());
         }
-        if (!state.committed().trouble().isEmpty()) {
-            problems.add(state.committed().trouble());
+        if (!state.committed().mismatch().isEmpty()) {
+            problems.add(state.committed().mismatch());
         }
-        if (!state.fingerprint().trouble().isEmpty()) {
-            problems.add("slot function: " + state.fingerprint().trouble());
+        if (!state.fingerprint().problem().isEmpty()) {
+            problems.add("slot function: " + state.fingerprint().problem());
         }
         problems.addAll(AttachmentCheck.missing(
                 state.settings(),
@@ -312,7 +312,7 @@ public final class ReportBuilder {
                 state.datapath().snapshot()));
         problems.addAll(RouteAnnouncement.problems(state));
         problems.addAll(state.announcement().report().exportProblems());
-        NetworkPolling.unasked(state).ifPresent(problems::add);
+        NetworkPolling.sendFailure(state).ifPresent(problems::add);
         problems.addAll(state.certificates().problems());
         for (Segment segment : state.cluster().model().segments().values()) {
             if (!state.settings().segments().containsKey(segment.name())) {
@@ -321,7 +321,7 @@ public final class ReportBuilder {
                                 .formatted(segment.name()));
             }
         }
-        state.service().blind().values().forEach(blind -> problems.add(blind.text()));
+        state.service().blind().values().forEach(blind -> problems.add(blind.message()));
         if (!state.service().wantsOut().isEmpty()
                 && state.cluster().inService(state.settings().self())) {
             problems.add("asked to leave service, but the leader has not granted it: "

@@ -47,13 +47,13 @@ public final class UnobservedMembers {
         }
         Duration grace = grace(pool.monitor());
         return state.cluster().model().presentMembersOf(pool.id()).stream()
-                .filter(member -> state.lead()
+                .filter(member -> state.planning()
                         .member(member.id(), now)
                         .undecidedSince()
                         .filter(since -> now.reached(since.plus(grace)))
                         .isPresent())
-                .filter(member -> state.cluster().wants(member)
-                        && !state.cluster().held(member.id()).equals(Optional.of(Health.UP)))
+                .filter(member -> state.cluster().acceptsTraffic(member)
+                        && !state.cluster().heldHealth(member.id()).equals(Optional.of(Health.UP)))
                 .filter(member ->
                         freshObservations(pool, member) < state.settings().majority())
                 .toList();

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** Finds listeners whose pool has no eligible members. Every node produces the same messages. */
 public final class UnservedListeners {
     /** Keeps the gossiped report small, however many pools are down. */
-    private static final int SHOWN = 8;
+    private static final int SHOWN_MAX = 8;
 
     private UnservedListeners() {}
 
@@ -30,26 +30,26 @@ public final class UnservedListeners {
             return List.of();
         }
         SortedMap<Integer, List<String>> listeners = listenersByPool(cluster);
-        List<String> sentences = new ArrayList<>();
+        List<String> messages = new ArrayList<>();
         int more = 0;
         for (PoolMembers members : empty) {
             List<String> names = listeners.get(members.pool().id());
-            if (names != null && sentences.size() < SHOWN) {
-                sentences.add(sentence(members, names));
+            if (names != null && messages.size() < SHOWN_MAX) {
+                messages.add(describe(members, names));
             } else if (names != null) {
                 more++;
             }
         }
         if (more > 0) {
-            sentences.add("%d more pools with listeners have no healthy members".formatted(more));
+            messages.add("%d more pools with listeners have no healthy members".formatted(more));
         }
-        return Collections.unmodifiableList(sentences);
+        return Collections.unmodifiableList(messages);
     }
 
     private static boolean idle(ClusterState cluster, PoolMembers members) {
         int pool = members.pool().id();
-        return cluster.model().presentMembersOf(pool).stream().noneMatch(cluster::wants)
-                && !ServingPast.of(cluster.history().getOrDefault(pool, List.of()))
+        return cluster.model().presentMembersOf(pool).stream().noneMatch(cluster::acceptsTraffic)
+                && !EligibilityHistory.of(cluster.history().getOrDefault(pool, List.of()))
                         .everServed();
     }
 
@@ -66,12 +66,12 @@ public final class UnservedListeners {
         return listeners;
     }
 
-    private static String sentence(PoolMembers members, List<String> listeners) {
-        String names = listeners.stream().limit(SHOWN).collect(Collectors.joining(", "));
+    private static String describe(PoolMembers members, List<String> listeners) {
+        String names = listeners.stream().limit(SHOWN_MAX).collect(Collectors.joining(", "));
         return "%s%s %s down: pool %s has %s"
                 .formatted(
                         names,
-                        listeners.size() > SHOWN ? " and %d more".formatted(listeners.size() - SHOWN) : "",
+                        listeners.size() > SHOWN_MAX ? " and %d more".formatted(listeners.size() - SHOWN_MAX) : "",
                         listeners.size() == 1 ? "is" : "are",
                         members.pool().name(),
                         members.eligible() == 0

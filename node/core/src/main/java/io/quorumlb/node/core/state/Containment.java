@@ -33,8 +33,8 @@ public final class Containment {
     }
 
     /** Logs a new defect and has the node report it at once. */
-    public static void announce(StepContext step, Defect defect) {
-        step.say(
+    public static void logDefect(StepContext step, Defect defect) {
+        step.logEvent(
                 Severity.WARNING,
                 "defect-contained",
                 "internal error contained scope=%s id=%d task=\"%s\" error=\"%s\"",
@@ -42,14 +42,14 @@ public final class Containment {
                 defect.id(),
                 defect.task(),
                 defect.error());
-        step.news = true;
+        step.dirty = true;
     }
 
     /** Records an exception that the shell caught while it performed an effect. */
     public static void effectFailed(StepContext step, String effect, String error) {
         var defect = new Defect(Defect.Scope.NODE, 0, effect, error, new TreeSet<>());
         if (!step.defects.contains(defect)) {
-            announce(step, defect);
+            logDefect(step, defect);
         }
         step.defects = step.defects.with(defect, step.now);
     }
@@ -63,7 +63,7 @@ public final class Containment {
             step.rollBack(before);
             Defect defect = Defect.of(scope, id, task, e);
             if (!step.defects.contains(defect)) {
-                announce(step, defect);
+                logDefect(step, defect);
             }
             step.defects = step.defects.with(defect, step.now);
             return false;

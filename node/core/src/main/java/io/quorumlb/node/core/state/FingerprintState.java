@@ -12,11 +12,11 @@ import java.util.Optional;
  * @param knownSince the time of the first fingerprint
  * @param accepted true once it matched the majority's, or the grace period passed without a mismatch
  * @param number the number of the last request
- * @param asked true while that request is in flight
+ * @param inFlight true while that request is in flight
  * @param tryAt the earliest time of the next request, which is also the timeout of the current one
- * @param due true if the running switch has not been fingerprinted
- * @param trouble the error of the last attempt or the mismatch; empty if there is neither
- * @param judgedBy the inputs of the last comparison
+ * @param needed true if the running switch has not been fingerprinted
+ * @param problem the error of the last attempt or the mismatch; empty if there is neither
+ * @param comparedInputs the inputs of the last comparison
  */
 @RecordBuilder
 public record FingerprintState(
@@ -24,44 +24,51 @@ public record FingerprintState(
         Optional<MonotonicTime> knownSince,
         boolean accepted,
         long number,
-        boolean asked,
+        boolean inFlight,
         MonotonicTime tryAt,
-        boolean due,
-        String trouble,
-        DecidedBy judgedBy)
+        boolean needed,
+        String problem,
+        DecisionInputs comparedInputs)
         implements FingerprintStateBuilder.With {
     static FingerprintState initial(MonotonicTime now) {
         return new FingerprintState(
-                Optional.empty(), Optional.empty(), false, 0, false, now, true, "", DecidedBy.NOTHING);
+                Optional.empty(), Optional.empty(), false, 0, false, now, true, "", DecisionInputs.NOTHING);
     }
 
     /** Requires a new fingerprint, because the switch may have restarted. */
-    public FingerprintState outdated() {
-        return with().asked(false).due(true).build();
+    public FingerprintState invalidated() {
+        return with().inFlight(false).needed(true).build();
     }
 
-    public FingerprintState asking(MonotonicTime until) {
-        return with().number(number + 1).asked(true).tryAt(until).due(true).build();
+    public FingerprintState requested(MonotonicTime until) {
+        return with().number(number + 1)
+                .inFlight(true)
+                .tryAt(until)
+                .needed(true)
+                .build();
     }
 
     public FingerprintState taken(Fingerprint fingerprint, MonotonicTime now, MonotonicTime next) {
         return with().known(Optional.of(fingerprint))
                 .knownSince(knownSince.or(() -> Optional.of(now)))
-                .asked(false)
+                .inFlight(false)
                 .tryAt(next)
-                .due(false)
+                .needed(false)
                 .build();
     }
 
     public FingerprintState failed(String reason, MonotonicTime next) {
-        return with().asked(false)
+        return with().inFlight(false)
                 .tryAt(next)
-                .due(true)
-                .trouble(known.isEmpty() ? reason : trouble)
+                .needed(true)
+                .problem(known.isEmpty() ? reason : problem)
                 .build();
     }
 
-    public FingerprintState judged(boolean nowAccepted, String nowTrouble, DecidedBy by) {
-        return with().accepted(nowAccepted).trouble(nowTrouble).judgedBy(by).build();
+    public FingerprintState compared(boolean nowAccepted, String newProblem, DecisionInputs by) {
+        return with().accepted(nowAccepted)
+                .problem(newProblem)
+                .comparedInputs(by)
+                .build();
     }
 }

@@ -13,55 +13,62 @@ import java.util.TreeMap;
 /**
  * The state of gateway failover. Every node keeps it, so that a new leader has it at once.
  *
- * @param listeningSince the process start or the end of its last pause; no peer counts as silent for longer
+ * @param observingSince the process start or the end of its last pause; no peer counts as silent for longer
  * @param paths the datapath probe results for silent nodes
- * @param standings the recent stability of each node
+ * @param stability the recent stability of each node
  * @param advertisements the gateways that this node advertises
- * @param advertisedBy the inputs of the advertisements, once all were sent
- * @param nextLook the time of the next stability check and plan
+ * @param advertisedInputs the inputs of the advertisements, once all were sent
+ * @param nextCheck the time of the next stability check and plan
  * @param proposed the assignment in flight
  * @param blockedUntil the time after which another may be proposed even if that one was not applied
  */
 @RecordBuilder
 public record GatewayState(
-        MonotonicTime listeningSince,
+        MonotonicTime observingSince,
         SortedMap<NodeId, PeerPathState> paths,
-        SortedMap<NodeId, NodeStability> standings,
+        SortedMap<NodeId, NodeStability> stability,
         SortedMap<GatewayId, GatewayArpState> advertisements,
-        DecidedBy advertisedBy,
-        MonotonicTime nextLook,
+        DecisionInputs advertisedInputs,
+        MonotonicTime nextCheck,
         Optional<Command.AssignGateways> proposed,
         MonotonicTime blockedUntil)
         implements GatewayStateBuilder.With {
     public GatewayState {
         paths = Collections.unmodifiableSortedMap(new TreeMap<>(paths));
         // An unmodifiable map keeps its identity, which makes comparisons cheap.
-        standings = Collections.unmodifiableSortedMap(standings);
+        stability = Collections.unmodifiableSortedMap(stability);
         advertisements = Collections.unmodifiableSortedMap(new TreeMap<>(advertisements));
     }
 
     static GatewayState initial(MonotonicTime now) {
         return new GatewayState(
-                now, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), DecidedBy.NOTHING, now, Optional.empty(), now);
+                now,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                DecisionInputs.NOTHING,
+                now,
+                Optional.empty(),
+                now);
     }
 
     /** Resets the state after a pause, which invalidates all silence and stability timers and all advertisements. */
-    public GatewayState woken(MonotonicTime now) {
+    public GatewayState afterPause(MonotonicTime now) {
         return initial(now);
     }
 
-    public GatewayState withStandings(SortedMap<NodeId, NodeStability> other, MonotonicTime next) {
-        return with().standings(other.equals(standings) ? standings : other)
-                .nextLook(next)
+    public GatewayState withStability(SortedMap<NodeId, NodeStability> other, MonotonicTime next) {
+        return with().stability(other.equals(stability) ? stability : other)
+                .nextCheck(next)
                 .build();
     }
 
     /** Clears the advertisements, because this node's gateways are unknown. */
     public GatewayState withoutAdvertisements() {
-        return advertisements.isEmpty() && advertisedBy.equals(DecidedBy.NOTHING)
+        return advertisements.isEmpty() && advertisedInputs.equals(DecisionInputs.NOTHING)
                 ? this
                 : with().advertisements(new TreeMap<>())
-                        .advertisedBy(DecidedBy.NOTHING)
+                        .advertisedInputs(DecisionInputs.NOTHING)
                         .build();
     }
 

@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.state;
 
-import io.quorumlb.consensus.log.DiskPace;
+import io.quorumlb.consensus.log.DiskLatency;
 
 /**
  * The health of the local Raft log.
@@ -8,7 +8,7 @@ import io.quorumlb.consensus.log.DiskPace;
  * @param disk the speed of its disk
  * @param failure the reason why the log closed permanently; empty while it is open
  */
-public record LogHealth(DiskPace disk, String failure) {
+public record LogHealth(DiskLatency disk, String failure) {
     /**
      * The problem that a node reports while its disk is slow. Peers of all releases match this exact text, so it must
      * not change.
@@ -16,9 +16,9 @@ public record LogHealth(DiskPace disk, String failure) {
     public static final String SLOW_DISK =
             "the disk of this node's log is slow: it has taken more than a second to store an entry";
 
-    static final LogHealth GOOD = new LogHealth(DiskPace.WELL, "");
+    static final LogHealth GOOD = new LogHealth(DiskLatency.WELL, "");
 
-    public LogHealth with(DiskPace pace) {
+    public LogHealth with(DiskLatency pace) {
         return new LogHealth(pace, failure);
     }
 

@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param appliedIndex the last applied index
  * @param cluster the state at that index
  * @param barrier whether that state is known to be current
- * @param barrierAskedAt the time of the last read barrier request, or the earliest time of the next
+ * @param barrierRequestedAt the time of the last read barrier request, or the earliest time of the next
  * @param clock the replicated clock
  * @param health the health of the local log
  */
@@ -23,8 +23,8 @@ public record LogState(
         long appliedIndex,
         ClusterState cluster,
         Barrier barrier,
-        MonotonicTime barrierAskedAt,
-        LogClock clock,
+        MonotonicTime barrierRequestedAt,
+        ReplicatedClock clock,
         LogHealth health) {
     private static final Duration FROZEN_AFTER = Duration.ofSeconds(3);
 
@@ -45,39 +45,41 @@ public record LogState(
                 ClusterState.empty(),
                 Barrier.NEEDED,
                 now,
-                LogClock.initial(now),
+                ReplicatedClock.initial(now),
                 LogHealth.GOOD);
     }
 
     public LogState with(Leadership other, MonotonicTime now) {
-        MonotonicTime since = searches() && other instanceof Leadership.Searching ? leadershipSince : now;
-        return new LogState(other, since, appliedIndex, cluster, barrier, barrierAskedAt, clock, health);
+        MonotonicTime since = isLeaderless() && other instanceof Leadership.Searching ? leadershipSince : now;
+        return new LogState(other, since, appliedIndex, cluster, barrier, barrierRequestedAt, clock, health);
     }
 
     public LogState with(long index, ClusterState state) {
-        return new LogState(leadership, leadershipSince, index, state, barrier, barrierAskedAt, clock, health);
+        return new LogState(leadership, leadershipSince, index, state, barrier, barrierRequestedAt, clock, health);
     }
 
     public LogState with(Barrier other, MonotonicTime at) {
         return new LogState(leadership, leadershipSince, appliedIndex, cluster, other, at, clock, health);
     }
 
-    public LogState with(LogClock other) {
-        return new LogState(leadership, leadershipSince, appliedIndex, cluster, barrier, barrierAskedAt, other, health);
+    public LogState with(ReplicatedClock other) {
+        return new LogState(
+                leadership, leadershipSince, appliedIndex, cluster, barrier, barrierRequestedAt, other, health);
     }
 
     public LogState with(LogHealth other) {
-        return new LogState(leadership, leadershipSince, appliedIndex, cluster, barrier, barrierAskedAt, clock, other);
+        return new LogState(
+                leadership, leadershipSince, appliedIndex, cluster, barrier, barrierRequestedAt, clock, other);
     }
 
     /** Returns true if no leader is known. */
-    public boolean searches() {
+    public boolean isLeaderless() {
         return leadership instanceof Leadership.Searching;
     }
 
     /** Returns true if there has been no leader for longer than an election takes. */
     public boolean frozen(MonotonicTime now) {
-        return searches() && now.since(leadershipSince).compareTo(FROZEN_AFTER) > 0;
+        return isLeaderless() && now.since(leadershipSince).compareTo(FROZEN_AFTER) > 0;
     }
 
     public boolean caughtUp() {

@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * @param penalty the flap penalty as of {@code penaltyAt}
  * @param penaltyAt the time of the last verdict change
  * @param seen the fresh observation of each voter
- * @param wantedAt the time since which operators want it to receive traffic; empty while they do not
+ * @param enabledAt the time since which operators want it to receive traffic; empty while they do not
  * @param undecidedSince the time since which neither up nor down has a majority; empty while one has
  */
 public record MemberHistory(
@@ -31,7 +31,7 @@ public record MemberHistory(
         FlapPenalty penalty,
         MonotonicTime penaltyAt,
         SortedMap<NodeId, Seen> seen,
-        Optional<MonotonicTime> wantedAt,
+        Optional<MonotonicTime> enabledAt,
         Optional<MonotonicTime> undecidedSince) {
     /**
      * One voter's observation.
@@ -55,25 +55,26 @@ public record MemberHistory(
     }
 
     public MemberHistory withoutPenalty(MonotonicTime now) {
-        return new MemberHistory(decided, decidedAt, FlapPenalty.NONE, now, seen, wantedAt, undecidedSince);
+        return new MemberHistory(decided, decidedAt, FlapPenalty.NONE, now, seen, enabledAt, undecidedSince);
     }
 
     /** Returns the time for which the voter's observation has been unchanged. */
     public Duration since(NodeId observer, MonotonicTime now) {
         return Optional.ofNullable(seen.get(observer))
-                .map(what -> now.since(what.since()))
+                .map(entry -> now.since(entry.since()))
                 .orElse(Duration.ZERO);
     }
 
     /** Returns true if an operator enabled the member after the given time, when it was already up. */
-    public boolean letInSince(MonotonicTime time) {
+    public boolean admittedSince(MonotonicTime time) {
         return decided.equals(Optional.of(Health.UP))
-                && wantedAt.filter(at -> at.reached(decidedAt) && !time.reached(at))
+                && enabledAt
+                        .filter(at -> at.reached(decidedAt) && !time.reached(at))
                         .isPresent();
     }
 
     /** Returns true if no voter's observation changed, which is the common case. */
-    private boolean isSeen(List<Observation> fresh) {
+    private boolean isUnchanged(List<Observation> fresh) {
         if (fresh.size() != seen.size()) {
             return false;
         }
@@ -98,10 +99,13 @@ public record MemberHistory(
             case Verdict.Down _ -> Optional.of(Health.DOWN);
             case Verdict.Undecided _ -> decided;
         };
-        Optional<MonotonicTime> wanted = counted.isEmpty() ? Optional.empty() : wantedAt.or(() -> Optional.of(now));
+        Optional<MonotonicTime> enabled = counted.isEmpty() ? Optional.empty() : enabledAt.or(() -> Optional.of(now));
         Optional<MonotonicTime> undecided =
                 verdict instanceof Verdict.Undecided ? undecidedSince.or(() -> Optional.of(now)) : Optional.empty();
-        if (health.equals(decided) && isSeen(fresh) && wanted.equals(wantedAt) && undecided.equals(undecidedSince)) {
+        if (health.equals(decided)
+                && isUnchanged(fresh)
+                && enabled.equals(enabledAt)
+                && undecided.equals(undecidedSince)) {
             return this;
         }
         SortedMap<NodeId, Seen> next = new TreeMap<>();
@@ -114,12 +118,12 @@ public record MemberHistory(
                             : new Seen(observation.health(), now));
         });
         if (health.equals(decided)) {
-            return new MemberHistory(decided, decidedAt, penalty, penaltyAt, next, wanted, undecided);
+            return new MemberHistory(decided, decidedAt, penalty, penaltyAt, next, enabled, undecided);
         }
         boolean flip = decided.isPresent() && counted.isPresent();
         return flip
                 ? new MemberHistory(
-                        health, now, penalty(now, counted.get()).flipped(counted.get()), now, next, wanted, undecided)
-                : new MemberHistory(health, now, penalty, penaltyAt, next, wanted, undecided);
+                        health, now, penalty(now, counted.get()).flipped(counted.get()), now, next, enabled, undecided)
+                : new MemberHistory(health, now, penalty, penaltyAt, next, enabled, undecided);
     }
 }

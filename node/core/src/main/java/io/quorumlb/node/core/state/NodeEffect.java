@@ -11,7 +11,7 @@ import io.quorumlb.node.core.state.record.GossipMessage;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.NeighbourEntry;
-import io.quorumlb.ovs.packet.NeighbourQuestion;
+import io.quorumlb.ovs.packet.NeighbourRequest;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,7 @@ public sealed interface NodeEffect {
      * @param to the new leader; empty for any other voter
      * @param reason a human-readable reason
      */
-    record HandOver(Optional<NodeId> to, String reason) implements NodeEffect {}
+    record TransferLeadership(Optional<NodeId> to, String reason) implements NodeEffect {}
 
     /** Requests a read barrier from the leader. Results in {@link NodeEvent.BarrierFinished}. */
     record ReadBarrier() implements NodeEffect {}
@@ -71,8 +71,8 @@ public sealed interface NodeEffect {
      */
     record TakeFingerprint(long number, MacAddress source, MacAddress destination) implements NodeEffect {}
 
-    /** Computes the digest of the committed state at a Raft index. Results in {@link NodeEvent.CommittedDigested}. */
-    record DigestCommitted(long index, ClusterState state) implements NodeEffect {}
+    /** Computes the digest of the committed state at a Raft index. Results in {@link NodeEvent.StateDigestComputed}. */
+    record ComputeStateDigest(long index, ClusterState state) implements NodeEffect {}
 
     /** Sends frames out of a switch port. Has no result. */
     record SendFrames(int port, List<AddressFrame> frames) implements NodeEffect {
@@ -92,24 +92,24 @@ public sealed interface NodeEffect {
      * Makes the switch resend the VIP marks of its connections to the other nodes, because one of them may have lost
      * them.
      */
-    record TellAgain() implements NodeEffect {}
+    record ResendVipMarks() implements NodeEffect {}
 
     /**
-     * Probes another node's switch and kernel. Results in {@link NodeEvent.PathLooked}.
+     * Probes another node's switch and kernel. Results in {@link NodeEvent.PeerPathProbed}.
      *
      * @param node the other node
      * @param source this node's local address in a segment
      * @param target the other node's local address in that segment
      */
-    record LookAtPath(NodeId node, IpAddress source, IpAddress target) implements NodeEffect {}
+    record ProbePeerPath(NodeId node, IpAddress source, IpAddress target) implements NodeEffect {}
 
     /** Reads the kernel's interfaces and neighbours. Results in {@link NodeEvent.NetworkRead}. */
     record ReadNetwork() implements NodeEffect {}
 
-    /** Sends ARP or ND requests. Responses, if any, arrive as {@link NodeEvent.NeighboursHeard}. */
-    record AskNeighbours(List<NeighbourQuestion> questions) implements NodeEffect {
-        public AskNeighbours {
-            questions = List.copyOf(questions);
+    /** Sends ARP or ND requests. Responses, if any, arrive as {@link NodeEvent.NeighbourUpdates}. */
+    record ResolveNeighbours(List<NeighbourRequest> requests) implements NodeEffect {
+        public ResolveNeighbours {
+            requests = List.copyOf(requests);
         }
     }
 
@@ -146,7 +146,7 @@ public sealed interface NodeEffect {
      * @param code the event name: lower case with dashes, from a small fixed set, because it is a metric label
      * @param message the human-readable text
      */
-    record Say(Severity severity, String code, String message) implements NodeEffect {}
+    record LogEvent(Severity severity, String code, String message) implements NodeEffect {}
 
     /** The log level of an event. */
     enum Severity {

@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.state;
 
-import io.quorumlb.consensus.log.DiskPace;
+import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.ClusterState;
@@ -15,8 +15,8 @@ import io.quorumlb.node.core.state.record.GossipMessage;
 import io.quorumlb.ovs.flow.SwitchDatabase;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
-import io.quorumlb.ovs.packet.NeighbourQuestion;
-import io.quorumlb.ovs.packet.NeighbourSighting;
+import io.quorumlb.ovs.packet.NeighbourRequest;
+import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -34,10 +34,10 @@ public sealed interface NodeEvent {
     record ProbeFinished(int memberId, long number, ProbeResult result) implements NodeEvent {}
 
     /** A local error kept a member's probe with this number from being sent. */
-    record ProbeNotMade(int memberId, long number, String trouble) implements NodeEvent {}
+    record ProbeNotSent(int memberId, long number, String error) implements NodeEvent {}
 
     /** A local error kept a probe of another node's datapath from being sent. */
-    record PathNotLooked(String trouble) implements NodeEvent {}
+    record PeerProbeNotSent(String error) implements NodeEvent {}
 
     /** An effect of this kind threw an unexpected exception. Its own result event, if it has one, is delivered too. */
     record EffectFailed(String effect, String error) implements NodeEvent {}
@@ -52,7 +52,7 @@ public sealed interface NodeEvent {
     record LeadershipChanged(Leadership leadership) implements NodeEvent {}
 
     /** The Raft log disk became slow, stalled or recovered. */
-    record DiskPaced(DiskPace pace) implements NodeEvent {}
+    record DiskSpeedChanged(DiskLatency pace) implements NodeEvent {}
 
     /** The Raft log closed permanently and the controller is about to exit. The reason is human-readable. */
     record LogFailed(String reason) implements NodeEvent {}
@@ -100,13 +100,13 @@ public sealed interface NodeEvent {
     record FingerprintFailed(long number, String reason) implements NodeEvent {}
 
     /** The digest of the committed state was computed. */
-    record CommittedDigested(CommittedDigest digest) implements NodeEvent {}
+    record StateDigestComputed(CommittedDigest digest) implements NodeEvent {}
 
     /** A flow dump failed, so the switch's contents are unknown. */
     record SwitchFailed(String reason) implements NodeEvent {}
 
     /** Another program changed flows since the last dump. */
-    record SwitchTouched() implements NodeEvent {}
+    record FlowsModified() implements NodeEvent {}
 
     /** The connection to the switch was lost, so its contents are unknown. */
     record SwitchLost(String reason) implements NodeEvent {}
@@ -121,17 +121,17 @@ public sealed interface NodeEvent {
      * A probe of another node's datapath finished.
      *
      * @param node the other node
-     * @param answers true if its kernel responded through its switch
+     * @param responded true if its kernel responded through its switch
      */
-    record PathLooked(NodeId node, boolean answers) implements NodeEvent {}
+    record PeerPathProbed(NodeId node, boolean responded) implements NodeEvent {}
 
     /**
      * The node's segment attachments changed.
      *
      * @param segments all attachments, by segment name
      */
-    record Attached(SortedMap<String, Attachment> segments) implements NodeEvent {
-        public Attached {
+    record AttachmentsChanged(SortedMap<String, Attachment> segments) implements NodeEvent {
+        public AttachmentsChanged {
             segments = Collections.unmodifiableSortedMap(new TreeMap<>(segments));
         }
     }
@@ -140,16 +140,16 @@ public sealed interface NodeEvent {
     record NetworkRead(NetworkView view) implements NodeEvent {}
 
     /** ARP/ND packets or the kernel reported MAC addresses. */
-    record NeighboursHeard(List<NeighbourSighting> sightings) implements NodeEvent {
-        public NeighboursHeard {
-            sightings = List.copyOf(sightings);
+    record NeighbourUpdates(List<NeighbourUpdate> updates) implements NodeEvent {
+        public NeighbourUpdates {
+            updates = List.copyOf(updates);
         }
     }
 
     /** These ARP or ND requests could not be sent. */
-    record NeighboursNotAsked(List<NeighbourQuestion> questions) implements NodeEvent {
-        public NeighboursNotAsked {
-            questions = List.copyOf(questions);
+    record NeighbourRequestsNotSent(List<NeighbourRequest> requests) implements NodeEvent {
+        public NeighbourRequestsNotSent {
+            requests = List.copyOf(requests);
         }
     }
 
@@ -158,7 +158,7 @@ public sealed interface NodeEvent {
      *
      * @param now the wall clock time
      */
-    record CertificatesSeen(CertificateReport certificates, Instant now) implements NodeEvent {}
+    record CertificatesChecked(CertificateReport certificates, Instant now) implements NodeEvent {}
 
     /**
      * The route announcer completed or failed a request.

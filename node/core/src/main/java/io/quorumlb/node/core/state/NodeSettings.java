@@ -19,7 +19,7 @@ import java.util.TreeMap;
  *
  * @param clusterId the cluster's name, the same on all nodes
  * @param self this node
- * @param roster the cluster membership
+ * @param membership the cluster membership
  * @param incarnation higher than at any earlier start of this node
  * @param uplink the attachment towards clients
  * @param nextHops the router on the uplink for each address family; at least one
@@ -37,7 +37,7 @@ import java.util.TreeMap;
 public record NodeSettings(
         String clusterId,
         NodeId self,
-        Roster roster,
+        ClusterMembership membership,
         long incarnation,
         Attachment uplink,
         SortedMap<IpFamily, IpAddress> nextHops,
@@ -69,7 +69,7 @@ public record NodeSettings(
         this(
                 clusterId,
                 self,
-                Roster.of(voters),
+                ClusterMembership.of(voters),
                 incarnation,
                 uplink,
                 nextHops,
@@ -87,19 +87,19 @@ public record NodeSettings(
     }
 
     /** Returns these settings with the committed membership. */
-    public NodeSettings following(ClusterNodes committed) {
-        Roster present = roster.following(committed);
-        return present.equals(roster) ? this : withRoster(present);
+    public NodeSettings withCommittedMembership(ClusterNodes committed) {
+        ClusterMembership present = membership.withCommitted(committed);
+        return present.equals(membership) ? this : withMembership(present);
     }
 
     /** Returns the nodes that count towards a majority. */
     public SortedSet<NodeId> voters() {
-        return roster.voters();
+        return membership.voters();
     }
 
     /** Returns all nodes of the cluster. */
     public SortedSet<NodeId> nodes() {
-        return roster.nodes();
+        return membership.nodes();
     }
 
     /** Returns the quorum size: more than half of the voters. */

@@ -6,17 +6,17 @@ import java.util.Optional;
 /**
  * The recent stability of a node, according to its reports.
  *
- * @param troubleSince the time since which it reports its switch as down; empty otherwise
+ * @param switchDownSince the time since which it reports its switch as down; empty otherwise
  * @param steadySince the time since which it has been continuously reachable, in service and forwarding as committed;
  *     empty otherwise
  */
-public record NodeStability(Optional<MonotonicTime> troubleSince, Optional<MonotonicTime> steadySince) {
+public record NodeStability(Optional<MonotonicTime> switchDownSince, Optional<MonotonicTime> steadySince) {
     public static final NodeStability NONE = new NodeStability(Optional.empty(), Optional.empty());
 
     /** Returns the stability after a check. A condition that continues keeps its start time. */
-    public NodeStability next(boolean trouble, boolean steady, MonotonicTime now) {
+    public NodeStability next(boolean switchDown, boolean steady, MonotonicTime now) {
         return new NodeStability(
-                trouble ? troubleSince.or(() -> Optional.of(now)) : Optional.empty(),
+                switchDown ? switchDownSince.or(() -> Optional.of(now)) : Optional.empty(),
                 steady ? steadySince.or(() -> Optional.of(now)) : Optional.empty());
     }
 }

@@ -15,7 +15,7 @@ import io.quorumlb.node.core.state.network.KnownNeighbours;
 import io.quorumlb.node.core.state.network.NeighbourView;
 import io.quorumlb.node.core.state.network.NetworkState;
 import io.quorumlb.node.core.state.probe.MemberProbe;
-import io.quorumlb.node.core.state.probe.ProbeAgenda;
+import io.quorumlb.node.core.state.probe.ProbeSchedule;
 import io.quorumlb.node.core.state.probe.ProbeView;
 import io.quorumlb.node.core.state.probe.RecheckBudget;
 import io.quorumlb.node.core.state.probe.Suspicions;
@@ -44,7 +44,7 @@ public record NodeState(
         MonotonicTime steppedAt,
         LogState log,
         IdMap<MemberProbe> probes,
-        ProbeAgenda agenda,
+        ProbeSchedule probeSchedule,
         Suspicions suspicions,
         RecheckBudget rechecks,
         GossipState gossip,
@@ -54,13 +54,13 @@ public record NodeState(
         KnownNeighbours neighbours,
         RouteState announcement,
         ServiceState service,
-        LeaderDuties duties,
+        LeaderTaskState leaderTasks,
         GatewayState gateways,
-        PlanningState lead,
+        PlanningState planning,
         FingerprintState fingerprint,
         CounterState counters,
         CertificateState certificates,
-        CommittedState committed,
+        StateDigestState committed,
         RecentDefects defects) {
     public NodeState {
         proposals = Collections.unmodifiableSortedMap(proposals);
@@ -73,7 +73,7 @@ public record NodeState(
                 now,
                 LogState.initial(now),
                 IdMap.empty(),
-                ProbeAgenda.NONE,
+                ProbeSchedule.NONE,
                 Suspicions.NONE,
                 new RecheckBudget(new TokenBucket(now), 0),
                 GossipState.initial(settings.incarnation(), now),
@@ -83,13 +83,13 @@ public record NodeState(
                 KnownNeighbours.none(now),
                 RouteState.initial(now),
                 ServiceState.initial(now),
-                LeaderDuties.initial(now),
+                LeaderTaskState.initial(now),
                 GatewayState.initial(now),
                 PlanningState.initial(now),
                 FingerprintState.initial(now),
                 CounterState.none(),
                 CertificateState.NONE,
-                CommittedState.initial(now),
+                StateDigestState.initial(now),
                 RecentDefects.NONE);
     }
 
@@ -125,12 +125,13 @@ public record NodeState(
         if (!log.health().failure().isEmpty()) {
             return false;
         }
-        boolean nothingToAnnounce =
-                datapath.proven().filter(intent -> intent.listeners().isEmpty()).isPresent();
-        boolean withdrawn = datapath.proven().isPresent()
+        boolean nothingToAnnounce = datapath.verified()
+                .filter(intent -> intent.listeners().isEmpty())
+                .isPresent();
+        boolean withdrawn = datapath.verified().isPresent()
                 && cluster().inService(settings.self())
                 && RouteState.allWithdrawn(cluster());
-        boolean announced = announcement.wish() == RouteState.Wish.ANNOUNCE && announcement.announced();
+        boolean announced = announcement.desired() == RouteState.Desired.ANNOUNCE && announcement.announced();
         return nothingToAnnounce || withdrawn || announced;
     }
 
@@ -141,14 +142,14 @@ public record NodeState(
         }
         return ready()
                 ? ""
-                : datapath.reading().failure().isEmpty()
+                : datapath.dump().failure().isEmpty()
                         ? announcement.notAnnouncedReason()
-                        : datapath.reading().failure();
+                        : datapath.dump().failure();
     }
 
     /** Returns the number of extra probes that the rate limit skipped since the process started. */
-    public long rechecksRefused() {
-        return rechecks.refusals();
+    public long rechecksSkipped() {
+        return rechecks.skipped();
     }
 
     /** Returns the node's neighbours, by interface and address. */
@@ -169,16 +170,16 @@ public record NodeState(
                 .model()
                 .pools()
                 .find(member.poolId())
-                .map(pool ->
-                        lead.member(member.id(), now).penalty(now, pool.guards().flapping()))
+                .map(pool -> planning.member(member.id(), now)
+                        .penalty(now, pool.guards().flapping()))
                 .orElse(FlapPenalty.NONE);
     }
 
     /**
      * Returns this node's estimate of the replicated clock, in milliseconds since the epoch; 0 before the first write.
      */
-    public long logTime(MonotonicTime now) {
-        return log.clock().reckoned(cluster(), now);
+    public long replicatedTime(MonotonicTime now) {
+        return log.clock().estimate(cluster(), now);
     }
 
     /** Returns this node's probe results for a member; empty if it does not probe the member. */
@@ -188,7 +189,7 @@ public record NodeState(
 
     /** Returns the time since this node applied a generation; empty if that was before the process started. */
     public Optional<Duration> appliedAgo(int poolId, long generation, MonotonicTime now) {
-        return Optional.ofNullable(lead.pool(poolId).appliedAt().get(generation))
+        return Optional.ofNullable(planning.pool(poolId).appliedAt().get(generation))
                 .map(now::since);
     }
 
@@ -204,7 +205,7 @@ public record NodeState(
 
     /** Returns the desired state with which the switch was last compared; empty before the first flow dump. */
     public Optional<SwitchIntent> intent() {
-        return datapath.compared().or(datapath::proven);
+        return datapath.compared().or(datapath::verified);
     }
 
     /** Returns all contained defects: the quarantined pools and listeners, and the tasks that failed recently. */

@@ -7,23 +7,24 @@ import java.util.Optional;
 /**
  * This node's probe results for the datapath of a silent node.
  *
- * @param nextLook the time of the next probe
- * @param looks the number of probes sent
+ * @param nextProbe the time of the next probe
+ * @param probesSent the number of probes sent
  * @param failures the number of consecutive timeouts
- * @param answered the time of the last response
+ * @param respondedAt the time of the last response
  */
-public record PeerPathState(MonotonicTime nextLook, int looks, int failures, Optional<MonotonicTime> answered) {
+public record PeerPathState(
+        MonotonicTime nextProbe, int probesSent, int failures, Optional<MonotonicTime> respondedAt) {
     /** One lost packet does not mean a dead node. */
-    private static final int FAILURES = 3;
+    private static final int FAILURE_THRESHOLD = 3;
 
     /**
      * A firewall that rejects the probe responds only once a second per source, so a response stays valid until the
      * next one is due.
      */
-    private static final Duration ANSWER_COUNTS = Duration.ofMillis(1500);
+    private static final Duration RESPONSE_VALIDITY = Duration.ofMillis(1500);
 
     /** The combined result of the probes. */
-    public enum Finding {
+    public enum Result {
         UNDECIDED,
         ANSWERS,
         DEAD
@@ -33,23 +34,24 @@ public record PeerPathState(MonotonicTime nextLook, int looks, int failures, Opt
         return new PeerPathState(now, 0, 0, Optional.empty());
     }
 
-    public Finding finding() {
-        if (failures >= FAILURES) {
-            return Finding.DEAD;
+    public Result result() {
+        if (failures >= FAILURE_THRESHOLD) {
+            return Result.DEAD;
         }
-        return answered.isPresent() ? Finding.ANSWERS : Finding.UNDECIDED;
+        return respondedAt.isPresent() ? Result.ANSWERS : Result.UNDECIDED;
     }
 
-    public PeerPathState lookedAt(MonotonicTime next) {
-        return new PeerPathState(next, looks + 1, failures, answered);
+    public PeerPathState probeSent(MonotonicTime next) {
+        return new PeerPathState(next, probesSent + 1, failures, respondedAt);
     }
 
-    public PeerPathState found(boolean answers, MonotonicTime now) {
-        if (answers) {
-            return new PeerPathState(nextLook, looks, 0, Optional.of(now));
+    public PeerPathState withResult(boolean responded, MonotonicTime now) {
+        if (responded) {
+            return new PeerPathState(nextProbe, probesSent, 0, Optional.of(now));
         }
-        boolean answeredLately = answered.filter(at -> now.since(at).compareTo(ANSWER_COUNTS) < 0)
+        boolean respondedRecently = respondedAt
+                .filter(at -> now.since(at).compareTo(RESPONSE_VALIDITY) < 0)
                 .isPresent();
-        return answeredLately ? this : new PeerPathState(nextLook, looks, failures + 1, answered);
+        return respondedRecently ? this : new PeerPathState(nextProbe, probesSent, failures + 1, respondedAt);
     }
 }

@@ -19,8 +19,8 @@ import java.util.SortedSet;
  * @param probes this node's probe states
  * @param held the version of each peer's record
  * @param fresh the probe intervals for which each node's observations were fresh
- * @param turnOf the last pool that was scanned round-robin
- * @param turnAt the time of that round-robin step
+ * @param cursor the last pool that was scanned round-robin
+ * @param cursorMovedAt the time of that round-robin step
  * @param members the number of members scanned
  */
 public record PlanningBasis(
@@ -29,6 +29,6 @@ public record PlanningBasis(
         IdMap<MemberProbe> probes,
         SortedMap<NodeId, RecordVersion> held,
         SortedMap<NodeId, SortedSet<Duration>> fresh,
-        int turnOf,
-        MonotonicTime turnAt,
+        int cursor,
+        MonotonicTime cursorMovedAt,
         int members) {}

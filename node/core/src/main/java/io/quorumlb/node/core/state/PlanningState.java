@@ -9,23 +9,23 @@ import java.util.Optional;
  *
  * @param members by ID
  * @param pools by ID
- * @param lookedAt the time of the last scan
+ * @param scannedAt the time of the last scan
  * @param basis the inputs of that scan; empty before the first
- * @param led this node's current term as leader; empty if it does not lead
+ * @param leaderTerm this node's current term as leader; empty if it does not lead
  */
 public record PlanningState(
         IdMap<MemberHistory> members,
         IdMap<PoolHistory> pools,
-        MonotonicTime lookedAt,
+        MonotonicTime scannedAt,
         Optional<PlanningBasis> basis,
-        Optional<Led> led) {
+        Optional<LeaderTerm> leaderTerm) {
     /**
      * One term of leadership.
      *
      * @param term the Raft term
      * @param since the time at which this node learned that it leads
      */
-    public record Led(long term, MonotonicTime since) {}
+    public record LeaderTerm(long term, MonotonicTime since) {}
 
     static PlanningState initial(MonotonicTime now) {
         return new PlanningState(IdMap.empty(), IdMap.empty(), now, Optional.empty(), Optional.empty());
@@ -40,13 +40,13 @@ public record PlanningState(
         return pools.getOrDefault(id, PoolHistory.NONE);
     }
 
-    public PlanningState withPool(int id, PoolHistory track) {
-        return track.equals(pools.get(id))
+    public PlanningState withPool(int id, PoolHistory history) {
+        return history.equals(pools.get(id))
                 ? this
-                : new PlanningState(members, pools.with(id, track), lookedAt, basis, led);
+                : new PlanningState(members, pools.with(id, history), scannedAt, basis, leaderTerm);
     }
 
     public PlanningState withMembers(IdMap<MemberHistory> other) {
-        return new PlanningState(other, pools, lookedAt, basis, led);
+        return new PlanningState(other, pools, scannedAt, basis, leaderTerm);
     }
 }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * @param freshSince the time since which this node has continuously had fresh observations from a majority of the
  *     voters
  * @param generationAt the time at which it applied the last generation that was not just a handover phase
- * @param fallen the members that a generation removed for health
+ * @param recentFailures the members that a generation removed for health
  * @param massFailureAt the last time at which this node, as leader, held a mass failure
  * @param holds the changes that this node holds as leader
  * @param planned the last plan and its inputs
@@ -33,7 +33,7 @@ import java.util.TreeMap;
 public record PoolHistory(
         Optional<MonotonicTime> freshSince,
         Optional<MonotonicTime> generationAt,
-        SortedMap<Integer, Fallen> fallen,
+        SortedMap<Integer, RecentFailure> recentFailures,
         Optional<MonotonicTime> massFailureAt,
         List<Hold> holds,
         Optional<Planned> planned,
@@ -59,7 +59,7 @@ public record PoolHistory(
      * @param weight its previous effective weight
      * @param at the time at which this node applied the change
      */
-    public record Fallen(int weight, MonotonicTime at) {}
+    public record RecentFailure(int weight, MonotonicTime at) {}
 
     /**
      * A plan and its inputs.
@@ -70,10 +70,10 @@ public record PoolHistory(
      * @param plan the result
      */
     public record Planned(long revision, long generation, PoolView view, Plan plan) {
-        private boolean restless() {
-            return view.moment() != PoolView.Moment.FREE
+        private boolean isTimeDependent() {
+            return view.phase() != PoolView.Phase.FREE
                     || !view.disputed().isEmpty()
-                    || !view.young().isEmpty()
+                    || !view.newlyDisputed().isEmpty()
                     || !view.flapping().isEmpty()
                     || !plan.holds().isEmpty()
                     || plan instanceof Plan.Commit;
@@ -81,28 +81,28 @@ public record PoolHistory(
     }
 
     public PoolHistory {
-        fallen = Collections.unmodifiableSortedMap(new TreeMap<>(fallen));
+        recentFailures = Collections.unmodifiableSortedMap(new TreeMap<>(recentFailures));
         holds = List.copyOf(holds);
         appliedAt = Collections.unmodifiableSortedMap(appliedAt);
     }
 
     /** Returns true if the pool's plan may change with time alone. */
-    public boolean restless(boolean leads) {
-        return !fallen.isEmpty()
+    public boolean isTimeDependent(boolean leads) {
+        return !recentFailures.isEmpty()
                 || !holds.isEmpty()
-                || (leads && planned.map(Planned::restless).orElse(true));
+                || (leads && planned.map(Planned::isTimeDependent).orElse(true));
     }
 
     /** Drops the failures that are older than the window. Returns the same instance if there are none. */
-    public PoolHistory withFallenSince(MonotonicTime now, Duration window) {
-        SortedMap<Integer, Fallen> kept = new TreeMap<>(fallen);
+    public PoolHistory withoutExpiredFailures(MonotonicTime now, Duration window) {
+        SortedMap<Integer, RecentFailure> kept = new TreeMap<>(recentFailures);
         kept.values().removeIf(fall -> now.since(fall.at()).compareTo(window) > 0);
-        return kept.size() == fallen.size() ? this : withFallen(kept);
+        return kept.size() == recentFailures.size() ? this : withRecentFailures(kept);
     }
 
     /** Returns the history after a generation with a new table or cause. */
-    public PoolHistory withGeneration(MonotonicTime at, SortedMap<Integer, Fallen> nowFallen) {
-        return with().generationAt(Optional.of(at)).fallen(nowFallen).build();
+    public PoolHistory withGeneration(MonotonicTime at, SortedMap<Integer, RecentFailure> failures) {
+        return with().generationAt(Optional.of(at)).recentFailures(failures).build();
     }
 
     /** Returns the history after this process applied a generation. */

@@ -16,36 +16,36 @@ import java.util.TreeSet;
 /**
  * The desired and observed state of this node's routes.
  *
- * @param wish the desired state
+ * @param desired the desired state
  * @param vips the VIPs to announce
  * @param reason the reason for withdrawing; empty while announcing
  * @param accepted true if the announcer last reported that BIRD has the routes
  * @param exports BIRD's exports at the last poll; empty without BIRD
  * @param report the exports compared with the committed configuration
  * @param problem the announcer's last error; empty if there is none
- * @param nextAsk the time of the next request to the announcer
- * @param leavesAt the time at which to withdraw for maintenance; empty if the node is not in maintenance
- * @param decidedBy the inputs of the last decision
+ * @param nextRenewal the time of the next request to the announcer
+ * @param maintenanceWithdrawAt the time at which to withdraw for maintenance; empty if the node is not in maintenance
+ * @param decisionInputs the inputs of the last decision
  */
 @RecordBuilder
 public record RouteState(
-        Wish wish,
+        Desired desired,
         SortedSet<IpAddress> vips,
         String reason,
         boolean accepted,
         Optional<RouteExports> exports,
         RouteReport report,
         String problem,
-        MonotonicTime nextAsk,
-        Optional<MonotonicTime> leavesAt,
-        DecidedBy decidedBy)
+        MonotonicTime nextRenewal,
+        Optional<MonotonicTime> maintenanceWithdrawAt,
+        DecisionInputs decisionInputs)
         implements RouteStateBuilder.With {
     public RouteState {
         vips = Collections.unmodifiableSortedSet(new TreeSet<>(vips));
     }
 
     /** The desired state of the routes. */
-    public enum Wish {
+    public enum Desired {
         /** Not decided yet after a start. The routes of the previous controller process stay. */
         UNDECIDED,
         ANNOUNCE,
@@ -54,7 +54,7 @@ public record RouteState(
 
     static RouteState initial(MonotonicTime now) {
         return new RouteState(
-                Wish.UNDECIDED,
+                Desired.UNDECIDED,
                 new TreeSet<>(),
                 "starting: flows are not verified yet",
                 false,
@@ -63,7 +63,7 @@ public record RouteState(
                 "",
                 now,
                 Optional.empty(),
-                DecidedBy.NOTHING);
+                DecisionInputs.NOTHING);
     }
 
     /** Returns true if at least one VIP is exported over an Established session. */
@@ -86,20 +86,25 @@ public record RouteState(
                 : String.join("; ", report.exportProblems());
     }
 
-    public RouteState wanting(Wish other, SortedSet<IpAddress> wanted, String why, MonotonicTime askAt) {
-        return with().wish(other).vips(wanted).reason(why).nextAsk(askAt).build();
+    public RouteState withDesiredRoutes(
+            Desired other, SortedSet<IpAddress> desiredVips, String why, MonotonicTime renewAt) {
+        return with().desired(other)
+                .vips(desiredVips)
+                .reason(why)
+                .nextRenewal(renewAt)
+                .build();
     }
 
-    public RouteState asked(MonotonicTime next) {
-        return withNextAsk(next);
+    public RouteState renewed(MonotonicTime next) {
+        return withNextRenewal(next);
     }
 
-    public RouteState answered(boolean hasRoutes, String whatFailed) {
-        return with().accepted(hasRoutes).problem(whatFailed).build();
+    public RouteState withAnnouncerResult(boolean hasRoutes, String error) {
+        return with().accepted(hasRoutes).problem(error).build();
     }
 
-    public RouteState leaving(Optional<MonotonicTime> at) {
-        return withLeavesAt(at);
+    public RouteState withdrawingAt(Optional<MonotonicTime> at) {
+        return withMaintenanceWithdrawAt(at);
     }
 
     /** Returns the VIPs that a node in service should announce: those with a listener that has a table and does not withdraw. */

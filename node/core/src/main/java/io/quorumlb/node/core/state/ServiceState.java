@@ -10,18 +10,18 @@ import java.util.TreeMap;
 /**
  * Whether this node is fit to receive traffic.
  *
- * @param nextLook the time of the next check
- * @param contradictedSince the time since which it has continuously been unable to forward as committed; empty
+ * @param nextCheck the time of the next check
+ * @param faultySince the time since which it has continuously been unable to forward as committed; empty
  *     otherwise
- * @param goodSince the time since which its checks have continuously matched the committed state; empty otherwise
+ * @param healthySince the time since which its checks have continuously matched the committed state; empty otherwise
  * @param wantsOut the reason why it asks to leave service; empty if it does not
  * @param returning true from the end of its recovery period until it is back in service
  * @param blind the nodes that cannot reach any member of a pool that the others see up
  */
 public record ServiceState(
-        MonotonicTime nextLook,
-        Optional<MonotonicTime> contradictedSince,
-        Optional<MonotonicTime> goodSince,
+        MonotonicTime nextCheck,
+        Optional<MonotonicTime> faultySince,
+        Optional<MonotonicTime> healthySince,
         String wantsOut,
         boolean returning,
         SortedMap<NodeId, BlindObserver> blind) {
@@ -33,23 +33,23 @@ public record ServiceState(
         return new ServiceState(now, Optional.empty(), Optional.empty(), "", false, new TreeMap<>());
     }
 
-    public ServiceState lookedAt(MonotonicTime next) {
-        return new ServiceState(next, contradictedSince, goodSince, wantsOut, returning, blind);
+    public ServiceState withNextCheck(MonotonicTime next) {
+        return new ServiceState(next, faultySince, healthySince, wantsOut, returning, blind);
     }
 
-    public ServiceState since(Optional<MonotonicTime> contradicted, Optional<MonotonicTime> good) {
-        return new ServiceState(nextLook, contradicted, good, wantsOut, returning, blind);
+    public ServiceState since(Optional<MonotonicTime> faulty, Optional<MonotonicTime> healthy) {
+        return new ServiceState(nextCheck, faulty, healthy, wantsOut, returning, blind);
     }
 
     public ServiceState leaving(String reason) {
-        return new ServiceState(nextLook, contradictedSince, goodSince, reason, false, blind);
+        return new ServiceState(nextCheck, faultySince, healthySince, reason, false, blind);
     }
 
     public ServiceState returned(boolean waiting) {
-        return new ServiceState(nextLook, contradictedSince, goodSince, "", waiting, blind);
+        return new ServiceState(nextCheck, faultySince, healthySince, "", waiting, blind);
     }
 
     public ServiceState with(SortedMap<NodeId, BlindObserver> nodes) {
-        return new ServiceState(nextLook, contradictedSince, goodSince, wantsOut, returning, nodes);
+        return new ServiceState(nextCheck, faultySince, healthySince, wantsOut, returning, nodes);
     }
 }

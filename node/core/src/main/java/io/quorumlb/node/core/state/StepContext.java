@@ -12,7 +12,7 @@ import io.quorumlb.node.core.state.dataplane.SwitchState;
 import io.quorumlb.node.core.state.network.KnownNeighbours;
 import io.quorumlb.node.core.state.network.NetworkState;
 import io.quorumlb.node.core.state.probe.MemberProbe;
-import io.quorumlb.node.core.state.probe.ProbeAgenda;
+import io.quorumlb.node.core.state.probe.ProbeSchedule;
 import io.quorumlb.node.core.state.probe.RecheckBudget;
 import io.quorumlb.node.core.state.probe.Suspicions;
 import io.quorumlb.node.core.state.record.GossipState;
@@ -34,9 +34,9 @@ import java.util.TreeSet;
 public final class StepContext {
     public NodeSettings settings;
     public final MonotonicTime now;
-    public final MonotonicTime before;
+    public final MonotonicTime previousStepAt;
     public IdMap<MemberProbe> probes;
-    public ProbeAgenda agenda;
+    public ProbeSchedule probeSchedule;
     public final SortedMap<Integer, Proposal> proposals;
     public Suspicions suspicions;
     public RecheckBudget rechecks;
@@ -46,62 +46,62 @@ public final class StepContext {
     public NetworkState network;
     public KnownNeighbours neighbours;
     public RouteState announcement;
-    public PlanningState lead;
+    public PlanningState planning;
     public FingerprintState fingerprint;
     public CounterState counters;
     public CertificateState certificates;
-    public CommittedState committed;
+    public StateDigestState committed;
     public RecentDefects defects;
 
     /** True if gossip or a proposal result arrived, which may change the leader's plans. */
-    public boolean heard;
+    public boolean inputReceived;
 
     public ServiceState service;
-    public LeaderDuties duties;
+    public LeaderTaskState leaderTasks;
     public GatewayState gateways;
 
     /** True if the node's report may have changed and must be gossiped at once. */
-    public boolean news;
+    public boolean dirty;
 
     /** The record versions from which peers need entries, by peer and record owner. */
-    public final SortedMap<NodeId, SortedMap<NodeId, RecordVersion>> answers = new TreeMap<>();
+    public final SortedMap<NodeId, SortedMap<NodeId, RecordVersion>> peerRequests = new TreeMap<>();
 
     /** The peers whose record changed in this step. */
-    public final SortedSet<NodeId> heardOf = new TreeSet<>();
+    public final SortedSet<NodeId> updatedPeers = new TreeSet<>();
 
     /** The records that are behind here, with a peer that has a newer version. */
-    public final SortedMap<NodeId, NodeId> lacks = new TreeMap<>();
+    public final SortedMap<NodeId, NodeId> missingRecords = new TreeMap<>();
 
     /** The key of a probe source address: members of one segment and address family share it. */
-    public record Way(int segmentId, IpFamily family) implements Comparable<Way> {
-        private static final Comparator<Way> ORDER =
-                Comparator.comparingInt(Way::segmentId).thenComparing(Way::family);
+    public record ProbeSourceKey(int segmentId, IpFamily family) implements Comparable<ProbeSourceKey> {
+        private static final Comparator<ProbeSourceKey> ORDER =
+                Comparator.comparingInt(ProbeSourceKey::segmentId).thenComparing(ProbeSourceKey::family);
 
         @Override
-        public int compareTo(Way other) {
+        public int compareTo(ProbeSourceKey other) {
             return ORDER.compare(this, other);
         }
     }
 
     /** The probe source addresses looked up in this step. */
-    public final SortedMap<Way, Optional<IpAddress>> sources = new TreeMap<>();
+    public final SortedMap<ProbeSourceKey, Optional<IpAddress>> probeSources = new TreeMap<>();
 
     private final List<NodeEffect> effects = new ArrayList<>();
 
     public StepContext(NodeState state, MonotonicTime now) {
         this.now = now;
-        this.before = state.steppedAt();
+        this.previousStepAt = state.steppedAt();
         this.proposals = new TreeMap<>(state.proposals());
         load(state);
         this.defects = state.defects().at(now);
-        this.news = defects.byTask().size() != state.defects().byTask().size();
+        this.dirty = defects.byTask().size() != state.defects().byTask().size();
     }
 
     private void load(NodeState state) {
         this.settings = state.settings();
         this.log = state.log();
         this.probes = state.probes();
-        this.agenda = state.agenda();
+        this.probeSchedule = state.probeSchedule();
         this.suspicions = state.suspicions();
         this.rechecks = state.rechecks();
         this.gossip = state.gossip();
@@ -109,38 +109,39 @@ public final class StepContext {
         this.network = state.network();
         this.neighbours = state.neighbours();
         this.announcement = state.announcement();
-        this.lead = state.lead();
+        this.planning = state.planning();
         this.fingerprint = state.fingerprint();
         this.counters = state.counters();
         this.certificates = state.certificates();
         this.committed = state.committed();
         this.service = state.service();
-        this.duties = state.duties();
+        this.leaderTasks = state.leaderTasks();
         this.gateways = state.gateways();
     }
 
     /** Replaces the probe state of a member. */
-    public void put(int memberId, MemberProbe probe) {
+    public void putProbe(int memberId, MemberProbe probe) {
         probes = probes.with(memberId, probe);
     }
 
     /** Queues the entries after the given version for a peer. */
-    public void answer(NodeId peer, RecordVersion from) {
-        answers.computeIfAbsent(peer, _ -> new TreeMap<>())
+    public void queueResponse(NodeId peer, RecordVersion from) {
+        peerRequests
+                .computeIfAbsent(peer, _ -> new TreeMap<>())
                 .merge(from.owner(), from, (one, other) -> one.before(other) ? one : other);
     }
 
     /** Records that a peer has a newer version of the owner's record. */
-    public void lack(NodeId owner, NodeId whoHas) {
-        lacks.put(owner, whoHas);
+    public void markMissing(NodeId owner, NodeId source) {
+        missingRecords.put(owner, source);
     }
 
-    public void want(NodeEffect effect) {
+    public void emit(NodeEffect effect) {
         effects.add(effect);
     }
 
-    public void say(Severity severity, String code, String message, Object... values) {
-        effects.add(new NodeEffect.Say(severity, code, message.formatted(values)));
+    public void logEvent(Severity severity, String code, String message, Object... values) {
+        effects.add(new NodeEffect.LogEvent(severity, code, message.formatted(values)));
     }
 
     /** Returns the member's health monitor; empty if the member does not exist. */
@@ -159,7 +160,7 @@ public final class StepContext {
                 now,
                 log,
                 probes,
-                agenda,
+                probeSchedule,
                 suspicions,
                 rechecks,
                 gossip,
@@ -169,9 +170,9 @@ public final class StepContext {
                 neighbours,
                 announcement,
                 service,
-                duties,
+                leaderTasks,
                 gateways,
-                lead,
+                planning,
                 fingerprint,
                 counters,
                 certificates,

@@ -5,12 +5,12 @@ public final class EvenChoice {
     private EvenChoice() {}
 
     /** Returns a number 0..bound-1. */
-    public static int pick(String who, long count, int bound) {
-        return (int) Math.floorMod(mixed(who + "/" + count), (long) bound);
+    public static int pick(String name, long count, int bound) {
+        return (int) Math.floorMod(hash(name + "/" + count), (long) bound);
     }
 
     /** FNV-1a, 64 bits, and a final mix. */
-    static long mixed(String text) {
+    static long hash(String text) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < text.length(); i++) {
             hash = (hash ^ text.charAt(i)) * 0x100000001b3L;

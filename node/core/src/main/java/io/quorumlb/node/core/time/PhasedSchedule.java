@@ -12,13 +12,13 @@ public final class PhasedSchedule {
      */
     public static MonotonicTime next(MonotonicTime now, String name, Duration period) {
         long nanos = period.toNanos();
-        long phase = Math.floorMod(mixed(name), nanos);
+        long phase = Math.floorMod(hash(name), nanos);
         long sincePhase = Math.floorMod(now.nanos() - phase, nanos);
         return now.plus(Duration.ofNanos(nanos - sincePhase));
     }
 
     /** FNV-1a, 64 bits, and a final mix. */
-    private static long mixed(String text) {
+    private static long hash(String text) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < text.length(); i++) {
             hash = (hash ^ text.charAt(i)) * 0x100000001b3L;

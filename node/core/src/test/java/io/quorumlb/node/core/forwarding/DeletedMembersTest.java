@@ -3,7 +3,7 @@ package io.quorumlb.node.core.forwarding;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Plain;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -14,8 +14,8 @@ import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.node.core.ClusterFixture;
 import io.quorumlb.node.core.FakeLog;
-import io.quorumlb.node.core.Site;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
@@ -30,8 +30,9 @@ class DeletedMembersTest {
     private final FakeLog log = new FakeLog();
 
     DeletedMembersTest() {
-        Site.configure(log);
-        log.operator(new Command.CreatePool(Plain.pool(0, "api", HashAlgoVersion.V1, 1024, Site.MONITOR)));
+        ClusterFixture.configure(log);
+        log.operator(
+                new Command.CreatePool(TestObjects.pool(0, "api", HashAlgoVersion.V1, 1024, ClusterFixture.MONITOR)));
     }
 
     private Model model() {
@@ -47,7 +48,7 @@ class DeletedMembersTest {
                 table,
                 List.of(members),
                 Optional.empty(),
-                SwitchIntent.Standing.SERVING,
+                SwitchIntent.PoolStatus.SERVING,
                 Optional.empty());
     }
 
@@ -63,20 +64,20 @@ class DeletedMembersTest {
     }
 
     private void listener(String name, String pool, String vip, Traffic traffic) {
-        log.operator(new Command.CreateListener(pool, Plain.listener(0, name, IpAddress.parse(vip), traffic, 0)));
+        log.operator(new Command.CreateListener(pool, TestObjects.listener(0, name, IpAddress.parse(vip), traffic, 0)));
     }
 
     @Test
     void whatIsConfiguredStays() {
-        var pools = List.of(pool(Site.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")));
-        assertEquals(pools, DeletedMembers.without(model(), pools));
+        var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")));
+        assertEquals(pools, DeletedMembers.withoutConflicts(model(), pools));
     }
 
     @Test
     void aDepartedMemberServesOnWhileNobodyHasItsReplies() {
         log.operator(new Command.DeleteMember("web", "be1"));
-        var pools = List.of(pool(Site.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")));
-        assertEquals(List.of(1, 2), ids(DeletedMembers.without(model(), pools)));
+        var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")));
+        assertEquals(List.of(1, 2), ids(DeletedMembers.withoutConflicts(model(), pools)));
     }
 
     @Test
@@ -87,9 +88,9 @@ class DeletedMembersTest {
                 "api", "p2", new Member(0, 0, 0, "be1", MemberKey.parse("10.20.0.2:9000"), 1, AdminState.ENABLED)));
         int created = model().member(API, "be1").orElseThrow().id();
         var pools = List.of(
-                pool(Site.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")),
+                pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")),
                 pool(API, member(created, "10.20.0.2:9000")));
-        assertEquals(List.of(2, created), ids(DeletedMembers.without(model(), pools)));
+        assertEquals(List.of(2, created), ids(DeletedMembers.withoutConflicts(model(), pools)));
     }
 
     @Test
@@ -97,22 +98,23 @@ class DeletedMembersTest {
         log.operator(new Command.DeleteMember("web", "be1"));
         log.operator(new Command.CreateMember(
                 "web", "p2", new Member(0, 0, 0, "be1", MemberKey.parse("10.20.0.2:8080"), 1, AdminState.ENABLED)));
-        int created = model().member(Site.WEB, "be1").orElseThrow().id();
-        var pools = List.of(pool(Site.WEB, member(1, "10.20.0.2:8080"), member(created, "10.20.0.2:8080")));
-        assertEquals(List.of(1, created), ids(DeletedMembers.without(model(), pools)));
+        int created = model().member(ClusterFixture.WEB, "be1").orElseThrow().id();
+        var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(created, "10.20.0.2:8080")));
+        assertEquals(List.of(1, created), ids(DeletedMembers.withoutConflicts(model(), pools)));
     }
 
     @Test
     void ofTwoDepartedOnesTheFirstStays() {
         listener("api", "api", "10.99.0.20", Traffic.port(Protocol.TCP, 80));
-        var pools = List.of(pool(Site.WEB, member(91, "10.20.0.9:8080")), pool(API, member(92, "10.20.0.9:8080")));
-        assertEquals(List.of(91), ids(DeletedMembers.without(model(), pools)));
+        var pools = List.of(
+                pool(ClusterFixture.WEB, member(91, "10.20.0.9:8080")), pool(API, member(92, "10.20.0.9:8080")));
+        assertEquals(List.of(91), ids(DeletedMembers.withoutConflicts(model(), pools)));
     }
 
     @Test
     void oneOfAnotherVersionOfIpHasNoPlace() {
         listener("api", "api", "2001:db8::20", new Traffic.Everything());
         var pools = List.of(pool(API, member(92, "10.20.0.9:8080")));
-        assertEquals(List.of(), ids(DeletedMembers.without(model(), pools)));
+        assertEquals(List.of(), ids(DeletedMembers.withoutConflicts(model(), pools)));
     }
 }

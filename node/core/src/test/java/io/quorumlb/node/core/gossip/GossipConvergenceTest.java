@@ -27,7 +27,7 @@ class GossipConvergenceTest {
         return LongStream.range(15, 150);
     }
 
-    private static void run(GossipWorld world, Duration end, List<String> wrong) {
+    private static void run(GossipCluster world, Duration end, List<String> wrong) {
         while (world.time().compareTo(end) < 0) {
             world.tick();
             world.agesAreNeverTooYoung(wrong);
@@ -48,7 +48,7 @@ class GossipConvergenceTest {
     void convergesAfterAnyTrouble(long seed) {
         var dice = new Random(seed);
         int size = 2 + dice.nextInt(4);
-        var world = new GossipWorld(seed, size);
+        var world = new GossipCluster(seed, size);
         List<String> wrong = new ArrayList<>();
         List<NodeId> ids = List.copyOf(world.nodes.keySet());
         world.loss = dice.nextInt(5) / 10.0;
@@ -91,7 +91,7 @@ class GossipConvergenceTest {
         }
         run(world, world.time().plus(bound(size, relayed)), wrong);
         assertEquals(List.of(), world.differences(), "held and said");
-        Duration hop = GossipState.PERIOD.plus(GossipWorld.DELAY_MAX).plus(GossipWorld.TICK.multipliedBy(3));
+        Duration hop = GossipState.PERIOD.plus(GossipCluster.DELAY_MAX).plus(GossipCluster.TICK.multipliedBy(3));
         assertEquals(List.of(), world.unfresh(hop.multipliedBy(relayed ? 2 : 1)));
     }
 
@@ -102,13 +102,13 @@ class GossipConvergenceTest {
      * its own next beat, and is asked in its turn.
      */
     private static Duration bound(int size, boolean relayed) {
-        Duration beat = GossipState.PERIOD.plus(GossipWorld.DELAY_MAX).plus(GossipWorld.TICK.multipliedBy(2));
+        Duration beat = GossipState.PERIOD.plus(GossipCluster.DELAY_MAX).plus(GossipCluster.TICK.multipliedBy(2));
         Duration answer = ASK_AGAIN
                 .multipliedBy(size)
-                .plus(GossipWorld.DELAY_MAX.multipliedBy(2))
-                .plus(GossipWorld.TICK.multipliedBy(3));
+                .plus(GossipCluster.DELAY_MAX.multipliedBy(2))
+                .plus(GossipCluster.TICK.multipliedBy(3));
         Duration direct = beat.multipliedBy(2).plus(answer);
-        return GossipWorld.SLOW.plus(relayed ? direct.plus(beat).plus(answer) : direct);
+        return GossipCluster.SLOW.plus(relayed ? direct.plus(beat).plus(answer) : direct);
     }
 
     private static NodeId pick(Random dice, List<NodeId> ids) {

@@ -4,10 +4,10 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.Suspicion;
+import io.quorumlb.node.core.ClusterFixture;
 import io.quorumlb.node.core.FakeLog;
 import io.quorumlb.node.core.FakeSwitch;
 import io.quorumlb.node.core.NodeDriver;
-import io.quorumlb.node.core.Site;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -36,7 +36,7 @@ final class GossipNode {
 
     final FakeLog log = new FakeLog();
     private MonotonicTime now = new MonotonicTime(0);
-    final NodeDriver driver = new NodeDriver(Site.N1, 5, new FakeSwitch(Site.PORTS), log, now);
+    final NodeDriver driver = new NodeDriver(ClusterFixture.N1, 5, new FakeSwitch(ClusterFixture.PORTS), log, now);
 
     MonotonicTime now() {
         return now;
@@ -75,8 +75,8 @@ final class GossipNode {
                         RecordEntry.own(
                                 EntryKey.node(),
                                 version - 1,
-                                new EntryContent.OfNode(driver.report().lasting())),
-                        member(owner, Site.BE1, version, health)));
+                                new EntryContent.OfNode(driver.report().withoutPoolsAndAges())),
+                        member(owner, ClusterFixture.BE1, version, health)));
     }
 
     /** Returns what a node has found of a member. */
@@ -102,7 +102,7 @@ final class GossipNode {
 
     /** Hears it of n2. */
     void hear(GossipMessage message) {
-        hear(Site.N2, message);
+        hear(ClusterFixture.N2, message);
     }
 
     /** Returns a message with nothing else. */
@@ -141,13 +141,15 @@ final class GossipNode {
     /** Returns the last beat of the owner that it has passed on, or made. */
     Optional<Heartbeat> lastBeat(NodeId to, NodeId owner) {
         return sent(to).stream()
-                .flatMap(message -> message.beats().stream())
+                .flatMap(message -> message.heartbeats().stream())
                 .filter(beat -> beat.owner().equals(owner))
                 .reduce((_, last) -> last);
     }
 
     /** Returns what it has asked a node for. */
     List<RecordVersion> wanted(NodeId from) {
-        return sent(from).stream().flatMap(message -> message.wanted().stream()).toList();
+        return sent(from).stream()
+                .flatMap(message -> message.requested().stream())
+                .toList();
     }
 }

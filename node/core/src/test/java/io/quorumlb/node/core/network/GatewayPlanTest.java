@@ -1,8 +1,8 @@
 package io.quorumlb.node.core.network;
 
-import static io.quorumlb.node.core.Site.N1;
-import static io.quorumlb.node.core.Site.N2;
-import static io.quorumlb.node.core.Site.N3;
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.machine.ClusterState;
@@ -10,8 +10,8 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.ClusterFixture;
 import io.quorumlb.node.core.FakeLog;
-import io.quorumlb.node.core.Site;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class GatewayPlanTest {
 
     private static ClusterState site() {
         var log = new FakeLog();
-        Site.configure(log);
+        ClusterFixture.configure(log);
         return log.state();
     }
 

@@ -2,8 +2,8 @@ package io.quorumlb.node.core.gossip;
 
 import io.quorumlb.consensus.machine.ClusterNodes;
 import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Plain;
-import io.quorumlb.consensus.machine.Requests;
+import io.quorumlb.consensus.machine.RequestCache;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.IpPrefix;
@@ -20,10 +20,10 @@ import io.quorumlb.consensus.revision.Timers;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.core.ClusterFixture;
 import io.quorumlb.node.core.FakeLog;
 import io.quorumlb.node.core.FakeSwitch;
 import io.quorumlb.node.core.NodeDriver;
-import io.quorumlb.node.core.Site;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.Step;
 import io.quorumlb.node.core.state.record.GossipMessage;
@@ -52,7 +52,7 @@ final class GossipMeasurement {
     private static final Duration TICK = Duration.ofMillis(20);
     private static final Duration DYING = Duration.ofSeconds(3);
     private static final HealthMonitor MONITOR =
-            Plain.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+            TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
 
     /** Processor time, so that a busy machine does not count. */
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -70,8 +70,8 @@ final class GossipMeasurement {
 
     private GossipMeasurement(int memberCount, int poolCount) {
         log.load(cluster(memberCount, poolCount));
-        for (NodeId id : Site.NODES) {
-            var node = new NodeDriver(id, 1_790_000_000_000L, new FakeSwitch(Site.PORTS), log, now);
+        for (NodeId id : ClusterFixture.NODES) {
+            var node = new NodeDriver(id, 1_790_000_000_000L, new FakeSwitch(ClusterFixture.PORTS), log, now);
             node.answering.addAll(members);
             node.gossip = (to, message) -> send(id, to, message);
             nodes.put(id, node);
@@ -83,7 +83,7 @@ final class GossipMeasurement {
         segments.put(1, new Segment(1, "p2", new IpPrefix(Ipv4Address.parse("10.20.0.0"), 16), new TreeMap<>()));
         SortedMap<Integer, Pool> pools = new TreeMap<>();
         for (int pool = 1; pool <= poolCount; pool++) {
-            pools.put(pool, Plain.pool(pool, "pool-" + pool, HashAlgoVersion.V2, 256, MONITOR));
+            pools.put(pool, TestObjects.pool(pool, "pool-" + pool, HashAlgoVersion.V2, 256, MONITOR));
         }
         SortedMap<Integer, Member> all = new TreeMap<>();
         for (int i = 0; i < memberCount; i++) {
@@ -101,7 +101,7 @@ final class GossipMeasurement {
                 new TreeMap<>(),
                 IdMap.empty(),
                 SlotHashing.INITIAL,
-                Requests.none(),
+                RequestCache.none(),
                 Timers.none(),
                 0,
                 RevisionHistory.none());
@@ -171,8 +171,9 @@ final class GossipMeasurement {
         int poolCount = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 200;
         var measurement = new GossipMeasurement(memberCount, poolCount);
         // Without a leader nodes wait with everything; one that is not measured takes no time.
-        measurement.log.elect(List.of(arguments).contains("lead") ? Site.N1 : new NodeId("elsewhere"));
-        System.out.printf("%d nodes, %d members in %d pools; per node%n", Site.NODES.size(), memberCount, poolCount);
+        measurement.log.elect(List.of(arguments).contains("lead") ? ClusterFixture.N1 : new NodeId("elsewhere"));
+        System.out.printf(
+                "%d nodes, %d members in %d pools; per node%n", ClusterFixture.NODES.size(), memberCount, poolCount);
         Duration start = Duration.ofSeconds(10);
         measurement.run(start);
         measurement.print("first 10 s", start);

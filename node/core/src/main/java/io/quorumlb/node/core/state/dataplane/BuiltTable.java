@@ -1,8 +1,8 @@
 package io.quorumlb.node.core.state.dataplane;
 
 import io.quorumlb.consensus.model.PoolUpgrade;
-import io.quorumlb.consensus.pool.Elders;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.PreviousOwners;
 import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotTable;
@@ -15,11 +15,15 @@ import java.util.Optional;
  * @param generation the source generation
  * @param table the table
  * @param digest its digest
- * @param elders the previous slot owners, which keep older connections
- * @param coming the table for the pool's pending upgrade, if any
+ * @param previousOwners the previous slot owners, which keep older connections
+ * @param upgradeTable the table for the pool's pending upgrade, if any
  */
 public record BuiltTable(
-        PoolGeneration generation, SlotTable table, Digest digest, Elders elders, Optional<Coming> coming) {
+        PoolGeneration generation,
+        SlotTable table,
+        Digest digest,
+        PreviousOwners previousOwners,
+        Optional<UpgradeTable> upgradeTable) {
     /**
      * A table that is built alongside the current one and not in use yet.
      *
@@ -27,25 +31,25 @@ public record BuiltTable(
      * @param table the table over the same members
      * @param digest its digest
      */
-    public record Coming(PoolUpgrade upgrade, SlotTable table, Digest digest) {}
+    public record UpgradeTable(PoolUpgrade upgrade, SlotTable table, Digest digest) {}
 
     /** Builds the table of a pool's latest generation. */
     public static BuiltTable of(List<PoolGeneration> generations) {
         PoolGeneration generation = generations.getLast();
         SlotTable table = generation.build();
-        return new BuiltTable(generation, table, table.digest(), Elders.of(generations), Optional.empty());
+        return new BuiltTable(generation, table, table.digest(), PreviousOwners.of(generations), Optional.empty());
     }
 
     /** Returns a copy with the table for the given upgrade, which is rebuilt only if the upgrade changed. */
-    public BuiltTable beside(Optional<PoolUpgrade> upgrade) {
-        return coming.map(Coming::upgrade).equals(upgrade)
+    public BuiltTable withUpgrade(Optional<PoolUpgrade> upgrade) {
+        return upgradeTable.map(UpgradeTable::upgrade).equals(upgrade)
                 ? this
-                : new BuiltTable(generation, table, digest, elders, upgrade.map(this::build));
+                : new BuiltTable(generation, table, digest, previousOwners, upgrade.map(this::build));
     }
 
-    private Coming build(PoolUpgrade upgrade) {
+    private UpgradeTable build(PoolUpgrade upgrade) {
         SlotTable next = TableCache.of(generation.definition(upgrade.algorithm(), upgrade.slots()));
-        return new Coming(upgrade, next, next.digest());
+        return new UpgradeTable(upgrade, next, next.digest());
     }
 
     public boolean asExpected() {

@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.state.dataplane;
 
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.ovs.pipeline.Count;
-import io.quorumlb.ovs.pipeline.Counted;
+import io.quorumlb.ovs.pipeline.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.FlowCounters;
+import io.quorumlb.ovs.pipeline.PacketCount;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
@@ -17,16 +17,16 @@ import java.util.TreeMap;
  * @param readAt the time of that dump; empty before the first
  * @param later the newest sample used for rates
  * @param earlier the previous sample, at least one second older
- * @param olderHeard by pool, the last time at which a connection that predates a handover was active
+ * @param olderActiveAt by pool, the last time at which a connection that predates a handover was active
  */
 public record CounterState(
         FlowCounters counters,
         Optional<MonotonicTime> readAt,
         Optional<Sample> later,
         Optional<Sample> earlier,
-        SortedMap<Integer, MonotonicTime> olderHeard) {
+        SortedMap<Integer, MonotonicTime> olderActiveAt) {
     public CounterState {
-        olderHeard = Collections.unmodifiableSortedMap(olderHeard);
+        olderActiveAt = Collections.unmodifiableSortedMap(olderActiveAt);
     }
 
     /** Dumps follow each other quickly after a change, and rates between them would be noisy. */
@@ -35,7 +35,7 @@ public record CounterState(
     private static final double NANOS_PER_SECOND = 1e9;
 
     /** The totals at one instant. */
-    record Sample(SortedMap<Counted, Count> totals, MonotonicTime at) {}
+    record Sample(SortedMap<FlowCounterKey, PacketCount> totals, MonotonicTime at) {}
 
     public static CounterState none() {
         return new CounterState(
@@ -47,34 +47,38 @@ public record CounterState(
                 .isEmpty();
         return due
                 ? new CounterState(
-                        next, Optional.of(now), Optional.of(new Sample(next.totals(), now)), later, heard(next, now))
-                : new CounterState(next, Optional.of(now), later, earlier, heard(next, now));
+                        next,
+                        Optional.of(now),
+                        Optional.of(new Sample(next.totals(), now)),
+                        later,
+                        olderActivity(next, now))
+                : new CounterState(next, Optional.of(now), later, earlier, olderActivity(next, now));
     }
 
     /** A new handover counts as active until a later dump shows otherwise. */
-    private SortedMap<Integer, MonotonicTime> heard(FlowCounters next, MonotonicTime now) {
-        SortedMap<Integer, MonotonicTime> heard = new TreeMap<>();
+    private SortedMap<Integer, MonotonicTime> olderActivity(FlowCounters next, MonotonicTime now) {
+        SortedMap<Integer, MonotonicTime> olderActivity = new TreeMap<>();
         next.totals().forEach((counted, total) -> {
-            if (counted instanceof Counted.Older(int pool)) {
-                MonotonicTime before = olderHeard.get(pool);
+            if (counted instanceof FlowCounterKey.Older(int pool)) {
+                MonotonicTime before = olderActiveAt.get(pool);
                 boolean silent =
                         before != null && total.equals(counters.totals().get(counted));
-                heard.put(pool, silent ? before : now);
+                olderActivity.put(pool, silent ? before : now);
             }
         });
-        return heard;
+        return olderActivity;
     }
 
     /** Returns a counter's total and rate. A new counter has no rate yet. */
-    public RatedCount rated(Counted counted) {
-        Count total = counters.totals().getOrDefault(counted, Count.ZERO);
-        Optional<Count> before = earlier.map(sample -> sample.totals.get(counted));
-        Optional<Count> after = later.map(sample -> sample.totals.get(counted));
+    public RatedCount rated(FlowCounterKey counted) {
+        PacketCount total = counters.totals().getOrDefault(counted, PacketCount.ZERO);
+        Optional<PacketCount> before = earlier.map(sample -> sample.totals.get(counted));
+        Optional<PacketCount> after = later.map(sample -> sample.totals.get(counted));
         if (before.isEmpty() || after.isEmpty()) {
             return new RatedCount(total, 0, 0);
         }
         double seconds = later.get().at.since(earlier.get().at).toNanos() / NANOS_PER_SECOND;
-        Count grown = after.get().since(before.get());
+        PacketCount grown = after.get().since(before.get());
         return new RatedCount(total, rate(grown.packets(), seconds), rate(grown.bytes(), seconds));
     }
 

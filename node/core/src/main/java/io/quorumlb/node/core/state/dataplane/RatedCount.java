@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.state.dataplane;
 
-import io.quorumlb.ovs.pipeline.Count;
+import io.quorumlb.ovs.pipeline.PacketCount;
 
 /**
  * A counter and its rate.
@@ -9,8 +9,8 @@ import io.quorumlb.ovs.pipeline.Count;
  * @param packetsPerSecond the rate over the last two dumps that are at least one second apart; 0 after a single dump
  * @param bytesPerSecond the byte rate over the same period
  */
-public record RatedCount(Count total, double packetsPerSecond, double bytesPerSecond) {
-    public static final RatedCount ZERO = new RatedCount(Count.ZERO, 0, 0);
+public record RatedCount(PacketCount total, double packetsPerSecond, double bytesPerSecond) {
+    public static final RatedCount ZERO = new RatedCount(PacketCount.ZERO, 0, 0);
 
     /** Returns the sum of both. */
     public RatedCount plus(RatedCount other) {

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * This node's knowledge of its switch.
  *
  * @param phase the call in flight
- * @param reading the last flow dump
+ * @param dump the last flow dump
  * @param readAgainAt the time of an extra dump ahead of the next audit, if one is needed
  * @param built the slot tables by pool
  * @param serving the newest installable generation of each pool
@@ -29,13 +29,13 @@ import java.util.TreeMap;
  * @param repairs the repairs of external changes
  * @param outage the outage history
  * @param setup the OVSDB configuration
- * @param worked the inputs of the last comparison, which stays valid while they are unchanged
+ * @param reconciledInputs the inputs of the last comparison, which stays valid while they are unchanged
  * @param quarantine the pools and listeners that a defect keeps from being installed
  */
 @RecordBuilder
 public record SwitchState(
         Phase phase,
-        SwitchReading reading,
+        FlowDumpState dump,
         Optional<MonotonicTime> readAgainAt,
         SortedMap<Integer, BuiltTable> built,
         SortedMap<Integer, ServedPool> serving,
@@ -43,7 +43,7 @@ public record SwitchState(
         RepairState repairs,
         SwitchOutage outage,
         SwitchSetup setup,
-        Optional<Worked> worked,
+        Optional<ReconcileInputs> reconciledInputs,
         Quarantine quarantine)
         implements SwitchStateBuilder.With {
     /**
@@ -52,11 +52,11 @@ public record SwitchState(
      * @param cluster the committed state
      * @param neighbours the version of the neighbour table
      * @param network the kernel's interfaces
-     * @param reading the version of the flow dump
+     * @param dump the version of the flow dump
      */
-    public record Worked(ClusterState cluster, long neighbours, Optional<NetworkView> network, long reading) {
+    public record ReconcileInputs(ClusterState cluster, long neighbours, Optional<NetworkView> network, long dump) {
         /** Returns the pools that may be served differently than with the earlier inputs; empty if any pool may be. */
-        public Optional<SortedSet<Integer>> otherPools(Worked earlier) {
+        public Optional<SortedSet<Integer>> changedPools(ReconcileInputs earlier) {
             if (neighbours != earlier.neighbours
                     || !cluster.model()
                             .segments()
@@ -87,7 +87,7 @@ public record SwitchState(
     public static SwitchState initial(MonotonicTime now) {
         return new SwitchState(
                 Phase.IDLE,
-                SwitchReading.untried(now),
+                FlowDumpState.untried(now),
                 Optional.empty(),
                 new TreeMap<>(),
                 new TreeMap<>(),
@@ -100,21 +100,21 @@ public record SwitchState(
     }
 
     public Optional<SwitchSnapshot> snapshot() {
-        return reading.snapshot();
+        return dump.snapshot();
     }
 
     public Optional<SwitchIntent> compared() {
         return comparison.compared();
     }
 
-    public Optional<SwitchIntent> proven() {
-        return comparison.proven();
+    public Optional<SwitchIntent> verified() {
+        return comparison.verified();
     }
 
     /** Records the request of a full dump, which also satisfies any scheduled extra dump. */
-    public SwitchState asked(MonotonicTime now) {
+    public SwitchState dumpRequested(MonotonicTime now) {
         return with().phase(Phase.READING)
-                .reading(reading.asked(now))
+                .dump(dump.requested(now))
                 .readAgainAt(Optional.empty())
                 .build();
     }
@@ -125,13 +125,13 @@ public record SwitchState(
     }
 
     /** Records a full dump with unchanged flows. */
-    public SwitchState readTheSame(SwitchSnapshot now, MonotonicTime at, long flowModsSent) {
-        return read(reading.same(now, at, flowModsSent), comparison);
+    public SwitchState readUnchanged(SwitchSnapshot now, MonotonicTime at, long flowModsSent) {
+        return read(dump.unchanged(now, at, flowModsSent), comparison);
     }
 
     public SwitchState read(
             SwitchSnapshot now, SortedMap<Integer, Digest> digests, MonotonicTime at, long flowModsSent) {
-        return read(reading.other(now, digests, at, flowModsSent), comparison.outdated());
+        return read(dump.changed(now, digests, at, flowModsSent), comparison.outdated());
     }
 
     /** Records a full dump in which only the given pools changed. */
@@ -141,36 +141,36 @@ public record SwitchState(
             SortedSet<Integer> pools,
             MonotonicTime at,
             long flowModsSent) {
-        return read(reading.other(now, digests, at, flowModsSent), comparison.suspecting(pools));
+        return read(dump.changed(now, digests, at, flowModsSent), comparison.suspecting(pools));
     }
 
-    public SwitchState sweeping(AuditPart begun) {
-        return withReading(reading.sweeping(begun));
+    public SwitchState auditing(IncrementalAudit progress) {
+        return withDump(dump.auditing(progress));
     }
 
     /** Records one part of an incremental audit, in which the given pools changed. */
-    public SwitchState swept(
+    public SwitchState auditPartRead(
             SwitchSnapshot now,
             SortedMap<Integer, Digest> digests,
             SortedSet<Integer> pools,
             MonotonicTime at,
             long flowModsSent) {
         return read(
-                reading.swept(now, digests, !pools.isEmpty(), at, flowModsSent),
+                dump.partRead(now, digests, !pools.isEmpty(), at, flowModsSent),
                 pools.isEmpty() ? comparison : comparison.suspectingPart(pools));
     }
 
     /** Records a pool dump. The time of the last full dump stays. */
     public SwitchState readPools(SwitchSnapshot now, SortedMap<Integer, Digest> digests, long flowModsSent) {
-        return read(reading.other(now, digests, flowModsSent), comparison.partlyOutdated());
+        return read(dump.changed(now, digests, flowModsSent), comparison.partlyOutdated());
     }
 
     public SwitchState failed(String reason, MonotonicTime retryAt) {
-        return read(reading.failed(reason, retryAt), SwitchComparison.none()).withReadAgainAt(Optional.empty());
+        return read(dump.failed(reason, retryAt), SwitchComparison.none()).withReadAgainAt(Optional.empty());
     }
 
     public SwitchState withInstalled(SortedMap<Integer, Digest> digests) {
-        return withReading(reading.withInstalled(digests));
+        return withDump(dump.withInstalled(digests));
     }
 
     /** Takes ownership of the maps, which the caller must not modify afterwards. */
@@ -188,33 +188,33 @@ public record SwitchState(
     }
 
     public SwitchState repaired(List<FlowDifference> found, MonotonicTime now) {
-        return withRepairs(repairs.made(found, now));
+        return withRepairs(repairs.afterRepair(found, now));
     }
 
-    public SwitchState equal(SwitchIntent intent, SortedSet<Integer> part, SortedSet<Integer> left) {
-        return withComparison(comparison.equal(intent, part, left));
+    public SwitchState matched(SwitchIntent intent, SortedSet<Integer> part, SortedSet<Integer> left) {
+        return withComparison(comparison.matched(intent, part, left));
     }
 
-    public SwitchState equal(SwitchIntent intent) {
-        return withComparison(comparison.equal(intent));
+    public SwitchState matched(SwitchIntent intent) {
+        return withComparison(comparison.matched(intent));
     }
 
     /** Discards the comparison. A call in flight continues. */
-    public SwitchState forgotten() {
+    public SwitchState invalidated() {
         return withComparison(SwitchComparison.none());
     }
 
-    public SwitchState unproven() {
-        return withComparison(comparison.unproven());
+    public SwitchState unverified() {
+        return withComparison(comparison.unverified());
     }
 
     public SwitchState waiting(SwitchIntent intent) {
         return withComparison(comparison.waiting(intent));
     }
 
-    private SwitchState read(SwitchReading nextReading, SwitchComparison nextComparison) {
+    private SwitchState read(FlowDumpState nextDump, SwitchComparison nextComparison) {
         return with().phase(Phase.IDLE)
-                .reading(nextReading)
+                .dump(nextDump)
                 .comparison(nextComparison)
                 .build();
     }

@@ -3,7 +3,7 @@ package io.quorumlb.node.core.state.dataplane;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.ovs.pipeline.Counted;
+import io.quorumlb.ovs.pipeline.FlowCounterKey;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -76,7 +76,7 @@ public record TrafficView(
      * @param member the member's name; empty if the drop concerns no member
      * @param dropped the count
      */
-    public record OfDrop(Counted.Dropped drop, String pool, String member, RatedCount dropped) {}
+    public record OfDrop(FlowCounterKey.Dropped drop, String pool, String member, RatedCount dropped) {}
 
     /**
      * The remaining connections of a member that receives no new ones.

@@ -34,12 +34,12 @@ public record InterfaceAddress(SortedSet<IpAddress> addresses, MacAddress mac, S
     }
 
     /** Returns the first routable address, preferring IPv4. */
-    public IpAddress main() {
+    public IpAddress primary() {
         return addresses.stream().filter(IpAddress::routable).findFirst().orElseThrow();
     }
 
     /** Returns true if the interface has a routable address of the family. */
-    public boolean speaks(IpFamily family) {
+    public boolean hasRoutable(IpFamily family) {
         return addresses.stream().anyMatch(address -> address.family() == family && address.routable());
     }
 

@@ -20,20 +20,20 @@ import java.util.TreeSet;
  * @param model the configuration from which the addresses were taken; empty before the first
  * @param deleted the addresses of deleted members that still have connections
  * @param byKey the state of each neighbour
- * @param questions the rate limit for ARP and ND requests
- * @param nextLook the time of the next scan
+ * @param requestBudget the rate limit for ARP and ND requests
+ * @param nextScan the time of the next scan
  * @param changes the number of MAC address changes since the process started
- * @param edition changes whenever a MAC address is added, changed or removed
+ * @param version changes whenever a MAC address is added, changed or removed
  */
 @RecordBuilder
 public record KnownNeighbours(
         Optional<Model> model,
         SortedSet<NeighbourKey> deleted,
         SortedMap<NeighbourKey, Neighbour> byKey,
-        TokenBucket questions,
-        MonotonicTime nextLook,
+        TokenBucket requestBudget,
+        MonotonicTime nextScan,
         long changes,
-        long edition)
+        long version)
         implements KnownNeighboursBuilder.With {
     public KnownNeighbours {
         deleted = Collections.unmodifiableSortedSet(deleted);
@@ -56,7 +56,7 @@ public record KnownNeighbours(
         return with().model(Optional.of(other))
                 .deleted(nowDeleted)
                 .byKey(others)
-                .edition(edition + 1)
+                .version(version + 1)
                 .build();
     }
 
@@ -66,21 +66,21 @@ public record KnownNeighbours(
     }
 
     /** Returns true if the configuration needs exactly the neighbours in this table. */
-    public boolean areOf(Model other) {
+    public boolean coversModel(Model other) {
         return model.filter(known -> known.segments().equals(other.segments())
                         && other.members().changedSince(known.members()).stream()
-                                .allMatch(id -> place(known, id).equals(place(other, id))))
+                                .allMatch(id -> location(known, id).equals(location(other, id))))
                 .isPresent();
     }
 
     /** The fields that determine a member's neighbour entry. A retired member has none. */
-    private record Place(int segment, IpAddress address, Optional<MacAddress> mac) {}
+    private record Location(int segment, IpAddress address, Optional<MacAddress> mac) {}
 
-    private static Optional<Place> place(Model model, int member) {
+    private static Optional<Location> location(Model model, int member) {
         return model.members()
                 .find(member)
                 .filter(it -> !it.retired())
-                .map(it -> new Place(it.segmentId(), it.key().address(), it.staticMac()));
+                .map(it -> new Location(it.segmentId(), it.key().address(), it.staticMac()));
     }
 
     /** Returns a copy in which the given entries replace those with the same key. */
@@ -94,7 +94,7 @@ public record KnownNeighbours(
                 .allMatch(entry -> Optional.ofNullable(byKey.get(entry.getKey()))
                         .flatMap(Neighbour::mac)
                         .equals(entry.getValue().mac()));
-        return with().byKey(all).edition(same ? edition : edition + 1).build();
+        return with().byKey(all).version(same ? version : version + 1).build();
     }
 
     public KnownNeighbours changed() {

@@ -13,9 +13,9 @@ import java.util.Optional;
  * @param source the source of the learned address
  * @param since the time at which the learned address came into use
  * @param confirmed the time at which the host last confirmed it; empty if it never did
- * @param asking the polling state
- * @param rival the most recent competing MAC address, if it has not expired
- * @param trouble the current inconsistency
+ * @param polling the polling state
+ * @param claim the most recent competing MAC address, if it has not expired
+ * @param problem the current inconsistency
  */
 public record Neighbour(
         Optional<MacAddress> configured,
@@ -23,9 +23,9 @@ public record Neighbour(
         Source source,
         MonotonicTime since,
         Optional<MonotonicTime> confirmed,
-        Asking asking,
-        Optional<Rival> rival,
-        Trouble trouble) {
+        Polling polling,
+        Optional<Claim> claim,
+        Problem problem) {
     /** A host that misses this many consecutive requests is down or unreachable. */
     static final int SILENT_AFTER = 3;
 
@@ -40,7 +40,7 @@ public record Neighbour(
     }
 
     /** An inconsistency in a neighbour's MAC address. */
-    public enum Trouble {
+    public enum Problem {
         NONE,
         /** Two hosts respond for the address. */
         CONFLICT,
@@ -51,28 +51,28 @@ public record Neighbour(
     /**
      * The state of the periodic ARP or ND requests.
      *
-     * @param asked the time of the last request
-     * @param judgedAt the time at which its responses are evaluated; empty afterwards
+     * @param requestedAt the time of the last request
+     * @param evaluateAt the time at which its responses are evaluated; empty afterwards
      * @param next the time of the next request
      * @param unanswered the number of consecutive requests without a response
      * @param contested the number of consecutive requests with responses from two hosts
      */
-    public record Asking(
-            Optional<MonotonicTime> asked,
-            Optional<MonotonicTime> judgedAt,
+    public record Polling(
+            Optional<MonotonicTime> requestedAt,
+            Optional<MonotonicTime> evaluateAt,
             MonotonicTime next,
             int unanswered,
             int contested) {
-        public Asking question(MonotonicTime now, Duration patience, MonotonicTime following) {
-            return new Asking(Optional.of(now), Optional.of(now.plus(patience)), following, unanswered, contested);
+        public Polling requestSent(MonotonicTime now, Duration timeout, MonotonicTime following) {
+            return new Polling(Optional.of(now), Optional.of(now.plus(timeout)), following, unanswered, contested);
         }
 
-        public Asking judged(int nobody, int two) {
-            return new Asking(asked, Optional.empty(), next, nobody, two);
+        public Polling evaluated(int timeouts, int conflicts) {
+            return new Polling(requestedAt, Optional.empty(), next, timeouts, conflicts);
         }
 
-        public Asking soon(MonotonicTime now) {
-            return next.reached(now) ? new Asking(asked, judgedAt, now, unanswered, contested) : this;
+        public Polling soon(MonotonicTime now) {
+            return next.reached(now) ? new Polling(requestedAt, evaluateAt, now, unanswered, contested) : this;
         }
     }
 
@@ -80,13 +80,13 @@ public record Neighbour(
      * A competing MAC address for the same IP address.
      *
      * @param mac the MAC address
-     * @param heard the time at which it was last received
+     * @param receivedAt the time at which it was last received
      */
-    public record Rival(MacAddress mac, MonotonicTime heard) {}
+    public record Claim(MacAddress mac, MonotonicTime receivedAt) {}
 
     /** Returns true if a host that responded before has stopped responding. */
     public boolean fellSilent() {
-        return confirmed.isPresent() && asking.unanswered() >= SILENT_AFTER;
+        return confirmed.isPresent() && polling.unanswered() >= SILENT_AFTER;
     }
 
     public static Neighbour unknown(Optional<MacAddress> configured, MonotonicTime now) {
@@ -96,9 +96,9 @@ public record Neighbour(
                 Source.NOBODY,
                 now,
                 Optional.empty(),
-                new Asking(Optional.empty(), Optional.empty(), now, 0, 0),
+                new Polling(Optional.empty(), Optional.empty(), now, 0, 0),
                 Optional.empty(),
-                Trouble.NONE);
+                Problem.NONE);
     }
 
     /** Returns the MAC address to use. */
@@ -107,39 +107,42 @@ public record Neighbour(
     }
 
     public Neighbour configuredAs(Optional<MacAddress> mac) {
-        return new Neighbour(mac, learned, source, since, confirmed, asking, rival, trouble);
+        return new Neighbour(mac, learned, source, since, confirmed, polling, claim, problem);
     }
 
-    public Neighbour learned(MacAddress mac, Source from, MonotonicTime now, Optional<MonotonicTime> heard) {
-        return new Neighbour(configured, Optional.of(mac), from, now, heard, asking, Optional.empty(), trouble);
+    public Neighbour learned(MacAddress mac, Source from, MonotonicTime now, Optional<MonotonicTime> receivedAt) {
+        return new Neighbour(configured, Optional.of(mac), from, now, receivedAt, polling, Optional.empty(), problem);
     }
 
     public Neighbour confirmed(MonotonicTime now) {
-        return new Neighbour(configured, learned, Source.NETWORK, since, Optional.of(now), asking, rival, trouble);
+        return new Neighbour(configured, learned, Source.NETWORK, since, Optional.of(now), polling, claim, problem);
     }
 
-    public Neighbour with(Asking other) {
-        return new Neighbour(configured, learned, source, since, confirmed, other, rival, trouble);
+    public Neighbour with(Polling other) {
+        return new Neighbour(configured, learned, source, since, confirmed, other, claim, problem);
     }
 
-    public Neighbour with(Optional<Rival> other) {
-        return new Neighbour(configured, learned, source, since, confirmed, asking, other, trouble);
+    public Neighbour with(Optional<Claim> other) {
+        return new Neighbour(configured, learned, source, since, confirmed, polling, other, problem);
     }
 
-    public Neighbour with(Trouble other) {
-        return new Neighbour(configured, learned, source, since, confirmed, asking, rival, other);
+    public Neighbour with(Problem other) {
+        return new Neighbour(configured, learned, source, since, confirmed, polling, claim, other);
     }
 
     /** Returns true if the host has confirmed the learned MAC address since the last request. */
-    public boolean answered() {
-        return asking.asked().isPresent()
-                && confirmed.filter(at -> at.reached(asking.asked().get())).isPresent();
+    public boolean responded() {
+        return polling.requestedAt().isPresent()
+                && confirmed
+                        .filter(at -> at.reached(polling.requestedAt().get()))
+                        .isPresent();
     }
 
     /** Returns true if the competing host has responded since the last request. */
-    public boolean rivalAnswered() {
-        return asking.asked().isPresent()
-                && rival.filter(other -> other.heard().reached(asking.asked().get()))
+    public boolean claimantResponded() {
+        return polling.requestedAt().isPresent()
+                && claim.filter(other ->
+                                other.receivedAt().reached(polling.requestedAt().get()))
                         .isPresent();
     }
 }

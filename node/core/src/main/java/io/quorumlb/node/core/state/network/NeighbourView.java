@@ -58,9 +58,9 @@ public record NeighbourView(
                         ? Source.STATIC
                         : Source.valueOf(known.source().name()),
                 state(known),
-                known.trouble() == Neighbour.Trouble.CONFIGURED_DIFFERS
+                known.problem() == Neighbour.Problem.CONFIGURED_DIFFERS
                         ? known.learned()
-                        : known.rival().map(Neighbour.Rival::mac),
+                        : known.claim().map(Neighbour.Claim::mac),
                 now.since(known.since()),
                 known.confirmed().map(now::since));
     }
@@ -69,10 +69,10 @@ public record NeighbourView(
         if (known.mac().isEmpty()) {
             return State.WAITING;
         }
-        return switch (known.trouble()) {
+        return switch (known.problem()) {
             case CONFLICT -> State.CONFLICT;
             case CONFIGURED_DIFFERS -> State.DIFFERS;
-            case NONE -> known.asking().unanswered() >= Neighbour.SILENT_AFTER ? State.SILENT : State.REACHABLE;
+            case NONE -> known.polling().unanswered() >= Neighbour.SILENT_AFTER ? State.SILENT : State.REACHABLE;
         };
     }
 }

@@ -8,30 +8,30 @@ import java.util.Optional;
  *
  * @param view the last poll's result; empty before the first
  * @param nextRead the time of the next poll
- * @param unasked the recent local error that kept probes from being sent; empty if there is none
+ * @param sendFailure the recent local error that kept probes from being sent; empty if there is none
  */
-public record NetworkState(Optional<NetworkView> view, MonotonicTime nextRead, Optional<Unasked> unasked) {
+public record NetworkState(Optional<NetworkView> view, MonotonicTime nextRead, Optional<SendFailure> sendFailure) {
     /**
      * A local error that kept a probe from being sent.
      *
-     * @param trouble a description of the first such error
+     * @param error a description of the first such error
      * @param last the time of its last occurrence
      */
-    public record Unasked(String trouble, MonotonicTime last) {}
+    public record SendFailure(String error, MonotonicTime last) {}
 
     public static NetworkState initial(MonotonicTime now) {
         return new NetworkState(Optional.empty(), now, Optional.empty());
     }
 
     public NetworkState with(NetworkView other) {
-        return new NetworkState(Optional.of(other), nextRead, unasked);
+        return new NetworkState(Optional.of(other), nextRead, sendFailure);
     }
 
-    public NetworkState readingAt(MonotonicTime next) {
-        return new NetworkState(view, next, unasked);
+    public NetworkState withNextRead(MonotonicTime next) {
+        return new NetworkState(view, next, sendFailure);
     }
 
-    public NetworkState with(Optional<Unasked> other) {
+    public NetworkState with(Optional<SendFailure> other) {
         return new NetworkState(view, nextRead, other);
     }
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param recheck the state of the fast probes
  * @param lastResult the end of the last counted probe
  * @param detail the response to the last counted probe
- * @param past the latest results, for display
+ * @param history the latest results, for display
  */
 @RecordBuilder
 public record MemberProbe(
@@ -27,11 +27,17 @@ public record MemberProbe(
         MemberRecheck recheck,
         Optional<MonotonicTime> lastResult,
         String detail,
-        ProbePast past)
+        ProbeHistory history)
         implements MemberProbeBuilder.With {
     public static MemberProbe first(MonotonicTime now) {
         return new MemberProbe(
-                RiseFall.UNKNOWN, now, ProbeQueue.EMPTY, MemberRecheck.none(now), Optional.empty(), "", ProbePast.NONE);
+                RiseFall.UNKNOWN,
+                now,
+                ProbeQueue.EMPTY,
+                MemberRecheck.none(now),
+                Optional.empty(),
+                "",
+                ProbeHistory.NONE);
     }
 
     public Optional<Health> health() {
@@ -60,8 +66,8 @@ public record MemberProbe(
      *
      * @param inFlightMax the limit on probes in flight
      */
-    public boolean due(MonotonicTime now, int inFlightMax) {
-        return queue.open().size() < inFlightMax && now.reached(next);
+    public boolean isDue(MonotonicTime now, int inFlightMax) {
+        return queue.pending().size() < inFlightMax && now.reached(next);
     }
 
     /** Records the start of a regular probe and schedules the next. */
@@ -80,12 +86,12 @@ public record MemberProbe(
     }
 
     /** Counts one result. */
-    public MemberProbe counted(ProbeQueue.End end, HealthMonitor monitor) {
+    public MemberProbe counted(ProbeQueue.Completed end, HealthMonitor monitor) {
         RiseFall after = riseFall.after(end.result().success(), monitor.rise(), monitor.fall());
         return with().riseFall(after)
                 .lastResult(Optional.of(end.at()))
-                .detail(end.result().answer())
-                .past(past.with(end, !after.health().equals(riseFall.health())))
+                .detail(end.result().detailWithoutLatency())
+                .history(history.with(end, !after.health().equals(riseFall.health())))
                 .build();
     }
 }

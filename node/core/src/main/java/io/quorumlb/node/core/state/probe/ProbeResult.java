@@ -10,7 +10,7 @@ import io.quorumlb.consensus.pool.Observation;
  */
 public record ProbeResult(boolean success, String detail) {
     /** Returns the detail without the latency, which differs for every probe. */
-    String answer() {
+    String detailWithoutLatency() {
         int time = detail.lastIndexOf(" in ");
         return time > 0 && detail.endsWith(" ms") ? detail.substring(0, time) : detail;
     }

@@ -21,7 +21,7 @@ public record ProbeTarget(int memberId, long number, MemberKey key, HealthMonito
     }
 
     /** Returns the member's address with the monitor's port, or with the service port if the monitor has none. */
-    public MemberKey asked() {
-        return monitor.asked(key);
+    public MemberKey destination() {
+        return monitor.probeTarget(key);
     }
 }

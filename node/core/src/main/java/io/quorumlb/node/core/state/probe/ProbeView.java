@@ -42,11 +42,11 @@ public record ProbeView(
     public static ProbeView of(MemberProbe probe, MonotonicTime now) {
         return new ProbeView(
                 probe.health(),
-                probe.past().healthSince().map(now::since),
+                probe.history().healthSince().map(now::since),
                 probe.suspicion(),
                 probe.riseFall().streak(),
                 probe.riseFall().lastSuccess(),
-                probe.past().ends().stream()
+                probe.history().results().stream()
                         .map(end -> new Result(
                                 now.since(end.at()),
                                 end.took(),

@@ -8,9 +8,9 @@ import java.time.Duration;
  * The node-wide rate limit for extra probes. If thousands of members fail at once, regular probes detect most of them.
  *
  * @param allowance the token bucket
- * @param refusals the number of extra probes skipped since the process started
+ * @param skipped the number of extra probes skipped since the process started
  */
-public record RecheckBudget(TokenBucket allowance, long refusals) {
+public record RecheckBudget(TokenBucket allowance, long skipped) {
     private static final Duration PERIOD = Duration.ofMillis(5);
     private static final int BURST = 200;
 
@@ -18,11 +18,11 @@ public record RecheckBudget(TokenBucket allowance, long refusals) {
         return allowance.permits(now, PERIOD, BURST);
     }
 
-    public RecheckBudget made(MonotonicTime now) {
-        return new RecheckBudget(allowance.spent(now, PERIOD), refusals);
+    public RecheckBudget spend(MonotonicTime now) {
+        return new RecheckBudget(allowance.spent(now, PERIOD), skipped);
     }
 
-    public RecheckBudget refused() {
-        return new RecheckBudget(allowance, refusals + 1);
+    public RecheckBudget skip() {
+        return new RecheckBudget(allowance, skipped + 1);
     }
 }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  *
  * @param byMember by member and observer
  */
-public record Suspicions(SortedMap<Integer, SortedMap<NodeId, Heard>> byMember) {
+public record Suspicions(SortedMap<Integer, SortedMap<NodeId, PeerSuspicion>> byMember) {
     public static final Suspicions NONE = new Suspicions(new TreeMap<>());
 
     public Suspicions {
@@ -22,10 +22,10 @@ public record Suspicions(SortedMap<Integer, SortedMap<NodeId, Heard>> byMember) 
      * One observer's suspicion of one member.
      *
      * @param freshUntil its expiry unless it is received again; in the past if the observer has withdrawn it
-     * @param paysAgainAt the earliest time at which a new suspicion from this observer grants probes of this member
+     * @param nextGrantAt the earliest time at which a new suspicion from this observer grants probes of this member
      *     again
      */
-    public record Heard(MonotonicTime freshUntil, MonotonicTime paysAgainAt) {
+    public record PeerSuspicion(MonotonicTime freshUntil, MonotonicTime nextGrantAt) {
         public boolean fresh(MonotonicTime now) {
             return !now.reached(freshUntil);
         }
@@ -36,17 +36,17 @@ public record Suspicions(SortedMap<Integer, SortedMap<NodeId, Heard>> byMember) 
     }
 
     /** Returns true if another node suspects the member now. */
-    public boolean doubted(int member, MonotonicTime now) {
-        SortedMap<NodeId, Heard> observers = byMember.get(member);
-        return observers != null && observers.values().stream().anyMatch(heard -> heard.fresh(now));
+    public boolean isSuspected(int member, MonotonicTime now) {
+        SortedMap<NodeId, PeerSuspicion> observers = byMember.get(member);
+        return observers != null && observers.values().stream().anyMatch(suspicion -> suspicion.fresh(now));
     }
 
     /** Drops the expired suspicions that no longer block a grant. */
     public Suspicions pruned(MonotonicTime now) {
-        SortedMap<Integer, SortedMap<NodeId, Heard>> next = new TreeMap<>();
+        SortedMap<Integer, SortedMap<NodeId, PeerSuspicion>> next = new TreeMap<>();
         byMember.forEach((member, observers) -> {
-            SortedMap<NodeId, Heard> kept = new TreeMap<>(observers);
-            kept.values().removeIf(heard -> !heard.fresh(now) && now.reached(heard.paysAgainAt()));
+            SortedMap<NodeId, PeerSuspicion> kept = new TreeMap<>(observers);
+            kept.values().removeIf(suspicion -> !suspicion.fresh(now) && now.reached(suspicion.nextGrantAt()));
             if (!kept.isEmpty()) {
                 next.put(member, kept);
             }

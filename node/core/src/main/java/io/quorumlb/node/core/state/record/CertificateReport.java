@@ -19,16 +19,16 @@ public record CertificateReport(Optional<Instant> clients, Optional<Instant> pee
     public static final CertificateReport NONE = new CertificateReport(Optional.empty(), Optional.empty(), PeerTls.OFF);
 
     /** The warning period before expiry. A manual renewal can take several days. */
-    public static final Duration SOON = Duration.ofDays(14);
+    public static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
     /** Returns a copy with the API certificate's expiry. */
-    public CertificateReport withClients(Instant end) {
-        return new CertificateReport(Optional.of(end), peers, peerTls);
+    public CertificateReport withClients(Instant expiry) {
+        return new CertificateReport(Optional.of(expiry), peers, peerTls);
     }
 
     /** Returns a copy with the peer certificate's expiry and the peer TLS mode. */
-    public CertificateReport withPeers(Instant end, PeerTls tls) {
-        return new CertificateReport(clients, Optional.of(end), tls);
+    public CertificateReport withPeers(Instant expiry, PeerTls tls) {
+        return new CertificateReport(clients, Optional.of(expiry), tls);
     }
 
     /**
@@ -38,15 +38,15 @@ public record CertificateReport(Optional<Instant> clients, Optional<Instant> pee
      */
     public List<String> problems(Instant now) {
         List<String> problems = new ArrayList<>();
-        clients.ifPresent(end -> judge("API", end, now, problems));
-        peers.ifPresent(end -> judge("peer", end, now, problems));
+        clients.ifPresent(expiry -> check("API", expiry, now, problems));
+        peers.ifPresent(expiry -> check("peer", expiry, now, problems));
         return problems;
     }
 
-    private static void judge(String who, Instant end, Instant now, List<String> problems) {
-        if (end.isBefore(now.plus(SOON))) {
+    private static void check(String kind, Instant expiry, Instant now, List<String> problems) {
+        if (expiry.isBefore(now.plus(EXPIRY_WARNING))) {
             problems.add("the %s certificate %s at %s; replace the certificate and key files"
-                    .formatted(who, end.isAfter(now) ? "expires" : "expired", end));
+                    .formatted(kind, expiry.isAfter(now) ? "expires" : "expired", expiry));
         }
     }
 }

@@ -26,8 +26,8 @@ public sealed interface EntryContent {
     record OfMember(Observation seen, Duration interval) implements EntryContent {}
 
     /** Marks an entry that the owner has removed. */
-    record Gone() implements EntryContent {}
+    record Tombstone() implements EntryContent {}
 
     /** Content from a later version that this one does not understand. It is stored and relayed unchanged. */
-    record Foreign() implements EntryContent {}
+    record Unknown() implements EntryContent {}
 }

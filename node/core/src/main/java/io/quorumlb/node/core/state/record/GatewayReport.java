@@ -12,14 +12,14 @@ import java.util.TreeSet;
  * A node's report on gateways and its local addresses.
  *
  * @param addresses its local address by segment name, at which other nodes probe its datapath
- * @param answering the nodes that are silent on gossip but whose datapath responded to this node
- * @param answersFor the gateway addresses for which its switch is verified to respond
+ * @param responding the nodes that are silent on gossip but whose datapath responded to this node
+ * @param servedGateways the gateway addresses for which its switch is verified to respond
  * @param uplinkAddresses its local addresses on the uplink
  */
 public record GatewayReport(
         SortedMap<String, IpAddress> addresses,
-        SortedSet<NodeId> answering,
-        SortedSet<IpAddress> answersFor,
+        SortedSet<NodeId> responding,
+        SortedSet<IpAddress> servedGateways,
         SortedSet<IpAddress> uplinkAddresses) {
     /** The empty report. */
     public static final GatewayReport NONE =
@@ -27,8 +27,8 @@ public record GatewayReport(
 
     public GatewayReport {
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
-        answering = Collections.unmodifiableSortedSet(new TreeSet<>(answering));
-        answersFor = Collections.unmodifiableSortedSet(new TreeSet<>(answersFor));
+        responding = Collections.unmodifiableSortedSet(new TreeSet<>(responding));
+        servedGateways = Collections.unmodifiableSortedSet(new TreeSet<>(servedGateways));
         uplinkAddresses = Collections.unmodifiableSortedSet(new TreeSet<>(uplinkAddresses));
     }
 }

@@ -12,24 +12,24 @@ import java.util.TreeMap;
  * The gossip records that a node holds.
  *
  * @param own this node's record as last published
- * @param nextBeat the time of the next periodic heartbeat
+ * @param nextHeartbeat the time of the next periodic heartbeat
  * @param sent the version of the local record sent to each peer; the message may have been lost
- * @param held the other nodes' records
+ * @param peers the other nodes' records
  * @param exchanges the number of anti-entropy exchanges that this node has started
  * @param stall the duration of the last process stall
- * @param stallCounts the time until which incoming messages may have been delayed by that stall
+ * @param stallAppliesUntil the time until which incoming messages may have been delayed by that stall
  */
 public record GossipState(
         OwnRecord own,
-        MonotonicTime nextBeat,
+        MonotonicTime nextHeartbeat,
         SortedMap<NodeId, RecordVersion> sent,
-        SortedMap<NodeId, PeerRecord> held,
+        SortedMap<NodeId, PeerRecord> peers,
         long exchanges,
         Duration stall,
-        MonotonicTime stallCounts) {
+        MonotonicTime stallAppliesUntil) {
     public GossipState {
         sent = Collections.unmodifiableSortedMap(sent);
-        held = Collections.unmodifiableSortedMap(held);
+        peers = Collections.unmodifiableSortedMap(peers);
     }
 
     /** The longest interval between heartbeats. */
@@ -37,7 +37,7 @@ public record GossipState(
 
     public static GossipState initial(long incarnation, MonotonicTime now) {
         return new GossipState(
-                OwnRecord.nothing(incarnation, now), now, new TreeMap<>(), new TreeMap<>(), 0, Duration.ZERO, now);
+                OwnRecord.empty(incarnation, now), now, new TreeMap<>(), new TreeMap<>(), 0, Duration.ZERO, now);
     }
 
     public long incarnation() {
@@ -45,50 +45,56 @@ public record GossipState(
     }
 
     /** Returns the version held of the owner's record. For the local record this is the last published version. */
-    public RecordVersion stamp(NodeId self, NodeId owner) {
-        return document(self, owner).stamp(owner);
+    public RecordVersion versionOf(NodeId self, NodeId owner) {
+        return recordOf(self, owner).recordVersion(owner);
     }
 
-    public VersionedRecord document(NodeId self, NodeId owner) {
+    public VersionedRecord recordOf(NodeId self, NodeId owner) {
         if (owner.equals(self)) {
             return own.content();
         }
-        PeerRecord record = held.get(owner);
-        return record == null ? VersionedRecord.NOTHING : record.content();
+        PeerRecord record = peers.get(owner);
+        return record == null ? VersionedRecord.EMPTY : record.content();
     }
 
     public GossipState with(PeerRecord record, NodeId owner) {
-        SortedMap<NodeId, PeerRecord> next = new TreeMap<>(held);
+        SortedMap<NodeId, PeerRecord> next = new TreeMap<>(peers);
         next.put(owner, record);
-        return new GossipState(own, nextBeat, sent, next, exchanges, stall, stallCounts);
+        return new GossipState(own, nextHeartbeat, sent, next, exchanges, stall, stallAppliesUntil);
     }
 
     /** Returns a copy without the records of other nodes than these. */
-    public GossipState among(SortedSet<NodeId> nodes) {
-        SortedMap<NodeId, PeerRecord> kept = new TreeMap<>(held);
+    public GossipState retainNodes(SortedSet<NodeId> nodes) {
+        SortedMap<NodeId, PeerRecord> kept = new TreeMap<>(peers);
         kept.keySet().retainAll(nodes);
-        return new GossipState(own, nextBeat, sent, kept, exchanges, stall, stallCounts);
+        return new GossipState(own, nextHeartbeat, sent, kept, exchanges, stall, stallAppliesUntil);
     }
 
     /** Starts a new incarnation, of which no peer holds anything yet. */
-    public GossipState livingOn(long incarnation) {
+    public GossipState withIncarnation(long incarnation) {
         return new GossipState(
-                own.livingOn(incarnation), nextBeat, new TreeMap<>(), held, exchanges, stall, stallCounts);
+                own.withIncarnation(incarnation),
+                nextHeartbeat,
+                new TreeMap<>(),
+                peers,
+                exchanges,
+                stall,
+                stallAppliesUntil);
     }
 
-    public GossipState published(OwnRecord next, MonotonicTime beatAt) {
-        return new GossipState(next, beatAt, sent, held, exchanges, stall, stallCounts);
+    public GossipState published(OwnRecord next, MonotonicTime heartbeatAt) {
+        return new GossipState(next, heartbeatAt, sent, peers, exchanges, stall, stallAppliesUntil);
     }
 
     public GossipState sent(SortedMap<NodeId, RecordVersion> next) {
-        return new GossipState(own, nextBeat, next, held, exchanges, stall, stallCounts);
+        return new GossipState(own, nextHeartbeat, next, peers, exchanges, stall, stallAppliesUntil);
     }
 
     public GossipState exchanged() {
-        return new GossipState(own, nextBeat, sent, held, exchanges + 1, stall, stallCounts);
+        return new GossipState(own, nextHeartbeat, sent, peers, exchanges + 1, stall, stallAppliesUntil);
     }
 
     public GossipState stalled(Duration time, MonotonicTime until) {
-        return new GossipState(own, nextBeat, sent, held, exchanges, time, until);
+        return new GossipState(own, nextHeartbeat, sent, peers, exchanges, time, until);
     }
 }

@@ -36,7 +36,7 @@ public record Heartbeat(
     }
 
     /** Returns this heartbeat with the time added to its age. */
-    public Heartbeat older(Duration time) {
+    public Heartbeat agedBy(Duration time) {
         return new Heartbeat(owner, incarnation, sequence, version, age.plus(time), bounds, peers, readBackAge, extra);
     }
 
@@ -45,7 +45,7 @@ public record Heartbeat(
         return incarnation > other.incarnation || (incarnation == other.incarnation && sequence > other.sequence);
     }
 
-    public RecordVersion stamp() {
+    public RecordVersion recordVersion() {
         return new RecordVersion(owner, incarnation, version);
     }
 }

@@ -86,7 +86,7 @@ public record NodeReport(
     }
 
     /** Returns the part of the report that does not change with time alone, without the pools. */
-    public NodeReport lasting() {
+    public NodeReport withoutPoolsAndAges() {
         return with().datapath(datapath.withReadBackAge(Duration.ZERO))
                 .pools(List.of())
                 .peers(new TreeMap<>())

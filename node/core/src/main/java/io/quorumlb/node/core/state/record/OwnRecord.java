@@ -19,8 +19,8 @@ import java.util.TreeMap;
  * @param bounds the maximum observation ages as of {@code boundsAt}, by probe interval; later intervals are backdated
  *     to that time
  * @param boundsAt the reference time of the bounds
- * @param lookedAt the time of the last full scan of each probe interval
- * @param beat the last heartbeat
+ * @param scannedAt the time of the last full scan of each probe interval
+ * @param heartbeat the last heartbeat
  */
 public record OwnRecord(
         VersionedRecord content,
@@ -29,9 +29,9 @@ public record OwnRecord(
         IdMap<Pool> pools,
         SortedMap<Duration, Duration> bounds,
         MonotonicTime boundsAt,
-        SortedMap<Duration, MonotonicTime> lookedAt,
-        Optional<HeardHeartbeat> beat) {
-    static OwnRecord nothing(long incarnation, MonotonicTime now) {
+        SortedMap<Duration, MonotonicTime> scannedAt,
+        Optional<ReceivedHeartbeat> heartbeat) {
+    static OwnRecord empty(long incarnation, MonotonicTime now) {
         return new OwnRecord(
                 new VersionedRecord(incarnation, 0, 0, RecordEntries.NONE),
                 0,
@@ -44,15 +44,15 @@ public record OwnRecord(
     }
 
     /** Returns this record under a new incarnation. Version numbers continue. */
-    OwnRecord livingOn(long incarnation) {
+    OwnRecord withIncarnation(long incarnation) {
         return new OwnRecord(
-                new VersionedRecord(incarnation, content.version(), content.whole(), content.entries()),
+                new VersionedRecord(incarnation, content.version(), content.finalVersion(), content.entries()),
                 sequence,
                 probes,
                 pools,
                 bounds,
                 boundsAt,
-                lookedAt,
+                scannedAt,
                 Optional.empty());
     }
 }

@@ -17,8 +17,8 @@ import java.util.Optional;
  * @param detail a human-readable explanation; may be empty
  * @param holds the changes that the node holds as leader; empty on followers
  * @param failOpen the read-back digest of the fail-open table; empty if no listener needs one
- * @param coming the digest of the table built for a pending upgrade; empty if there is none
- * @param older true while connections that predate a handover may still be active
+ * @param upgradeDigest the digest of the table built for a pending upgrade; empty if there is none
+ * @param hasOlderConnections true while connections that predate a handover may still be active
  */
 public record PoolReport(
         int poolId,
@@ -30,8 +30,8 @@ public record PoolReport(
         String detail,
         List<Hold> holds,
         Optional<Digest> failOpen,
-        Optional<Digest> coming,
-        boolean older) {
+        Optional<Digest> upgradeDigest,
+        boolean hasOlderConnections) {
     public PoolReport {
         holds = List.copyOf(holds);
     }

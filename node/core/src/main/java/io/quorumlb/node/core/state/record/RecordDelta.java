@@ -15,12 +15,12 @@ import java.util.List;
  * @param incarnation the owner's incarnation
  * @param base the version before the delta
  * @param version the version after the delta
- * @param whole the version after the last part; equal to {@code version} if no part follows
+ * @param finalVersion the version after the last part; equal to {@code version} if no part follows
  * @param entries the entries changed after the base and up to the version, in version order; a removed one is a {@link
- *     EntryContent.Gone}
+ *     EntryContent.Tombstone}
  */
 public record RecordDelta(
-        NodeId owner, long incarnation, long base, long version, long whole, List<RecordEntry> entries) {
+        NodeId owner, long incarnation, long base, long version, long finalVersion, List<RecordEntry> entries) {
     /** Copies the entries and checks that their versions increase within (base, version]. */
     public RecordDelta {
         entries = List.copyOf(entries);
@@ -32,13 +32,13 @@ public record RecordDelta(
             }
             last = entry.version();
         }
-        if (base < 0 || version < base || whole < version) {
+        if (base < 0 || version < base || finalVersion < version) {
             throw new IllegalArgumentException("delta of %s has inconsistent versions: base %d, version %d, final %d"
-                    .formatted(owner, base, version, whole));
+                    .formatted(owner, base, version, finalVersion));
         }
     }
 
-    public RecordVersion stamp() {
+    public RecordVersion recordVersion() {
         return new RecordVersion(owner, incarnation, version);
     }
 }

@@ -39,14 +39,14 @@ public final class RecordEntries {
     private final IdMap<IdMap<Page>> kinds;
 
     private final int size;
-    private final int gone;
+    private final int tombstones;
     private final int down;
     private final SortedSet<Integer> suspects;
 
-    private RecordEntries(IdMap<IdMap<Page>> kinds, int size, int gone, int down, SortedSet<Integer> suspects) {
+    private RecordEntries(IdMap<IdMap<Page>> kinds, int size, int tombstones, int down, SortedSet<Integer> suspects) {
         this.kinds = kinds;
         this.size = size;
-        this.gone = gone;
+        this.tombstones = tombstones;
         this.down = down;
         this.suspects = suspects;
     }
@@ -66,8 +66,8 @@ public final class RecordEntries {
     }
 
     /** Returns the number of tombstones. */
-    public int gone() {
-        return gone;
+    public int tombstones() {
+        return tombstones;
     }
 
     /** Returns the number of members that the owner sees down. */
@@ -87,7 +87,7 @@ public final class RecordEntries {
         }
         IdMap<IdMap<Page>> next = kinds;
         int nowSize = size;
-        int nowGone = gone;
+        int nowTombstones = tombstones;
         int nowDown = down;
         SortedSet<Integer> nowSuspects = new TreeSet<>(suspects);
         for (RecordEntry entry : others) {
@@ -97,7 +97,7 @@ public final class RecordEntries {
             RecordEntry old = page.entries().get(key.id());
             next = next.with(key.kind(), pages.with(key.id() >>> PAGE_BITS, page.with(entry)));
             nowSize += old == null ? 1 : 0;
-            nowGone += (entry.gone() ? 1 : 0) - (old != null && old.gone() ? 1 : 0);
+            nowTombstones += (entry.isTombstone() ? 1 : 0) - (old != null && old.isTombstone() ? 1 : 0);
             nowDown += (isDown(entry) ? 1 : 0) - (old != null && isDown(old) ? 1 : 0);
             if (key.kind() == EntryKey.MEMBER) {
                 nowSuspects.remove(key.id());
@@ -106,7 +106,7 @@ public final class RecordEntries {
                 }
             }
         }
-        return new RecordEntries(next, nowSize, nowGone, nowDown, nowSuspects);
+        return new RecordEntries(next, nowSize, nowTombstones, nowDown, nowSuspects);
     }
 
     private static boolean isDown(RecordEntry entry) {
@@ -120,9 +120,9 @@ public final class RecordEntries {
     }
 
     /** Returns a copy without tombstones. */
-    public RecordEntries withoutGone() {
+    public RecordEntries withoutTombstones() {
         List<RecordEntry> kept = new ArrayList<>(after(0));
-        kept.removeIf(RecordEntry::gone);
+        kept.removeIf(RecordEntry::isTombstone);
         return NONE.with(kept);
     }
 
@@ -149,7 +149,7 @@ public final class RecordEntries {
         List<RecordEntry> found = new ArrayList<>();
         pages(kind)
                 .forEach((_, page) -> page.entries().forEach((_, entry) -> {
-                    if (!entry.gone()) {
+                    if (!entry.isTombstone()) {
                         found.add(entry);
                     }
                 }));

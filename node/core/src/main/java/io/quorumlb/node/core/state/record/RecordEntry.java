@@ -20,7 +20,7 @@ public record RecordEntry(EntryKey key, long version, EntryContent content, Unkn
         return new RecordEntry(key, version, content, UnknownBytes.NONE);
     }
 
-    public boolean gone() {
-        return content instanceof EntryContent.Gone;
+    public boolean isTombstone() {
+        return content instanceof EntryContent.Tombstone;
     }
 }

@@ -10,7 +10,7 @@ import io.quorumlb.consensus.model.NodeId;
  * @param version the record version; 0 if nothing is held
  */
 public record RecordVersion(NodeId owner, long incarnation, long version) {
-    public static RecordVersion nothing(NodeId owner) {
+    public static RecordVersion none(NodeId owner) {
         return new RecordVersion(owner, 0, 0);
     }
 

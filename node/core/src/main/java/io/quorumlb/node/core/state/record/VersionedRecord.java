@@ -12,42 +12,42 @@ import java.util.TreeMap;
  *
  * @param incarnation the owner's incarnation; 0 if nothing is held
  * @param version increases by one with each changed entry
- * @param whole the version at which the entries match a state that the owner published; greater than {@code version}
+ * @param finalVersion the version at which the entries match a state that the owner published; greater than {@code version}
  *     between two parts of a delta
  * @param entries the entries
  */
-public record VersionedRecord(long incarnation, long version, long whole, RecordEntries entries) {
-    static final VersionedRecord NOTHING = new VersionedRecord(0, 0, 0, RecordEntries.NONE);
+public record VersionedRecord(long incarnation, long version, long finalVersion, RecordEntries entries) {
+    static final VersionedRecord EMPTY = new VersionedRecord(0, 0, 0, RecordEntries.NONE);
 
-    public RecordVersion stamp(NodeId owner) {
+    public RecordVersion recordVersion(NodeId owner) {
         return new RecordVersion(owner, incarnation, version);
     }
 
     /** Returns the delta from the given version to this one; empty if that version is the same or newer. */
     public Optional<RecordDelta> since(RecordVersion from) {
-        if (!from.before(stamp(from.owner()))) {
+        if (!from.before(recordVersion(from.owner()))) {
             return Optional.empty();
         }
         long base = from.incarnation() == incarnation ? from.version() : 0;
         return Optional.of(new RecordDelta(
-                from.owner(), incarnation, base, version, Math.max(whole, version), entries.after(base)));
+                from.owner(), incarnation, base, version, Math.max(finalVersion, version), entries.after(base)));
     }
 
     /** Returns true if the delta is newer than this record and leaves no gap. */
-    public boolean takes(RecordDelta delta) {
-        return isNews(delta) && (delta.base() == 0 || (delta.incarnation() == incarnation && delta.base() <= version));
+    public boolean canApply(RecordDelta delta) {
+        return isNewer(delta) && (delta.base() == 0 || (delta.incarnation() == incarnation && delta.base() <= version));
     }
 
     /** Returns true unless a part of a delta is still missing. */
-    public boolean isWhole() {
-        return version >= whole;
+    public boolean isComplete() {
+        return version >= finalVersion;
     }
 
-    public boolean isNews(RecordDelta delta) {
+    public boolean isNewer(RecordDelta delta) {
         return delta.incarnation() > incarnation || (delta.incarnation() == incarnation && delta.version() > version);
     }
 
-    /** Applies a delta for which {@link #takes} is true. */
+    /** Applies a delta for which {@link #canApply} is true. */
     VersionedRecord with(RecordDelta delta) {
         boolean later = delta.incarnation() > incarnation;
         RecordEntries before = later ? RecordEntries.NONE : entries;
@@ -58,7 +58,7 @@ public record VersionedRecord(long incarnation, long version, long whole, Record
         return new VersionedRecord(
                 delta.incarnation(),
                 delta.version(),
-                later ? delta.whole() : Math.max(whole, delta.whole()),
+                later ? delta.finalVersion() : Math.max(finalVersion, delta.finalVersion()),
                 before.with(changed));
     }
 

@@ -3,7 +3,7 @@ package io.quorumlb.node.core.state.probe;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.pool.Observation;
-import io.quorumlb.node.core.Site;
+import io.quorumlb.node.core.ClusterFixture;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +16,7 @@ class MemberProbeTest {
     private static String detailAfter(ProbeResult... results) {
         MemberProbe probe = MemberProbe.first(NOW);
         for (ProbeResult result : results) {
-            probe = probe.counted(new ProbeQueue.End(result, NOW, Duration.ZERO), Site.MONITOR);
+            probe = probe.counted(new ProbeQueue.Completed(result, NOW, Duration.ZERO), ClusterFixture.MONITOR);
         }
         return probe.detail();
     }

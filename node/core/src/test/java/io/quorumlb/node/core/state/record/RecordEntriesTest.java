@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.Suspicion;
-import io.quorumlb.node.core.Site;
+import io.quorumlb.node.core.ClusterFixture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,7 +48,8 @@ class RecordEntriesTest {
             long since = random.nextLong(version + 1);
             assertEquals(after(model, since), entries.after(since));
             assertEquals(model.size(), entries.size());
-            assertEquals(model.values().stream().filter(RecordEntry::gone).count(), entries.gone());
+            assertEquals(
+                    model.values().stream().filter(RecordEntry::isTombstone).count(), entries.tombstones());
             assertEquals(
                     model.values().stream()
                             .filter(entry -> is(entry, Health.DOWN, Suspicion.NONE))
@@ -65,7 +66,7 @@ class RecordEntriesTest {
                 int wanted = kind;
                 assertEquals(
                         model.values().stream()
-                                .filter(entry -> entry.key().kind() == wanted && !entry.gone())
+                                .filter(entry -> entry.key().kind() == wanted && !entry.isTombstone())
                                 .toList(),
                         entries.ofKind(kind));
             }
@@ -74,23 +75,23 @@ class RecordEntriesTest {
             assertEquals(then.get(i), earlier.get(i).after(0));
         }
         assertEquals(
-                model.values().stream().filter(entry -> !entry.gone()).count(),
-                entries.withoutGone().after(0).size());
+                model.values().stream().filter(entry -> !entry.isTombstone()).count(),
+                entries.withoutTombstones().after(0).size());
     }
 
     private static EntryContent content(Random random) {
         return switch (random.nextInt(5)) {
-            case 0 -> new EntryContent.Gone();
+            case 0 -> new EntryContent.Tombstone();
             case 1 -> seen(Health.DOWN, Suspicion.NONE);
             case 2 -> seen(Health.UP, Suspicion.SUSPECT);
             case 3 -> seen(Health.UP, Suspicion.NONE);
-            default -> new EntryContent.Foreign();
+            default -> new EntryContent.Unknown();
         };
     }
 
     private static EntryContent seen(Health health, Suspicion suspicion) {
         return new EntryContent.OfMember(
-                new Observation(Site.N1, 1, health, suspicion, Duration.ZERO, ""), Duration.ofSeconds(1));
+                new Observation(ClusterFixture.N1, 1, health, suspicion, Duration.ZERO, ""), Duration.ofSeconds(1));
     }
 
     private static boolean is(RecordEntry entry, Health health, Suspicion suspicion) {

@@ -1,0 +1,40 @@
+package io.quorumlb.consensus.log;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.NodeId;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The replicated log.
+ *
+ * <p>The consumer that was passed when opening it receives every {@link LogEvent} in order, from one thread at a time,
+ * and must not block.
+ */
+public interface ReplicatedLog extends AutoCloseable {
+    /**
+     * Proposes a command on this node. The future never completes exceptionally; a timeout gives {@link
+     * ProposeOutcome.Unknown}. A command above the committed feature level gives {@link ProposeOutcome.TooNew},
+     * whichever node leads.
+     */
+    CompletableFuture<ProposeOutcome> propose(Command command);
+
+    /**
+     * Completes with true once this node has applied everything that the current leader had committed at the time of
+     * the call, or with false if no leader responded in time.
+     */
+    CompletableFuture<Boolean> readBarrier();
+
+    /**
+     * Transfers this node's leadership to another voter. The future never completes exceptionally. It completes with
+     * true once the other node leads, or with false if this node is not the leader or the transfer failed. After a
+     * failure this node either still leads or has stepped down for an open election.
+     *
+     * @param to the new leader; empty for any other voter
+     */
+    CompletableFuture<Boolean> transferLeadership(Optional<NodeId> to);
+
+    /** Leaves the Raft group and keeps the state on disk. */
+    @Override
+    void close();
+}

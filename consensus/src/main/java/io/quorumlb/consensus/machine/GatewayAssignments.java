@@ -1,0 +1,70 @@
+package io.quorumlb.consensus.machine;
+
+import io.quorumlb.consensus.machine.Outcome.Cause;
+import io.quorumlb.consensus.model.GatewayId;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Applies gateway failovers. The state records only gateways that are not with their preferred owner. */
+final class GatewayAssignments {
+    private GatewayAssignments() {}
+
+    static ApplyResult assign(ClusterState state, Command.AssignGateways proposed) {
+        // A segment that was deleted or changed after the plan must not hold up the failover of the others.
+        Command.AssignGateways assign = ConcurrentWrites.tolerated(state)
+                ? new Command.AssignGateways(
+                        validMoves(proposed.before(), state.model().segments()),
+                        validMoves(proposed.moved(), state.model().segments()),
+                        proposed.reason())
+                : proposed;
+        if (!assign.before().equals(state.movedGateways())) {
+            return ApplyResults.rejected(
+                    state,
+                    Cause.STALE,
+                    "gateways.before",
+                    "the failed-over gateways are %s, but the plan was based on %s"
+                            .formatted(state.movedGateways(), assign.before()));
+        }
+        for (var move : assign.moved().entrySet()) {
+            Optional<String> error = validateMove(state, move.getKey(), move.getValue());
+            if (error.isPresent()) {
+                return ApplyResults.rejected(state, Cause.INVALID, "gateways.moved", error.get());
+            }
+        }
+        return new ApplyResult(state.withMovedGateways(assign.moved()), new Outcome.Done(0, state.revision()));
+    }
+
+    private static Optional<String> validateMove(ClusterState state, GatewayId gateway, NodeId owner) {
+        Segment segment = state.model().segments().get(gateway.segmentId());
+        if (segment == null) {
+            return Optional.of("segment id %d does not exist".formatted(gateway.segmentId()));
+        }
+        if (owner.equals(gateway.home())) {
+            return Optional.of("node %s is already the preferred owner of this gateway in segment %s"
+                    .formatted(owner, segment.name()));
+        }
+        for (NodeId node : new NodeId[] {gateway.home(), owner}) {
+            if (!segment.preferredOwners().contains(node)) {
+                return Optional.of("node %s has no gateway in segment %s: it is not attached to that segment"
+                        .formatted(node, segment.name()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the moves whose segment still exists and still includes both nodes. */
+    static SortedMap<GatewayId, NodeId> validMoves(
+            SortedMap<GatewayId, NodeId> moved, SortedMap<Integer, Segment> segments) {
+        SortedMap<GatewayId, NodeId> valid = new TreeMap<>(moved);
+        valid.entrySet().removeIf(move -> {
+            Segment segment = segments.get(move.getKey().segmentId());
+            return segment == null
+                    || !segment.preferredOwners().contains(move.getKey().home())
+                    || !segment.preferredOwners().contains(move.getValue());
+        });
+        return valid;
+    }
+}

@@ -1,0 +1,211 @@
+package io.quorumlb.consensus.manifest;
+
+import io.quorumlb.consensus.machine.Command.CreateListener;
+import io.quorumlb.consensus.machine.Command.CreateMember;
+import io.quorumlb.consensus.model.LabelSelector;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.LoadBalancer;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.ObjectMeta;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PoolUpgrade;
+import io.quorumlb.consensus.model.Segment;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * A desired configuration without IDs, in which objects refer to each other by name. Transient settings, namely guard
+ * overrides and member ceilings, are not part of it.
+ *
+ * @param segments sorted by name
+ * @param pools sorted by name
+ * @param members sorted by pool and name
+ * @param listeners sorted by name
+ * @param loadBalancers sorted by name
+ */
+public record Manifest(
+        List<Segment> segments,
+        List<Pool> pools,
+        List<CreateMember> members,
+        List<CreateListener> listeners,
+        List<LoadBalancer> loadBalancers) {
+    /**
+     * Sorts the objects and strips IDs and transient settings.
+     *
+     * @throws IllegalArgumentException naming a duplicate object
+     */
+    public Manifest {
+        segments = byName("segments", segments, Segment::name, Manifest::normalize);
+        pools = byName("pools", pools, Pool::name, Manifest::normalize);
+        members = byName("members", members, Manifest::name, Manifest::normalize);
+        listeners = byName("listeners", listeners, Manifest::name, Manifest::normalize);
+        loadBalancers = byName("load_balancers", loadBalancers, LoadBalancer::name, Manifest::normalize);
+    }
+
+    /** Creates a manifest without load balancers. */
+    public Manifest(
+            List<Segment> segments, List<Pool> pools, List<CreateMember> members, List<CreateListener> listeners) {
+        this(segments, pools, members, listeners, List.of());
+    }
+
+    /** Returns the manifest of a model, omitting the copied members of linked pools. */
+    public static Manifest of(Model model) {
+        Manifest all = withCopies(model);
+        return all.withoutMembersOf(all.linkedPoolNames());
+    }
+
+    /** Returns the names of the linked pools. */
+    SortedSet<String> linkedPoolNames() {
+        return pools.stream()
+                .filter(pool -> pool.follow().isPresent())
+                .map(Pool::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns a copy without the members of the given pools. */
+    Manifest withoutMembersOf(SortedSet<String> membersOf) {
+        return membersOf.isEmpty()
+                ? this
+                : new Manifest(
+                        segments,
+                        pools,
+                        members.stream()
+                                .filter(member -> !membersOf.contains(member.pool()))
+                                .toList(),
+                        listeners,
+                        loadBalancers);
+    }
+
+    /** Returns all objects of a model, including the members of linked pools but not retired members. */
+    public static Manifest withCopies(Model model) {
+        return new Manifest(
+                List.copyOf(model.segments().values()),
+                List.copyOf(model.pools().values()),
+                model.members().values().stream()
+                        .filter(member -> !member.retired())
+                        .map(member -> named(member, model))
+                        .toList(),
+                model.listeners().values().stream()
+                        .map(listener -> named(listener, model))
+                        .toList(),
+                List.copyOf(model.loadBalancers().values()));
+    }
+
+    /** Returns the objects whose labels match the selector. */
+    public Manifest select(LabelSelector selector) {
+        if (selector.equals(LabelSelector.ALL)) {
+            return this;
+        }
+        return new Manifest(
+                filter(segments, Segment::meta, selector),
+                filter(pools, Pool::meta, selector),
+                filter(members, entry -> entry.member().meta(), selector),
+                filter(listeners, entry -> entry.listener().meta(), selector),
+                filter(loadBalancers, LoadBalancer::meta, selector));
+    }
+
+    private static <T> List<T> filter(List<T> objects, Function<T, ObjectMeta> meta, LabelSelector selector) {
+        return objects.stream()
+                .filter(object -> selector.matches(meta.apply(object).labels()))
+                .toList();
+    }
+
+    /** Returns a manifest with only the named object, or an empty one if the object does not exist. */
+    static Manifest of(Model model, ObjectKind kind, String name) {
+        return model.object(kind, name)
+                .map(object -> switch (object) {
+                    case Segment segment -> new Manifest(List.of(segment), List.of(), List.of(), List.of());
+                    case Pool pool -> new Manifest(List.of(), List.of(pool), List.of(), List.of());
+                    case Member member -> new Manifest(List.of(), List.of(), List.of(named(member, model)), List.of());
+                    case Listener listener ->
+                        new Manifest(List.of(), List.of(), List.of(), List.of(named(listener, model)));
+                    case LoadBalancer loadBalancer ->
+                        new Manifest(List.of(), List.of(), List.of(), List.of(), List.of(loadBalancer));
+                })
+                .orElseGet(() -> new Manifest(List.of(), List.of(), List.of(), List.of()));
+    }
+
+    private static CreateMember named(Member member, Model model) {
+        return new CreateMember(
+                name(model.pools(), member.poolId(), Pool::name),
+                name(model.segments(), member.segmentId(), Segment::name),
+                member);
+    }
+
+    private static CreateListener named(Listener listener, Model model) {
+        return new CreateListener(name(model.pools(), listener.poolId(), Pool::name), listener);
+    }
+
+    private static <T> String name(SortedMap<Integer, T> objects, int id, Function<T, String> name) {
+        return Optional.ofNullable(objects.get(id)).map(name).orElse("");
+    }
+
+    private static <T> List<T> byName(
+            String kind, List<T> objects, Function<T, String> name, Function<T, T> normalize) {
+        SortedMap<String, T> sorted = new TreeMap<>(Comparator.naturalOrder());
+        for (T object : objects) {
+            if (sorted.putIfAbsent(name.apply(object), normalize.apply(object)) != null) {
+                throw new IllegalArgumentException(
+                        "site.%s: '%s' is defined twice".formatted(kind, name.apply(object)));
+            }
+        }
+        return List.copyOf(sorted.values());
+    }
+
+    /** Returns the member's name, qualified by its pool. */
+    static String name(CreateMember entry) {
+        return entry.pool() + "/" + entry.member().name();
+    }
+
+    static String name(CreateListener entry) {
+        return entry.listener().name();
+    }
+
+    private static Segment normalize(Segment segment) {
+        return segment.withId(0).withMeta(segment.meta().withRevision(0));
+    }
+
+    private static LoadBalancer normalize(LoadBalancer loadBalancer) {
+        return loadBalancer.withId(0).withMeta(loadBalancer.meta().withRevision(0));
+    }
+
+    /** A pending upgrade counts as the desired algorithm and slot count. */
+    private static Pool normalize(Pool pool) {
+        return new Pool(
+                0,
+                pool.name(),
+                pool.upgrade().map(PoolUpgrade::algorithm).orElse(pool.algorithm()),
+                pool.upgrade().map(PoolUpgrade::slots).orElse(pool.slots()),
+                pool.monitor(),
+                pool.guards(),
+                Optional.empty(),
+                pool.minEligible(),
+                false,
+                pool.follow(),
+                Optional.empty(),
+                pool.meta().withRevision(0));
+    }
+
+    private static CreateMember normalize(CreateMember entry) {
+        Member member = entry.member();
+        return new CreateMember(
+                entry.pool(),
+                entry.segment(),
+                member.withIds(0, 0, 0).withMeta(member.meta().withRevision(0)));
+    }
+
+    private static CreateListener normalize(CreateListener entry) {
+        Listener listener = entry.listener();
+        return new CreateListener(
+                entry.pool(), listener.withIds(0, 0).withMeta(listener.meta().withRevision(0)));
+    }
+}

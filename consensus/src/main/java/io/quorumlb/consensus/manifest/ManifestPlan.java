@@ -1,0 +1,29 @@
+package io.quorumlb.consensus.manifest;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Outcome;
+import java.util.List;
+
+/** The result of comparing a manifest with the configuration. */
+public sealed interface ManifestPlan {
+    /**
+     * The manifest can be applied.
+     *
+     * @param changes in execution order; empty if the configuration already matches
+     */
+    record Changes(List<PlannedChange> changes) implements ManifestPlan {
+        /** Copies the list. */
+        public Changes {
+            changes = List.copyOf(changes);
+        }
+
+        /** Returns all changes as one batch. */
+        public Command.Batch batch() {
+            return new Command.Batch(
+                    changes.stream().flatMap(change -> change.edits().stream()).toList());
+        }
+    }
+
+    /** The manifest changes an immutable field. */
+    record Rejected(Outcome.Rejected rejection) implements ManifestPlan {}
+}

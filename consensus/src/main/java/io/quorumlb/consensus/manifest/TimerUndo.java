@@ -1,0 +1,128 @@
+package io.quorumlb.consensus.manifest;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.revision.Configuration;
+import io.quorumlb.consensus.revision.MemberTimers;
+import io.quorumlb.consensus.revision.MemberTimers.DrainDeadline;
+import io.quorumlb.consensus.revision.MemberTimers.Hold;
+import io.quorumlb.consensus.revision.Revision;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Plans the undo of a revision that set or released one member's hold, or set its drain deadline. A restored timer
+ * keeps its original end time.
+ */
+final class TimerUndo {
+    private final ClusterState state;
+    private final Revision revision;
+    private final SortedMap<Long, Configuration> since;
+
+    TimerUndo(ClusterState state, Revision revision, SortedMap<Long, Configuration> since) {
+        this.state = state;
+        this.revision = revision;
+        this.since = since;
+    }
+
+    /**
+     * Returns the plan, or empty if the revision set no timer or the edits alone revert it.
+     *
+     * @param edits the other edits of the undo
+     */
+    Optional<UndoPlan> plan(List<Command.Edit> edits) {
+        SortedSet<Integer> members =
+                new TreeSet<>(revision.reverseDelta().timers().old().keySet());
+        members.addAll(revision.reverseDelta().timers().created());
+        if (revision.cause() != Revision.Cause.WRITE || members.size() != 1) {
+            return Optional.empty();
+        }
+        int id = members.first();
+        return state.model()
+                .members()
+                .find(id)
+                .filter(member -> !member.retired())
+                .flatMap(member -> plan(member, edits));
+    }
+
+    private Optional<UndoPlan> plan(Member member, List<Command.Edit> edits) {
+        String pool =
+                state.model().pools().find(member.poolId()).map(Pool::name).orElse("");
+        MemberTimers original = timers(revision.number() - 1, member.id());
+        MemberTimers reverted = timers(revision.number(), member.id());
+        if (edits.isEmpty() && !original.hold().equals(reverted.hold())) {
+            Command inverse = original.hold()
+                    .filter(hold -> remaining(hold.untilMillis()) >= Hold.DURATION_MIN_MILLIS)
+                    .<Command>map(hold -> new Command.HoldMember(
+                            pool, member.name(), hold.health(), remaining(hold.untilMillis()), hold.reason()))
+                    .orElseGet(() -> new Command.ReleaseMember(pool, member.name()));
+            return Optional.of(
+                    plan(member.id(), MemberTimers::hold, "hold of member " + pool + "/" + member.name(), inverse));
+        }
+        if (drained(member, edits) && !original.drain().equals(reverted.drain())) {
+            Command inverse = new Command.DrainMember(
+                    pool,
+                    member.name(),
+                    original.drain()
+                            .map(DrainDeadline::untilMillis)
+                            .map(this::remaining)
+                            .filter(rest -> rest >= Hold.DURATION_MIN_MILLIS)
+                            .map(OptionalLong::of)
+                            .orElseGet(OptionalLong::empty));
+            return Optional.of(plan(
+                    member.id(), MemberTimers::drain, "deadline of member " + pool + "/" + member.name(), inverse));
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the inverse command if the timer is unchanged since the revision, or a no-op if it has been restored or
+     * has expired.
+     */
+    private UndoPlan plan(int member, Function<MemberTimers, Optional<?>> part, String name, Command inverse) {
+        Optional<?> original = part.apply(timers(revision.number() - 1, member));
+        Optional<?> reverted = part.apply(timers(revision.number(), member));
+        Optional<?> current = part.apply(state.timers().of(member));
+        if (current.equals(reverted)) {
+            return new UndoPlan.Possible(inverse);
+        }
+        if (current.equals(original) || current.isEmpty()) {
+            return new UndoPlan.Possible(new Command.Batch(List.of()));
+        }
+        long later = 0;
+        Optional<?> one = reverted;
+        for (Configuration configuration : since.tailMap(revision.number() + 1).values()) {
+            Optional<?> next = part.apply(configuration.timers().of(member));
+            later = next.equals(one) ? later : configuration.revision();
+            one = next;
+        }
+        return new UndoPlan.Blocked(List.of(new UndoPlan.Conflict(name + " has changed since", later)));
+    }
+
+    /** Returns true if the edits leave the member drained and change nothing else. */
+    private static boolean drained(Member member, List<Command.Edit> edits) {
+        return edits.isEmpty()
+                ? member.admin() == AdminState.DRAINED
+                : edits.size() == 1
+                        && edits.getFirst() instanceof Command.SetMemberAdmin set
+                        && set.admin() == AdminState.DRAINED;
+    }
+
+    private MemberTimers timers(long number, int member) {
+        return Optional.ofNullable(since.get(number))
+                .map(configuration -> configuration.timers().of(member))
+                .orElse(MemberTimers.NONE);
+    }
+
+    private long remaining(long untilMillis) {
+        return untilMillis - state.requests().clockMillis();
+    }
+}

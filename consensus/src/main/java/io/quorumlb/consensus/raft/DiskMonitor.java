@@ -1,0 +1,132 @@
+package io.quorumlb.consensus.raft;
+
+import io.quorumlb.consensus.log.DiskLatency;
+import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.log.LogFault;
+import io.quorumlb.disk.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Monitors the disk of the Raft log. It writes a few bytes periodically, to detect an unwritable disk before the next
+ * commit, and measures the latency of that write and of the log's own writes.
+ */
+final class DiskMonitor implements AutoCloseable {
+    static final Duration SLOW = Duration.ofSeconds(1);
+    static final Duration STUCK = Duration.ofSeconds(2);
+    /** The time for which a disk stays marked as slow, so that intermittent slowness is reported once. */
+    static final Duration RECOVERY_PERIOD = Duration.ofMinutes(1);
+
+    private static final int PERIOD_SECONDS = 10;
+    private static final String FILE = "disk-watch";
+
+    private final Path directory;
+    private final Path log;
+    private final EventStream events;
+    private final Thread writer;
+    /** The start of the periodic write in progress. */
+    private volatile OptionalLong writingSince = OptionalLong.empty();
+    /**
+     * The time since which the Raft log has waited for the disk. This and the following fields belong to the checking
+     * thread.
+     */
+    private OptionalLong flushPendingSince = OptionalLong.empty();
+
+    private long previousStored;
+    private DiskLatency pace = DiskLatency.WELL;
+    private long slowAt;
+
+    /**
+     * Creates the monitor without starting it.
+     *
+     * @param directory the server's storage directory
+     * @param log the subdirectory with the log files
+     * @param events receives changes of disk speed and write failures
+     */
+    DiskMonitor(Path directory, Path log, EventStream events) {
+        this.directory = directory;
+        this.log = log;
+        this.events = events;
+        this.writer = Thread.ofPlatform().daemon().name("disk-watch").unstarted(this::write);
+    }
+
+    void start() {
+        writer.start();
+    }
+
+    private void write() {
+        try {
+            while (true) {
+                TimeUnit.SECONDS.sleep(PERIOD_SECONDS);
+                writingSince = OptionalLong.of(System.nanoTime());
+                Optional<String> error = tryToWrite();
+                writingSince = OptionalLong.empty();
+                if (error.isPresent() && !Thread.currentThread().isInterrupted()) {
+                    events.fail(LogFault.DISK, error.get());
+                    return;
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Returns the write error, if any. A full disk is not an error: the log continues while its preallocated files have
+     * space.
+     */
+    private Optional<String> tryToWrite() {
+        try {
+            MetaFiles.backUpVoters(log);
+            DurableFiles.write(directory.resolve(FILE), new byte[] {'\n'});
+            return Optional.empty();
+        } catch (IOException e) {
+            return LogDisk.isFull(e) ? Optional.empty() : Optional.of(LogDisk.describeFailure(directory, e));
+        }
+    }
+
+    /**
+     * Checks the disk latency. Must be called from a single thread.
+     *
+     * @param nanos the current {@link System#nanoTime}
+     * @param stored the index of the last entry on disk
+     * @param last the index of the last entry in the log
+     */
+    void check(long nanos, long stored, long last) {
+        if (last <= stored) {
+            flushPendingSince = OptionalLong.empty();
+        } else if (flushPendingSince.isEmpty() || stored != previousStored) {
+            flushPendingSince = OptionalLong.of(nanos);
+        }
+        previousStored = stored;
+        DiskLatency found = pace(Math.max(waited(flushPendingSince, nanos), waited(writingSince, nanos)));
+        if (found != DiskLatency.WELL) {
+            slowAt = nanos;
+        }
+        boolean recentlySlow = pace != DiskLatency.WELL && nanos - slowAt < RECOVERY_PERIOD.toNanos();
+        DiskLatency next = found == DiskLatency.WELL && recentlySlow ? DiskLatency.SLOW : found;
+        if (next != pace) {
+            pace = next;
+            events.publish(new LogEvent.DiskLatencyChanged(next));
+        }
+    }
+
+    private static long waited(OptionalLong since, long nanos) {
+        return since.isEmpty() ? 0 : nanos - since.getAsLong();
+    }
+
+    private static DiskLatency pace(long waitedNanos) {
+        return waitedNanos >= STUCK.toNanos()
+                ? DiskLatency.STUCK
+                : waitedNanos >= SLOW.toNanos() ? DiskLatency.SLOW : DiskLatency.WELL;
+    }
+
+    @Override
+    public void close() {
+        writer.interrupt();
+    }
+}

@@ -1,0 +1,233 @@
+package io.quorumlb.consensus.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.TextFormat;
+import io.quorumlb.backup.BackupFile;
+import io.quorumlb.backup.BackupHeader;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.RandomCommands;
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.FeatureLevel;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.RejectedPeer;
+import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.consensus.wire.StateDigest;
+import io.quorumlb.net.IpAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Bootstraps clusters from the state of another cluster. */
+@Tag("slow")
+class ClusterBootstrapTest {
+    @TempDir
+    private Path directory;
+
+    private static LongStream seeds() {
+        return LongStream.range(0, 30);
+    }
+
+    private static List<ReleasedState> formats() {
+        return ReleasedState.all();
+    }
+
+    private static BackupFile backup(ClusterState state, long entry) {
+        return BackupFile.of(
+                new BackupHeader("test", "n1", Instant.EPOCH, entry, state.revision(), state.featureLevel(), List.of()),
+                SnapshotCodec.toWire(state).toByteArray());
+    }
+
+    private static RaftSettings of(RaftSettings before, ClusterBootstrap founding, SortedMap<NodeId, String> peers) {
+        return new RaftSettings(
+                before.self(),
+                peers,
+                before.clusterId(),
+                before.directory(),
+                founding.identity(),
+                before.electionMin(),
+                before.electionMax(),
+                LogStart.FOUND);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aBackupHoldsEveryState(long seed) throws IOException {
+        ClusterState state = RandomCommands.state(seed, 300);
+        BackupFile again = BackupFile.read(backup(state, 7).write(Optional.empty()), Optional.empty());
+        assertEquals(state, ClusterBootstrap.state(again));
+        assertEquals(StateDigest.of(state).hex(), again.digest());
+    }
+
+    @Test
+    void oneOfANewerVersionIsRefusedByItsLevel() throws IOException {
+        var header = new BackupHeader("test", "n1", Instant.EPOCH, 7, 1, FeatureLevel.known() + 1, List.of());
+        var newer = BackupFile.of(header, new byte[0]);
+        var refusal = assertThrows(IOException.class, () -> ClusterBootstrap.restore(directory.resolve("n1"), newer));
+        assertTrue(String.valueOf(refusal.getMessage()).startsWith("is of a newer version: it needs feature level"));
+        assertFalse(StoppedLog.exists(directory.resolve("n1")));
+        assertEquals(ClusterBootstrap.INITIAL, ClusterBootstrap.read(directory.resolve("n1")));
+    }
+
+    /** What the first release had committed, which had no backups yet, is restored by this one. */
+    @ParameterizedTest
+    @MethodSource("formats")
+    void theStateOfAReleasedVersionIsRestoredOnNewNodes(ReleasedState released) throws Exception {
+        var recorded = released.state();
+        BackupFile backup = BackupFile.of(
+                new BackupHeader("test", "n1", Instant.EPOCH, 500, recorded.getRevision(), 0, List.of()),
+                recorded.toByteArray());
+        // The new cluster has its own nodes.
+        ClusterState state = ClusterBootstrap.state(BackupFile.of(
+                backup.header(), recorded.toBuilder().clearNodes().build().toByteArray()));
+        try (TestCluster cluster = restored(backup)) {
+            for (TestNode node : cluster.nodes()) {
+                node.awaitState(state);
+            }
+            assertEquals(
+                    new Outcome.Done(recorded.getLastSegmentId() + 1, recorded.getRevision() + 1),
+                    cluster.commit(TestCluster.segment(1)));
+        }
+        assertEquals(
+                recorded.getPoolsCount(),
+                state.model().pools().size(),
+                () -> TextFormat.printer().printToString(recorded));
+    }
+
+    private TestCluster restored(BackupFile backup) throws Exception {
+        var empty = new TestCluster(directory, TestCluster.SMALL);
+        var peers = empty.nodes().getFirst().settings().peers();
+        for (NodeId node : peers.keySet()) {
+            Path log = directory.resolve(node.value());
+            ClusterBootstrap.restore(log, backup);
+            ClusterBootstrap.completeRestore(
+                    log, ClusterBootstrap.pendingRestore(log).orElseThrow() + "-agreed");
+            assertEquals(Optional.empty(), ClusterBootstrap.pendingRestore(log));
+        }
+        return new TestCluster(
+                        TestCluster.SMALL,
+                        empty.nodes().stream()
+                                .map(node -> of(node.settings(), read(node), peers))
+                                .toList())
+                .open();
+    }
+
+    private static ClusterBootstrap read(TestNode node) {
+        try {
+            return ClusterBootstrap.read(node.settings().directory());
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Entries go on from the number of the backup: who follows the log is not told old numbers for new entries. */
+    @Test
+    void nodesWithTheSameBackupAreOneClusterThatGoesOnFromIt() throws Exception {
+        ClusterState state = RandomCommands.state(5, 300);
+        BackupFile backup = backup(state, 4_711);
+        try (TestCluster cluster = restored(backup)) {
+            TestNode leader = cluster.leader();
+            for (int i = 0; i < 50; i++) {
+                cluster.commit(TestCluster.segment(100 + i));
+            }
+            for (TestNode node : cluster.nodes()) {
+                node.awaitState(leader.state());
+                assertTrue(node.events().stream()
+                        .filter(io.quorumlb.consensus.log.LogEvent.Advanced.class::isInstance)
+                        .map(io.quorumlb.consensus.log.LogEvent.Advanced.class::cast)
+                        .allMatch(advanced -> advanced.index() >= 4_711));
+            }
+            cluster.stop();
+            cluster.open();
+            cluster.leader().awaitState(leader.state());
+        }
+    }
+
+    @Test
+    void theLastOfThreeGoesOnAloneAndKnowsNoneOfTheOthersAnyMore() throws Exception {
+        try (var cluster = new TestCluster(directory, TestCluster.SMALL).open()) {
+            cluster.commit(new Command.SetFeatureLevel(FeatureLevel.known()));
+            for (int i = 0; i < 60; i++) {
+                cluster.commit(TestCluster.segment(i));
+            }
+            ClusterState before = cluster.leader().state();
+            TestNode survivor = cluster.followers().getFirst();
+            TestNode lost = cluster.followers().getLast();
+            survivor.awaitState(before);
+            lost.awaitState(before);
+            RaftSettings old = survivor.settings();
+            var running = assertThrows(IOException.class, () -> StoppedLog.read(old));
+            assertTrue(String.valueOf(running.getMessage()).contains("stop it first"), running::toString);
+            cluster.stop();
+
+            StoppedLog.Contents last = StoppedLog.read(old).orElseThrow();
+            assertEquals(before, last.last());
+            assertEquals(0, last.unconfirmed());
+            assertEquals(before, last.committed());
+            ClusterBootstrap.recover(
+                    old.directory(),
+                    backup(last.last(), last.index()),
+                    new ClusterNode(old.self(), IpAddress.parse("127.0.0.1"), VotingRole.VOTER, ""),
+                    old.groupId());
+            ClusterBootstrap founding = ClusterBootstrap.read(old.directory());
+            assertEquals(List.of(old.self()), List.copyOf(founding.nodes()));
+            SortedMap<NodeId, String> alone = new TreeMap<>(old.peers());
+            alone.keySet().removeIf(node -> !node.equals(old.self()));
+            RaftSettings settings = of(old, founding, alone);
+            assertNotEquals(old.groupId(), settings.groupId());
+            try (Stream<Path> beside = Files.list(directory)) {
+                assertTrue(
+                        beside.anyMatch(folder -> Files.isDirectory(
+                                folder.resolve(old.groupId().toString()).resolve("current"))),
+                        "the old log is kept beside the folder");
+            }
+
+            BlockingQueue<RejectedPeer> strangers = new LinkedBlockingQueue<>();
+            var recovered = new TestNode(settings, TestCluster.SMALL, new ConditionSignal(), strangers::add);
+            try {
+                recovered.open();
+                recovered.await("leads", TestNode::leads);
+                ClusterState after = recovered.state();
+                assertEquals(
+                        List.of(old.self()), List.copyOf(after.nodes().members().keySet()));
+                assertEquals(
+                        SnapshotCodec.toWire(before),
+                        SnapshotCodec.toWire(after).toBuilder().clearNodes().build());
+                assertTrue(
+                        recovered.propose(TestCluster.segment(200))
+                                instanceof io.quorumlb.consensus.log.ProposeOutcome.Committed(Outcome.Done _));
+
+                // One that was lost comes back with its old folder.
+                lost.open();
+                RejectedPeer refused = strangers.poll(20, TimeUnit.SECONDS);
+                assertTrue(refused != null && refused.message().contains("'lbnode reset'"), () -> "told " + refused);
+                assertTrue(recovered.confirmed());
+                assertEquals(before, lost.state());
+            } finally {
+                recovered.close();
+            }
+        }
+    }
+}

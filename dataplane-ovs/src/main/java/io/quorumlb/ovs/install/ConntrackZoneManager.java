@@ -1,0 +1,195 @@
+package io.quorumlb.ovs.install;
+
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.FlowDelta;
+import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.openflow.OpenFlowConnection;
+import io.quorumlb.ovs.openflow.OpenFlowException;
+import io.quorumlb.ovs.pipeline.TrackedConnections;
+import io.quorumlb.ovs.unixctl.UnixControl;
+import io.quorumlb.ovs.unixctl.UnixControlException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages the conntrack zones that a bridge's flows use. A zone is configured and flushed before the first flow uses it, and flushed
+ * again after the last one. Zones outside the node's own range are never touched. Not thread-safe, except for {@link #count}.
+ */
+final class ConntrackZoneManager {
+    private static final Duration COUNT_TIMEOUT = Duration.ofMillis(500);
+    private static final Logger LOG = LoggerFactory.getLogger(ConntrackZoneManager.class);
+
+    private final OvsBridge bridge;
+    private final ConntrackZones zones;
+
+    /** The zones of each installed flow that uses any. */
+    private Map<FlowKey, List<Integer>> users = new HashMap<>();
+    /** A flow dump that is newer than {@link #users}. It is scanned only when a change needs it. */
+    private Optional<FlowMap<InstalledFlow>> dump = Optional.empty();
+    /** Zones that this process has flushed since their use began. Flows that another client deleted get their entries back. */
+    private final SortedSet<Integer> clean = new TreeSet<>();
+
+    ConntrackZoneManager(OvsBridge bridge, ConntrackZones zones) {
+        this.bridge = bridge;
+        this.zones = zones;
+    }
+
+    /** Supplies the control socket, connecting if necessary. */
+    @FunctionalInterface
+    interface Control {
+        UnixControl open() throws UnixControlException;
+    }
+
+    /**
+     * The effect of a flow change on the zones.
+     *
+     * @param users the zones of each flow after the change
+     * @param released zones that no flow uses after the change
+     */
+    record Change(Map<FlowKey, List<Integer>> users, SortedSet<Integer> released) {}
+
+    /** Records a complete dump of the node's flows. */
+    void onFlowDump(FlowMap<InstalledFlow> flows) {
+        dump = Optional.of(flows);
+    }
+
+    /** Prepares the zones that a change starts to use: entries of an earlier handover would misdirect connections. */
+    Change begin(FlowDelta delta, Control control, OpenFlowConnection flows) throws OpenFlowException {
+        SortedSet<Integer> before = inUse(users());
+        Map<FlowKey, List<Integer>> next = new HashMap<>(users());
+        delta.delete().forEach(next::remove);
+        delta.add().forEach(flow -> record(flow, next));
+        SortedSet<Integer> after = inUse(next);
+        SortedSet<Integer> acquired = without(after, before);
+        if (!acquired.isEmpty()) {
+            configure(control, acquired);
+        }
+        for (int zone : without(acquired, clean)) {
+            flows.flushZone(zone);
+            clean.add(zone);
+        }
+        SortedSet<Integer> released = without(before, after);
+        // Cleared here because the change may be committed without reaching end().
+        clean.removeAll(released);
+        return new Change(next, released);
+    }
+
+    /** Flushes the zones that a committed change has released. */
+    void end(Change change, OpenFlowConnection flows) throws OpenFlowException {
+        users = change.users();
+        for (int zone : change.released()) {
+            flows.flushZone(zone);
+        }
+    }
+
+    /** Makes the node announce its connections on shared member ports to the other nodes again. */
+    void flushAnnounced(OpenFlowConnection flows) throws OpenFlowException {
+        if (inUse(users()).contains(zones.announced())) {
+            flows.flushZone(zones.announced());
+        }
+    }
+
+    /** Returns the number of entries per zone; none if the switch does not respond within half a second. */
+    TrackedConnections count() {
+        try (var control = UnixControl.open(bridge.controlSocket(), COUNT_TIMEOUT)) {
+            return TrackedConnections.parse(zones, control.call("dpctl/ct-get-limits", datapath(control)));
+        } catch (UnixControlException _) {
+            return TrackedConnections.parse(zones, "");
+        }
+    }
+
+    private Map<FlowKey, List<Integer>> users() {
+        dump.ifPresent(flows -> {
+            users = new HashMap<>();
+            flows.values().forEach(installed -> record(installed.flow(), users));
+        });
+        dump = Optional.empty();
+        return users;
+    }
+
+    private void record(Flow flow, Map<FlowKey, List<Integer>> into) {
+        List<Integer> used = new ArrayList<>();
+        for (Instruction instruction : flow.instructions()) {
+            if (instruction instanceof Instruction.ApplyActions(var actions)) {
+                for (Action action : actions) {
+                    if (action instanceof Action.Conntrack track && zones.contains(track.zone())) {
+                        used.add(track.zone());
+                    }
+                }
+            }
+        }
+        if (!used.isEmpty()) {
+            into.put(flow.key(), used);
+        } else if (!into.isEmpty()) {
+            into.remove(flow.key());
+        }
+    }
+
+    private static SortedSet<Integer> inUse(Map<FlowKey, List<Integer>> byFlow) {
+        SortedSet<Integer> all = new TreeSet<>();
+        byFlow.values().forEach(all::addAll);
+        return all;
+    }
+
+    private static SortedSet<Integer> without(SortedSet<Integer> all, SortedSet<Integer> some) {
+        SortedSet<Integer> rest = new TreeSet<>(all);
+        rest.removeAll(some);
+        return rest;
+    }
+
+    private String datapath(UnixControl control) throws UnixControlException {
+        String type =
+                BridgeTypes.parse(control.call("dpif/show"), bridge.name()).datapath();
+        return type + "@ovs-" + type;
+    }
+
+    /** A failure only logs a warning: the flows matter more, because they take dead members out of the table. */
+    private void configure(Control control, SortedSet<Integer> acquired) {
+        try {
+            UnixControl open = control.open();
+            String datapath = datapath(open);
+            if (datapath.startsWith(DatapathType.SYSTEM.ovsName())) {
+                // Linux needs neither setting, and with a limit it would scan the zone for each new connection.
+                return;
+            }
+            // Conntrack sees one direction only. Each start of the switch turns the check on again.
+            var _ = open.call("dpctl/ct-disable-tcp-seq-chk", datapath);
+            setLimits(open, datapath, acquired);
+        } catch (UnixControlException failed) {
+            LOG.warn(
+                    "event=conntrack-not-configured connections may break in zones {}: {}",
+                    acquired,
+                    failed.getMessage());
+        }
+    }
+
+    /** From Open vSwitch 3.3, this command is rejected once the database has a limit for any zone of the datapath. */
+    private static void setLimits(UnixControl control, String datapath, SortedSet<Integer> acquired) {
+        try {
+            for (int zone : acquired) {
+                var _ = control.call(
+                        "dpctl/ct-set-limits", datapath, "zone=%d,limit=%d".formatted(zone, TrackedConnections.MAX));
+            }
+        } catch (UnixControlException failed) {
+            LOG.warn(
+                    "event=conntrack-limit-not-set zones {} keep the switch's default limit; 'ovs-vsctl set-zone-limit'"
+                            + " sets a limit: {}",
+                    acquired,
+                    failed.getMessage());
+        }
+    }
+}

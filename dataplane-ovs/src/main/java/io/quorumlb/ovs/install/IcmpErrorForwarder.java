@@ -1,0 +1,125 @@
+package io.quorumlb.ovs.install;
+
+import io.quorumlb.net.PortRange;
+import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.openflow.OutgoingFrame;
+import io.quorumlb.ovs.packet.IcmpError;
+import io.quorumlb.ovs.pipeline.PacketPath;
+import io.quorumlb.ovs.pipeline.ReplySource;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/**
+ * Forwards ICMP errors about a VIP's packets to the member that sent them, and errors about a client's packets to the
+ * client. An error can arrive at any node, because its outer source address is a router's and so it hashes differently
+ * from the connection. Every node finds the same member.
+ */
+final class IcmpErrorForwarder {
+    private IcmpErrorForwarder() {}
+
+    /**
+     * Returns the frames that forward an error; none if it does not concern traffic through this node.
+     *
+     * @param port input port
+     * @param frame the received frame
+     * @param intent the installed intent
+     */
+    static List<OutgoingFrame> forward(int port, byte[] frame, SwitchIntent intent) {
+        return port == intent.uplink().number() ? toMembers(frame, intent) : toClient(frame, intent);
+    }
+
+    /**
+     * Translates an error from a member, or from a router in front of it, which quotes the client's packet with the
+     * member's address. If several listeners lead to that member port, the client gets one error per VIP and ignores
+     * those about connections that it does not have.
+     */
+    private static List<OutgoingFrame> toClient(byte[] frame, SwitchIntent intent) {
+        return IcmpError.parse(frame).stream()
+                .flatMap(error ->
+                        ReplySource.of(intent, error.protocol(), error.receiver(), error.receiverPort()).stream()
+                                .flatMap(vip -> intent
+                                        .nextHop(vip.address().family())
+                                        .flatMap(router -> error.onBehalfOf(
+                                                intent.uplink().mac(), router, vip.address(), vip.port()))
+                                        .stream()))
+                .map(translated -> new OutgoingFrame(
+                        translated, List.of(new Action.Output(intent.uplink().number()))))
+                .toList();
+    }
+
+    /**
+     * Returns frames for the members that may have sent the quoted packet: the slot's owner and, during a handover, its
+     * previous owner. A member ignores errors about connections that it does not have. Empty if no member can have sent
+     * the packet.
+     */
+    private static List<OutgoingFrame> toMembers(byte[] frame, SwitchIntent intent) {
+        return IcmpError.parse(frame).stream()
+                .flatMap(error -> {
+                    // The path of the client's packets.
+                    PacketPath path = PacketPath.predicted(intent, clientTuple(error));
+                    return members(intent, path)
+                            .flatMap(member -> frameForMember(intent, path, member, error).stream());
+                })
+                .toList();
+    }
+
+    private static Tuple clientTuple(IcmpError error) {
+        boolean ports = Tuple.hasPorts(error.protocol());
+        return new Tuple(
+                error.receiver(),
+                error.sender(),
+                error.protocol(),
+                ports ? error.receiverPort() : 0,
+                ports ? error.senderPort() : 0);
+    }
+
+    private static Stream<ServedMember> members(SwitchIntent intent, PacketPath path) {
+        return intent.pool(path.pool().orElse(0)).stream()
+                .flatMap(pool -> pool.members().stream().filter(member -> hasSlot(pool, member.id(), path)));
+    }
+
+    private static boolean hasSlot(ServedPool pool, int member, PacketPath path) {
+        if (path.slot().isEmpty() || path.failsOpen()) {
+            return path.member().equals(OptionalInt.of(member));
+        }
+        int slot = path.slot().getAsInt();
+        return pool.table().owner(slot) == member
+                || pool.handover()
+                        .filter(handover -> handover.previousOwner(slot) == member)
+                        .isPresent();
+    }
+
+    private static Optional<OutgoingFrame> frameForMember(
+            SwitchIntent intent, PacketPath path, ServedMember member, IcmpError error) {
+        SegmentPort segment = intent.segments().get(member.segment());
+        if (segment == null) {
+            return Optional.empty();
+        }
+        return member.mac()
+                .flatMap(mac -> error.toSender(
+                        segment.port().mac(), mac, member.address(), memberPort(intent, path, member, error)))
+                .map(frame -> new OutgoingFrame(
+                        frame, List.of(new Action.Output(segment.port().number()))));
+    }
+
+    /** Returns the port that the member serves the listener on. */
+    private static int memberPort(SwitchIntent intent, PacketPath path, ServedMember member, IcmpError error) {
+        return intent.listeners().stream()
+                .filter(listener -> path.listener().equals(OptionalInt.of(listener.id())))
+                .map(ServedListener::traffic)
+                .filter(traffic ->
+                        traffic instanceof Traffic.Ports(var _, PortRange(int first, int last), var _) && first == last)
+                .map(traffic -> ((Traffic.Ports) traffic).memberPort().orElse(member.port()))
+                .findFirst()
+                .orElse(error.senderPort());
+    }
+}

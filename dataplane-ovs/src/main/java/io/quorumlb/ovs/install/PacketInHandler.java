@@ -1,0 +1,64 @@
+package io.quorumlb.ovs.install;
+
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.openflow.IncomingFrame;
+import io.quorumlb.ovs.openflow.OutgoingFrame;
+import io.quorumlb.ovs.packet.RejectResponder;
+import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+
+/** Handles packet-ins: rejects clients of empty pools, forwards ICMP errors and responds to neighbour solicitations. */
+final class PacketInHandler {
+    private final CookieOwner owner;
+    private final Supplier<Optional<SwitchIntent>> intent;
+    private final LongAdder rejections = new LongAdder();
+    private final LongAdder errorsForwarded = new LongAdder();
+
+    PacketInHandler(CookieOwner owner, Supplier<Optional<SwitchIntent>> intent) {
+        this.owner = owner;
+        this.intent = intent;
+    }
+
+    /** Returns the frames to send in response to a packet-in. */
+    List<OutgoingFrame> handle(IncomingFrame packet) {
+        long cookie = packet.cookie();
+        if (!owner.owns(cookie)) {
+            return List.of();
+        }
+        if (Cookie.isKind(cookie, Cookie.Kind.ICMP_ERROR)) {
+            List<OutgoingFrame> forwarded = intent.get()
+                    .map(installed -> IcmpErrorForwarder.forward(packet.port(), packet.frame(), installed))
+                    .orElse(List.of());
+            errorsForwarded.add(forwarded.isEmpty() ? 0 : 1);
+            return forwarded;
+        }
+        if (Cookie.isKind(cookie, Cookie.Kind.SOLICITATION)) {
+            return intent
+                    .get()
+                    .flatMap(installed -> SolicitationResponder.respond(packet.port(), packet.frame(), installed))
+                    .map(frame -> new OutgoingFrame(frame, List.of(new Action.Output(packet.port()))))
+                    .stream()
+                    .toList();
+        }
+        if (!Cookie.isKind(cookie, Cookie.Kind.REJECT)) {
+            return List.of();
+        }
+        Optional<byte[]> rejection = RejectResponder.of(packet.frame());
+        rejection.ifPresent(_ -> rejections.increment());
+        return rejection.stream()
+                .map(frame -> new OutgoingFrame(frame, List.of(new Action.Output(packet.port()))))
+                .toList();
+    }
+
+    long rejections() {
+        return rejections.sum();
+    }
+
+    long errorsForwarded() {
+        return errorsForwarded.sum();
+    }
+}

@@ -1,0 +1,154 @@
+package io.quorumlb.ovs.pipeline;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.Ipv6Address;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Table 0: classifies the node's local traffic, requests for its addresses, traffic to VIPs and members' replies.
+ *
+ * <p>Forwarded packets must be addressed to the node's MAC address: a learning bridge floods frames whose destination
+ * it has not learned, and every node would forward its copy.
+ */
+final class IngressFlows {
+    private static final int LOCAL = 1000;
+    private static final int FRAGMENT = 930;
+    private static final int ICMP = 920;
+    private static final int GATEWAY = 910;
+    private static final int VIP = 900;
+    private static final int REPLY = 800;
+    private static final int NOT_OURS = 10;
+
+    private static final long COOKIE = Cookie.of(Cookie.Kind.INGRESS, 0, 0);
+
+    private final DatapathType datapath;
+    private final FlowList flows;
+
+    private IngressFlows(DatapathType datapath, FlowList flows) {
+        this.datapath = datapath;
+        this.flows = flows;
+    }
+
+    static void add(SwitchIntent intent, FlowList flows) {
+        var ingress = new IngressFlows(intent.datapath(), flows);
+        Port uplink = intent.uplink();
+        ingress.addLocal(uplink);
+        SortedSet<IpAddress> vips = new TreeSet<>();
+        intent.listeners().stream().map(ServedListener::vip).forEach(vips::add);
+        vips.forEach(vip -> ingress.addVip(uplink, vip));
+        intent.segments().values().forEach(ingress::addSegment);
+        ingress.dropUnrelated();
+    }
+
+    /**
+     * Returns the flows for the node's internal port, which the kernel uses for probes and BGP. They work on every
+     * datapath.
+     */
+    static List<Flow> localFlows(Port port) {
+        var flows = new FlowList();
+        new IngressFlows(DatapathType.NETDEV, flows).addLocal(port);
+        return flows.flows();
+    }
+
+    private void addLocal(Port port) {
+        output(Match.of().with(Field.IN_PORT, port.internal()), port.number());
+        if (port.addresses().stream().anyMatch(Ipv6Address.class::isInstance)) {
+            // The kernel joins the groups of all addresses that the switch responds for, and reports them to snooping
+            // switches.
+            output(ResponderFlows.mldQuery(port), port.internal());
+        }
+        for (IpAddress local : port.addresses()) {
+            output(Headers.to(toNode(port, local.family()), local), port.internal());
+            switch (local) {
+                case Ipv4Address address -> {
+                    // The switch responds to ARP requests itself. The kernel would learn each sender, so a flood could
+                    // fill its neighbour table and leave no room for members.
+                    ResponderFlows.arp(port, address, flows);
+                    output(ResponderFlows.arpReply(port).with(Headers.term(Field.ARP_TPA, local)), port.internal());
+                }
+                case Ipv6Address address ->
+                    output(
+                            Headers.to(ResponderFlows.solicitation(port, address), Headers.solicitedNode(address)),
+                            port.internal());
+            }
+        }
+    }
+
+    private void output(Match match, int port) {
+        flows.add(PipelineTable.INGRESS, LOCAL, match, COOKIE, Instruction.ApplyActions.of(new Action.Output(port)));
+    }
+
+    /** Matches packets that arrive on the port and are addressed to the node's MAC address. */
+    static Match toNode(Port port, IpFamily family) {
+        return Headers.ip(family)
+                .with(Field.IN_PORT, port.number())
+                .with(Field.ETH_DST, port.mac().value());
+    }
+
+    private void addVip(Port uplink, IpAddress vip) {
+        ResponderFlows.addForAddress(uplink, vip, ResponderFlows.NeighbourRole.HOST, datapath, flows);
+        Match toVip = Headers.to(toNode(uplink, vip.family()), vip);
+        dropFragments(toVip);
+        // ICMP never goes to a member untranslated, whatever the listeners match: the member would not recognise the
+        // quoted packet.
+        flows.add(
+                PipelineTable.INGRESS,
+                ICMP,
+                Headers.to(icmpToNode(uplink, vip.family()), vip),
+                COOKIE,
+                Pipeline.goTo(PipelineTable.ECHO));
+        flows.add(PipelineTable.INGRESS, VIP, toVip, COOKIE, Pipeline.goTo(PipelineTable.LISTENER));
+    }
+
+    static Match icmpToNode(Port port, IpFamily family) {
+        return Headers.icmp(family)
+                .with(Field.IN_PORT, port.number())
+                .with(Field.ETH_DST, port.mac().value());
+    }
+
+    /** Rewriting an address corrupts the payload of non-first fragments. */
+    private void dropFragments(Match match) {
+        flows.add(PipelineTable.INGRESS, FRAGMENT, Headers.fragment(match), Cookie.of(Cookie.Kind.FRAGMENT, 0, 0));
+    }
+
+    private void addSegment(SegmentPort segment) {
+        Port port = segment.port();
+        addLocal(port);
+        for (IpAddress gateway : segment.gateways()) {
+            ResponderFlows.addForAddress(port, gateway, ResponderFlows.NeighbourRole.ROUTER, datapath, flows);
+            // Traffic to the gateway address is not a reply, but the reply flow of an all-protocols listener would
+            // match it.
+            flows.add(
+                    PipelineTable.INGRESS,
+                    GATEWAY,
+                    Headers.to(toNode(port, gateway.family()), gateway),
+                    Cookie.of(Cookie.Kind.NOT_OURS, 0, 0));
+        }
+        for (IpFamily family : IpFamily.values()) {
+            dropFragments(toNode(port, family));
+            flows.add(PipelineTable.INGRESS, REPLY, toNode(port, family), COOKIE, Pipeline.goTo(PipelineTable.UN_DNAT));
+        }
+    }
+
+    /** Counts stray ARP and IP packets separately from other protocols, which the table miss counts. */
+    private void dropUnrelated() {
+        long cookie = Cookie.of(Cookie.Kind.NOT_OURS, 0, 0);
+        flows.add(PipelineTable.INGRESS, NOT_OURS, Headers.arp(), cookie);
+        for (IpFamily family : IpFamily.values()) {
+            flows.add(PipelineTable.INGRESS, NOT_OURS, Headers.ip(family), cookie);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.quorumlb.ovs.pipeline;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.PortRange;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Table 8: selects the listener for a packet. The most specific listener wins: a single port, then ranges from the
+ * innermost outwards, then all ports of a protocol, then all protocols.
+ */
+final class ListenerFlows {
+    private static final int UNKNOWN_PORT = 10;
+
+    private ListenerFlows() {}
+
+    static void add(SwitchIntent intent, FlowList flows) {
+        SortedMap<Integer, Integer> depths = depths(intent.listeners());
+        intent.listeners().forEach(listener -> add(intent, listener, depths, flows));
+        for (IpFamily family : IpFamily.values()) {
+            for (Protocol transport : Protocol.values()) {
+                // Port 0 means that the packet was truncated before its ports.
+                flows.add(
+                        PipelineTable.LISTENER,
+                        TrafficPriority.MALFORMED,
+                        Headers.transport(family, transport).with(Headers.destinationPort(transport), 0),
+                        Cookie.of(Cookie.Kind.MALFORMED, 0, 0));
+            }
+            flows.add(
+                    PipelineTable.LISTENER,
+                    UNKNOWN_PORT,
+                    Headers.ip(family),
+                    Cookie.of(Cookie.Kind.UNKNOWN_PORT, 0, 0));
+        }
+    }
+
+    /** Adds the flows of the given listeners only. */
+    static void add(SwitchIntent intent, List<ServedListener> listeners, FlowList flows) {
+        if (!listeners.isEmpty()) {
+            SortedMap<Integer, Integer> depths = depths(intent.listeners());
+            listeners.forEach(listener -> add(intent, listener, depths, flows));
+        }
+    }
+
+    private static void add(
+            SwitchIntent intent, ServedListener listener, SortedMap<Integer, Integer> depths, FlowList flows) {
+        listener(listener, SlotSets.activeSet(intent, listener), depths.getOrDefault(listener.id(), 0), flows);
+    }
+
+    private static void listener(ServedListener listener, int slots, int depth, FlowList flows) {
+        IpAddress vip = listener.vip();
+        IpFamily family = vip.family();
+        switch (listener.traffic()) {
+            case Traffic.Ports(Protocol transport, PortRange(int first, int last), var _) -> {
+                int priority = first == last ? TrafficPriority.SINGLE : TrafficPriority.range(depth);
+                Match toVip = Headers.to(Headers.transport(family, transport), vip);
+                for (PortBlocks.Block block : PortBlocks.of(first, last)) {
+                    addFlow(
+                            listener,
+                            slots,
+                            priority,
+                            toVip.with(Headers.destinationPort(transport), block.port(), block.mask()),
+                            flows);
+                }
+            }
+            case Traffic.AllPorts(Protocol transport) ->
+                addFlow(
+                        listener,
+                        slots,
+                        TrafficPriority.ALL_PORTS,
+                        Headers.to(Headers.transport(family, transport), vip),
+                        flows);
+            case Traffic.Everything() ->
+                addFlow(listener, slots, TrafficPriority.EVERYTHING, Headers.to(Headers.ip(family), vip), flows);
+        }
+    }
+
+    private static void addFlow(ServedListener listener, int slots, int priority, Match match, FlowList flows) {
+        flows.add(
+                PipelineTable.LISTENER,
+                priority,
+                match,
+                Cookie.of(Cookie.Kind.LISTENER, listener.poolId(), listener.id()),
+                Instruction.ApplyActions.of(
+                        new Action.SetField(Field.REG0, slots), new Action.SetField(Field.REG3, listener.id())),
+                Pipeline.goTo(SlotSets.nextTable(slots)));
+    }
+
+    /** A listener's port range. */
+    private record Range(ServedListener listener, Protocol transport, int first, int last) {
+        private static final Comparator<Range> OUTER_FIRST = Comparator.comparing((Range range) -> range.listener.vip())
+                .thenComparing(Range::transport)
+                .thenComparingInt(Range::first)
+                .thenComparingInt(range -> -range.last)
+                .thenComparingInt(range -> range.listener.id());
+
+        boolean isBefore(Range other) {
+            return !listener.vip().equals(other.listener.vip()) || transport != other.transport || last < other.first;
+        }
+    }
+
+    /**
+     * Returns the nesting depth of each range, by listener ID.
+     *
+     * @throws IllegalArgumentException if two ranges are equal or overlap partially
+     */
+    private static SortedMap<Integer, Integer> depths(List<ServedListener> listeners) {
+        List<Range> ranges = listeners.stream()
+                .flatMap(listener -> listener.traffic()
+                                        instanceof Traffic.Ports(var transport, PortRange(int first, int last), var _)
+                                && first != last
+                        ? List.of(new Range(listener, transport, first, last)).stream()
+                        : List.<Range>of().stream())
+                .sorted(Range.OUTER_FIRST)
+                .toList();
+        SortedMap<Integer, Integer> depths = new TreeMap<>();
+        Deque<Range> enclosing = new ArrayDeque<>();
+        for (Range range : ranges) {
+            while (!enclosing.isEmpty() && enclosing.getLast().isBefore(range)) {
+                enclosing.removeLast();
+            }
+            if (!enclosing.isEmpty()) {
+                Range outer = enclosing.getLast();
+                boolean equal = outer.first == range.first && outer.last == range.last;
+                if (equal || range.last > outer.last) {
+                    throw new IllegalArgumentException(
+                            "listeners %d (ports %d-%d) and %d (ports %d-%d) of %s overlap: neither range is strictly inside the other"
+                                    .formatted(
+                                            outer.listener.id(),
+                                            outer.first,
+                                            outer.last,
+                                            range.listener.id(),
+                                            range.first,
+                                            range.last,
+                                            range.listener.vip()));
+                }
+            }
+            depths.put(range.listener.id(), enclosing.size());
+            enclosing.addLast(range);
+        }
+        return depths;
+    }
+}

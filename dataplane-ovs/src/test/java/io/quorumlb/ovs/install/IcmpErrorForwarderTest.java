@@ -1,0 +1,66 @@
+package io.quorumlb.ovs.install;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.packet.RejectResponder;
+import io.quorumlb.ovs.packet.TransportFrame;
+import io.quorumlb.ovs.pipeline.PacketPath;
+import io.quorumlb.ovs.pipeline.PoolChanges;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks which members receive an ICMP error. */
+class IcmpErrorForwarderTest {
+    private static final int FLOWS = 30;
+
+    @ParameterizedTest(name = "learning: {0}")
+    @ValueSource(booleans = {true, false})
+    void whileASlotChangesHandsBothItsMembersAreTold(boolean learning) {
+        SwitchIntent before = DualStackFixture.intent();
+        SwitchIntent during = PoolChanges.draining(before, DatapathType.NETDEV, learning);
+        int moved = 0;
+        for (int port = 40_000; port < 40_000 + FLOWS; port++) {
+            var flow = new Tuple(
+                    DualStackFixture.address(IpFamily.IPV4, 40, 10),
+                    DualStackFixture.vip(IpFamily.IPV4, 1),
+                    Tuple.UDP,
+                    port,
+                    53);
+            PacketPath earlier = PacketPath.predicted(before, flow);
+            int owner = during.pool(earlier.pool().orElseThrow())
+                    .orElseThrow()
+                    .table()
+                    .owner(earlier.slot().orElseThrow());
+            boolean moves = owner != earlier.member().orElseThrow();
+            moved += moves ? 1 : 0;
+            assertEquals(1, told(before, flow));
+            assertEquals(moves ? 2 : 1, told(during, flow));
+        }
+        assertTrue(moved > 0 && moved < FLOWS, "too one-sided: " + moved + " slots have changed hands");
+    }
+
+    /** The client has closed its port before the answer comes. */
+    private static int told(SwitchIntent intent, Tuple flow) {
+        MacAddress router = intent.nextHop(IpFamily.IPV4).orElseThrow();
+        var answer = new TransportFrame(
+                router,
+                intent.uplink().mac(),
+                flow.destination(),
+                flow.source(),
+                Tuple.UDP,
+                /* sourcePort= */ flow.destinationPort(),
+                /* destinationPort= */ flow.sourcePort());
+        return IcmpErrorForwarder.forward(
+                        intent.uplink().number(),
+                        RejectResponder.of(answer.bytes()).orElseThrow(),
+                        intent)
+                .size();
+    }
+}

@@ -1,0 +1,67 @@
+package io.quorumlb.ovs.pipeline;
+
+import io.quorumlb.maglev.Digest;
+import io.quorumlb.maglev.HashFields;
+import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/** Builds intents with defaults, so that a test specifies only the relevant fields. */
+public final class TestIntents {
+    private TestIntents() {}
+
+    /** Returns an intent for the datapath in user space, by the hash that every switch has. */
+    public static SwitchIntent intent(
+            SwitchIntent.Port uplink,
+            SortedMap<IpFamily, MacAddress> nextHops,
+            SortedMap<String, SwitchIntent.SegmentPort> segments,
+            List<ServedListener> listeners,
+            List<ServedPool> pools,
+            SortedSet<IpAddress> routers) {
+        return intent(uplink, nextHops, segments, listeners, pools, routers, DatapathType.NETDEV);
+    }
+
+    /** Returns an intent for a datapath, by the hash that every switch has. */
+    public static SwitchIntent intent(
+            SwitchIntent.Port uplink,
+            SortedMap<IpFamily, MacAddress> nextHops,
+            SortedMap<String, SwitchIntent.SegmentPort> segments,
+            List<ServedListener> listeners,
+            List<ServedPool> pools,
+            SortedSet<IpAddress> routers,
+            DatapathType datapath) {
+        return new SwitchIntent(
+                uplink, nextHops, segments, listeners, pools, routers, SlotFunction.MULTIPATH, datapath);
+    }
+
+    /** Returns a listener that takes each connection for itself, and whose packets are dropped while the pool is empty. */
+    public static ServedListener listener(int id, int pool, IpAddress vip, Traffic traffic) {
+        return new ServedListener(
+                id, pool, vip, traffic, HashFields.FIVE_TUPLE, new EmptyPolicy.Drop(), Optional.empty(), false);
+    }
+
+    /** Returns a pool whose listeners use its slots, and need no others. */
+    public static ServedPool pool(int id, long generation, Digest digest, SlotTable table, List<ServedMember> members) {
+        return new ServedPool(
+                id,
+                generation,
+                digest,
+                table,
+                members,
+                Optional.empty(),
+                SwitchIntent.PoolStatus.SERVING,
+                Optional.empty());
+    }
+}

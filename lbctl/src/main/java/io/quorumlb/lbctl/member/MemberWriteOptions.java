@@ -1,0 +1,57 @@
+package io.quorumlb.lbctl.member;
+
+import com.google.protobuf.Message;
+import io.quorumlb.lbctl.option.InstallWaitOption;
+import io.quorumlb.lbctl.option.MemberPath;
+import io.quorumlb.lbctl.option.WaitLevel;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import java.util.List;
+import java.util.function.Function;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The arguments shared by commands that change one member: the member and the wait level. */
+final class MemberWriteOptions {
+    @SuppressWarnings("NullAway.Init") // required, so picocli sets it before the command runs
+    @Parameters(
+            index = "0",
+            paramLabel = "POOL/MEMBER",
+            converter = MemberPath.Converter.class,
+            description = "Member name, for example web/be1.")
+    private MemberPath path;
+
+    @Mixin
+    private final InstallWaitOption wait = new InstallWaitOption();
+
+    /** Returns the member. */
+    MemberPath path() {
+        return path;
+    }
+
+    /** Returns true if the command must wait until the member receives no more traffic. */
+    boolean untilGone() {
+        return wait.untilGone();
+    }
+
+    /**
+     * Sends the write, waits for the requested level and returns the exit code.
+     *
+     * @param level the default wait level; {@link WaitLevel#GONE} only if the user requested it
+     * @param revision extracts the write's revision from the response
+     * @param summary the success message
+     */
+    <R extends Message> ExitCode write(
+            Session session,
+            WaitLevel level,
+            Function<ControlServiceBlockingStub, R> call,
+            Function<R, Long> revision,
+            String summary) {
+        WaitLevel effectiveLevel = level == WaitLevel.GONE ? level : wait.level(level);
+        ExitCode written = session.writeAndWait(effectiveLevel, call, path.pool(), revision, summary);
+        return effectiveLevel == WaitLevel.SERVING && written == ExitCode.SUCCESS
+                ? session.awaitServing(List.of(path))
+                : written;
+    }
+}

@@ -1,0 +1,106 @@
+package io.quorumlb.lbctl.node;
+
+import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
+import io.quorumlb.proto.v1.NodeGateway;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Tracks a node entering maintenance: routes, gateways, leadership, and finally the remaining traffic. */
+final class MaintenanceEntry extends MaintenanceProgress {
+    /** Routers and members have long since switched to other nodes after this time. */
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
+
+    private static final Duration RATE_REPORT_INTERVAL = Duration.ofSeconds(2);
+
+    private final IdleTimer idle = new IdleTimer();
+    private long rateReportedNanos = System.nanoTime();
+
+    MaintenanceEntry(Consumer<String> reporter) {
+        super(reporter);
+    }
+
+    @Override
+    boolean checkSteps(GetNodeMaintenanceResponse response) {
+        String node = response.getNode();
+        if (!response.hasMaintenance()) {
+            reportOnce("%s is no longer in maintenance: another client ended it".formatted(node));
+            return false;
+        }
+        if (!response.getReachable()) {
+            reportOnce("%s is not responding: its remaining traffic is unknown".formatted(node));
+            return false;
+        }
+        List<String> pending = pendingSteps(response);
+        if (!response.getAnnounced()) {
+            reportOnce("routes withdrawn");
+        }
+        if (gatewaysNotMoved(response).isEmpty() && !preferredGateways(response).isEmpty()) {
+            reportOnce("gateways moved to " + owners(preferredGateways(response)));
+        }
+        if (!response.getLeader().isEmpty() && !response.getLeader().equals(node)) {
+            reportOnce(response.getLeader() + " is the leader");
+        }
+        if (!response.hasPackets()) {
+            return false;
+        }
+        idle.record(response.getPackets(), Duration.ofMillis(response.getPacketsAgeMillis()));
+        boolean quiet = idle.idleTime().compareTo(QUIET_PERIOD) >= 0;
+        if (quiet) {
+            reportOnce("no traffic for %d s".formatted(QUIET_PERIOD.toSeconds()));
+        } else if (!response.getAnnounced() && System.nanoTime() - rateReportedNanos > RATE_REPORT_INTERVAL.toNanos()) {
+            rateReportedNanos = System.nanoTime();
+            idle.rate().ifPresent(rate -> report("still receiving %d packets/s".formatted(rate)));
+        }
+        return quiet && pending.isEmpty();
+    }
+
+    /** Returns the steps that the node has not completed. */
+    private static List<String> pendingSteps(GetNodeMaintenanceResponse response) {
+        List<String> pending = new ArrayList<>();
+        if (response.getAnnounced()) {
+            pending.add("its routes are still announced");
+        }
+        gatewaysNotMoved(response)
+                .forEach(gateway -> pending.add("it still owns gateway %s in segment %s"
+                        .formatted(String.join(", ", gateway.getAddressesList()), gateway.getSegment())));
+        if (response.getLeader().isEmpty()) {
+            pending.add("the cluster has no leader");
+        } else if (response.getLeader().equals(response.getNode())) {
+            pending.add("it is still the leader");
+        }
+        return pending;
+    }
+
+    private static List<NodeGateway> gatewaysNotMoved(GetNodeMaintenanceResponse response) {
+        return response.getGatewaysList().stream()
+                .filter(gateway -> gateway.getOwner().equals(response.getNode()) || !gateway.getAnswered())
+                .toList();
+    }
+
+    @Override
+    String summary(GetNodeMaintenanceResponse last) {
+        String node = last.getNode();
+        if (isDone()) {
+            return "%s can be restarted; it stays in maintenance until 'lbctl node maintenance off %s'"
+                    .formatted(node, node);
+        }
+        if (!last.hasMaintenance()) {
+            return "%s is not in maintenance".formatted(node);
+        }
+        if (!last.getReachable()) {
+            return "%s is not responding: check the host before you restart it".formatted(node);
+        }
+        List<String> pending = pendingSteps(last);
+        if (pending.isEmpty() && !last.hasPackets()) {
+            pending = List.of("node %s receives no traffic counters from it; query another node with --endpoints"
+                    .formatted(last.getAnsweredBy()));
+        } else if (pending.isEmpty()) {
+            pending = List.of("it still receives packets from a client or router that ignores the routes;"
+                    + " 'lbctl listener stats' shows the listener");
+        }
+        return "do not restart %s yet: %s. It stays in maintenance; repeat the command to keep waiting"
+                .formatted(node, String.join("; ", pending));
+    }
+}

@@ -1,0 +1,124 @@
+package io.quorumlb.lbctl.option;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Parses a duration: an integer followed by a unit. */
+public class DurationConverter implements ITypeConverter<Duration> {
+    private static final Pattern FORMAT = Pattern.compile("([0-9]{1,7})(ms|s|m|h|d)");
+
+    private static final List<String> SHORT = List.of("ms", "s", "m");
+    private static final List<String> WAITS = List.of("ms", "s", "m", "h");
+    private static final List<String> LONG = List.of("s", "m", "h", "d");
+
+    private final List<String> units;
+    private final String limits;
+    private final Duration min;
+    private final Duration max;
+
+    /**
+     * Creates a converter.
+     *
+     * @param units the allowed subset of ms, s, m, h and d
+     * @param min the lower limit, for example 1s
+     * @param max the upper limit, for example 7d
+     */
+    private DurationConverter(List<String> units, String min, String max) {
+        this.units = units;
+        this.limits = min + ".." + max;
+        this.min = parse(min);
+        this.max = parse(max);
+    }
+
+    @Override
+    public final Duration convert(String text) {
+        if (text.equals("0") && min.isZero()) {
+            return min;
+        }
+        Matcher matcher = FORMAT.matcher(text);
+        if (matcher.matches() && units.contains(matcher.group(2))) {
+            Duration time = parse(text);
+            if (time.compareTo(min) >= 0 && time.compareTo(max) <= 0) {
+                return time;
+            }
+        }
+        throw new TypeConversionException(
+                "'%s' is not a duration in %s; expected an integer followed by %s, for example %s"
+                        .formatted(
+                                text,
+                                limits,
+                                String.join(" or ", units),
+                                text.matches("[1-9][0-9]?") ? text + "s" : "10s"));
+    }
+
+    private static Duration parse(String text) {
+        Matcher parts = FORMAT.matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(text);
+        }
+        return Duration.of(
+                Long.parseLong(parts.group(1)),
+                switch (parts.group(2)) {
+                    case "ms" -> ChronoUnit.MILLIS;
+                    case "s" -> ChronoUnit.SECONDS;
+                    case "m" -> ChronoUnit.MINUTES;
+                    case "h" -> ChronoUnit.HOURS;
+                    default -> ChronoUnit.DAYS;
+                });
+    }
+
+    /** Parses a command timeout. */
+    public static final class Wait extends DurationConverter {
+        /** Creates the converter. */
+        public Wait() {
+            super(WAITS, "1ms", "24h");
+        }
+    }
+
+    /** Parses the probe interval of a healthy member. */
+    static final class Interval extends DurationConverter {
+        Interval() {
+            super(SHORT, "100ms", "60m");
+        }
+    }
+
+    /** Parses a probe timeout, or the probe interval of a suspect member. */
+    static final class Probe extends DurationConverter {
+        Probe() {
+            super(SHORT, "10ms", "60m");
+        }
+    }
+
+    /** Parses a guard's delay; 0 disables it. */
+    static final class Guard extends DurationConverter {
+        Guard() {
+            super(SHORT, "0s", "60s");
+        }
+    }
+
+    /** Parses a half-life. */
+    static final class HalfLife extends DurationConverter {
+        HalfLife() {
+            super(SHORT, "1s", "60m");
+        }
+    }
+
+    /** Parses the duration of a hold, drain or ramp. */
+    public static final class Hold extends DurationConverter {
+        Hold() {
+            super(LONG, "1s", "7d");
+        }
+    }
+
+    /** Parses an age. */
+    public static final class Past extends DurationConverter {
+        Past() {
+            super(LONG, "0s", "3650d");
+        }
+    }
+}

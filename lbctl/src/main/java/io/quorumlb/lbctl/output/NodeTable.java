@@ -1,0 +1,183 @@
+package io.quorumlb.lbctl.output;
+
+import io.quorumlb.proto.v1.NodeReport;
+import io.quorumlb.proto.v1.NodeStatus;
+import io.quorumlb.proto.v1.PeerTls;
+import io.quorumlb.proto.v1.RaftRole;
+import io.quorumlb.proto.v1.SwitchFingerprint;
+import io.quorumlb.proto.v1.SwitchReport;
+import io.quorumlb.proto.v1.VotingRole;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The node table of the cluster status. */
+public final class NodeTable {
+    private static final List<String> HEADINGS =
+            List.of("NODE", "ROLE", ">TERM", "LEADER", ">APPLIED", "OVS", "FINGERPRINT", "ROUTE", "PEERS", "SEEN");
+    private static final long SECONDS_PER_DAY = 86_400;
+    private static final int FINGERPRINT_DIGITS = 8;
+
+    private NodeTable() {}
+
+    /** Returns the table. */
+    static Table table(List<NodeStatus> nodes) {
+        Table table = new Table(HEADINGS.toArray(String[]::new));
+        nodes.forEach(node -> table.row(cells(node).toArray(Cell[]::new)));
+        return table;
+    }
+
+    /** Returns the table with each node's certificate expiry date and peer TLS mode. */
+    public static Table withCertificates(List<NodeStatus> nodes) {
+        Table table = new Table(Stream.concat(HEADINGS.stream(), Stream.of("CERTIFICATE UNTIL", "PEER TLS"))
+                .toArray(String[]::new));
+        nodes.forEach(node ->
+                table.row(Stream.concat(cells(node).stream(), Stream.of(certificate(node.getReport()), peerTls(node)))
+                        .toArray(Cell[]::new)));
+        return table;
+    }
+
+    private static List<Cell> cells(NodeStatus node) {
+        Cell name = Cell.of(node.getNode());
+        if (!node.getHeard()) {
+            List<Cell> blanks = Collections.nCopies(HEADINGS.size() - 3, Cell.of(""));
+            return Stream.of(
+                            List.of(name, Cell.of(isVoter(node) ? "" : votingRole(node))),
+                            blanks,
+                            List.of(new Cell("never", Cell.Tone.BAD)))
+                    .flatMap(List::stream)
+                    .toList();
+        }
+        NodeReport report = node.getReport();
+        return List.of(
+                name,
+                Cell.of(role(node)),
+                Cell.of(report.getTerm()),
+                Cell.of(report.getLeader()),
+                Cell.of(report.getAppliedIndex()),
+                ovs(report.getDatapath()),
+                Cell.of(fingerprint(report.getDatapath().getFingerprint())),
+                route(node),
+                Cell.of(peers(report)),
+                seen(node));
+    }
+
+    /** Returns the node's Raft role, and its voting role if it is not a voter. */
+    private static String role(NodeStatus node) {
+        RaftRole role = node.getReport().getRole();
+        String name = EnumNames.lower(RaftRole.class, node.getReport().getRoleValue());
+        if (isVoter(node)) {
+            return name;
+        }
+        return role == RaftRole.RAFT_ROLE_FOLLOWER ? votingRole(node) : "%s, %s".formatted(votingRole(node), name);
+    }
+
+    /** Older nodes do not report a voting role; all of them are voters. */
+    private static boolean isVoter(NodeStatus node) {
+        return node.getVoting() == VotingRole.VOTING_ROLE_VOTER
+                || node.getVoting() == VotingRole.VOTING_ROLE_UNSPECIFIED;
+    }
+
+    private static String votingRole(NodeStatus node) {
+        return EnumNames.lower(VotingRole.class, node.getVotingValue()).replace('_', '-');
+    }
+
+    private static Cell certificate(NodeReport report) {
+        long end = report.getCertificateEndSeconds();
+        return Cell.of(end == 0 ? "" : date(end));
+    }
+
+    private static String date(long seconds) {
+        return LocalDate.ofEpochDay(seconds / SECONDS_PER_DAY).toString();
+    }
+
+    private static Cell peerTls(NodeStatus node) {
+        if (!node.getHeard()) {
+            return Cell.of("");
+        }
+        NodeReport report = node.getReport();
+        return Cell.of(
+                report.getPeerTls() == PeerTls.PEER_TLS_UNSPECIFIED
+                        ? "off"
+                        : "%s, until %s"
+                                .formatted(
+                                        EnumNames.lower(PeerTls.class, report.getPeerTlsValue()),
+                                        date(report.getPeerCertificateEndSeconds())));
+    }
+
+    private static Cell ovs(SwitchReport datapath) {
+        if (!datapath.getConnected()) {
+            String reason = datapath.getDetail().isEmpty() ? "" : ": " + datapath.getDetail();
+            return new Cell("disconnected" + reason, Cell.Tone.BAD);
+        }
+        List<String> notes = new ArrayList<>();
+        if (datapath.getForeignFlows() != 0) {
+            notes.add(datapath.getForeignFlows() + " foreign");
+        }
+        if (datapath.getRepairedFlows() != 0) {
+            notes.add(datapath.getRepairedFlows() + " repaired");
+        }
+        if (datapath.getContested()) {
+            notes.add("contested");
+        }
+        if (datapath.getRestarts() != 0) {
+            notes.add("restarts %d, last down %s"
+                    .formatted(datapath.getRestarts(), DurationText.exact(datapath.getLastOutageMillis())));
+        }
+        if (datapath.getFailClosedPackets() != 0) {
+            notes.add(datapath.getFailClosedPackets() + " packets fail-closed");
+        }
+        String version = datapath.getVersion().isEmpty()
+                ? "connected"
+                : "%s %s".formatted(datapath.getVersion(), datapath.getDatapathType());
+        return notes.isEmpty()
+                ? Cell.of(version)
+                : new Cell("%s (%s)".formatted(version, String.join(", ", notes)), Cell.Tone.WARNING);
+    }
+
+    /**
+     * Returns the prefixes of the flow table's and the datapath's hash fingerprints. They are equal on nodes that hash
+     * identically.
+     */
+    private static String fingerprint(SwitchFingerprint fingerprint) {
+        return Stream.of(fingerprint.getTable(), fingerprint.getDatapath())
+                .filter(hex -> !hex.isEmpty())
+                .map(hex -> hex.substring(0, Math.min(FINGERPRINT_DIGITS, hex.length())))
+                .collect(Collectors.joining("/"));
+    }
+
+    private static Cell route(NodeStatus node) {
+        NodeReport report = node.getReport();
+        if (node.hasMaintenance()) {
+            return new Cell(
+                    (report.getAnnounced() && node.getReachable() ? "announced, " : "")
+                            + MaintenanceText.of(node.getMaintenance()),
+                    Cell.Tone.WARNING);
+        }
+        if (report.getAnnounced()) {
+            return report.getRoutes().getGapsCount() == 0
+                    ? Cell.of("announced")
+                    : new Cell(
+                            "partly announced: " + report.getRoutes().getGaps(0).getReason(), Cell.Tone.BAD);
+        }
+        String reason = report.getNotAnnouncedReason().isEmpty() ? "" : ": " + report.getNotAnnouncedReason();
+        return new Cell("withdrawn" + reason, Cell.Tone.BAD);
+    }
+
+    private static String peers(NodeReport report) {
+        return report.getPeersList().stream()
+                .map(peer ->
+                        peer.getNode() + " " + (peer.getHeard() ? DurationText.ofMillis(peer.getAgeMillis()) : "never"))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static Cell seen(NodeStatus node) {
+        String age = DurationText.ofMillis(node.getAgeMillis());
+        return node.getReachable()
+                ? Cell.of(age)
+                : new Cell("unreachable " + age, node.hasMaintenance() ? Cell.Tone.WARNING : Cell.Tone.BAD);
+    }
+}

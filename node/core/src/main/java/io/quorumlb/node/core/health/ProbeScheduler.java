@@ -1,0 +1,295 @@
+package io.quorumlb.node.core.health;
+
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.IpPrefix;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.monitor.HealthMonitor;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.Suspicion;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.forwarding.SwitchIntents;
+import io.quorumlb.node.core.network.NeighbourResolution;
+import io.quorumlb.node.core.network.NetworkPolling;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEffect.Severity;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.probe.MemberProbe;
+import io.quorumlb.node.core.state.probe.ProbeQueue;
+import io.quorumlb.node.core.state.probe.ProbeResult;
+import io.quorumlb.node.core.state.probe.ProbeSchedule;
+import io.quorumlb.node.core.state.probe.ProbeTarget;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.core.time.PhasedSchedule;
+import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.Pipeline;
+import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Schedules health probes of the members, sent from this node's local addresses. */
+public final class ProbeScheduler {
+    /** A pool without members is rescheduled as soon as it gains one. */
+    private static final Duration IDLE = Duration.ofHours(1);
+
+    private ProbeScheduler() {}
+
+    public static void onProbeFinished(StepContext step, int memberId, long number, ProbeResult result) {
+        MemberProbe probe = step.probes.get(memberId);
+        Optional<HealthMonitor> monitor = step.monitor(memberId);
+        if (probe != null && monitor.isPresent()) {
+            MemberProbe noted = probe.withQueue(probe.queue().ended(number, result, step.now));
+            step.putProbe(memberId, countResults(step, memberId, noted, monitor.get()));
+        }
+    }
+
+    /**
+     * Discards a probe that failed locally. It gives no evidence about the member, and the next probe follows on
+     * schedule.
+     */
+    public static void onProbeNotSent(StepContext step, int memberId, long number, String error) {
+        NetworkPolling.onSendFailure(step, error);
+        MemberProbe probe = step.probes.get(memberId);
+        if (probe != null) {
+            step.putProbe(memberId, probe.withQueue(probe.queue().without(number)));
+        }
+    }
+
+    /** Discards the probes in flight after a pause: a response may have arrived while the process was not running. */
+    public static void onResume(StepContext step) {
+        Model model = step.log.cluster().model();
+        for (int id : model.members().keySet()) {
+            MemberProbe probe = step.probes.get(id);
+            if (probe != null && !probe.queue().pending().isEmpty()) {
+                step.putProbe(id, probe.withQueue(probe.queue().cleared()));
+            }
+        }
+    }
+
+    /** Counts the results that no longer wait for an earlier probe, in start order. */
+    private static MemberProbe countResults(StepContext step, int memberId, MemberProbe probe, HealthMonitor monitor) {
+        MemberProbe after = probe;
+        while (after.queue().isFirstSettled(step.now, monitor)) {
+            Optional<ProbeQueue.Completed> end = after.queue().first();
+            after = after.withQueue(after.queue().withoutFirst());
+            if (end.isPresent()) {
+                if (!end.get().result().success()) {
+                    NeighbourResolution.onProbeFailed(step, memberId);
+                }
+                MemberProbe before = after;
+                after = onResultCounted(step, memberId, monitor, before, before.counted(end.get(), monitor));
+            }
+        }
+        return after;
+    }
+
+    private static MemberProbe onResultCounted(
+            StepContext step, int memberId, HealthMonitor monitor, MemberProbe before, MemberProbe after) {
+        boolean begins = before.suspicion() == Suspicion.NONE && after.suspicion() == Suspicion.SUSPECT;
+        if (!after.health().equals(before.health())) {
+            step.dirty = true;
+            logHealthChange(
+                    step,
+                    "member-health",
+                    memberId,
+                    healthName(before.health()),
+                    healthName(after.health()),
+                    after.detail());
+        } else if (after.suspicion() != before.suspicion()) {
+            step.dirty = true;
+            // Rate-limits the log line for a flapping member. Its observations still show every change.
+            if (begins && before.recheck().allowance().permits(step.now, monitor.interval(), monitor.fall())) {
+                logHealthChange(
+                        step, "member-suspect", memberId, healthName(before.health()), "SUSPECT", after.detail());
+            }
+        }
+        return begins ? after.withRecheck(after.recheck().immediately(step.now)) : after;
+    }
+
+    private static String healthName(Optional<Health> health) {
+        return health.map(Enum::name).orElse("UNKNOWN");
+    }
+
+    private static void logHealthChange(
+            StepContext step, String code, int memberId, String from, String to, String detail) {
+        Member member = step.log.cluster().model().members().get(memberId);
+        step.logEvent(
+                Severity.INFO,
+                code,
+                "local health check changed member=%s address=%s from=%s to=%s detail=\"%s\"",
+                member == null ? memberId : member.name(),
+                member == null ? "" : member.key(),
+                from,
+                to,
+                detail);
+    }
+
+    public static void tick(StepContext step) {
+        SuspicionHandler.tick(step);
+        Model model = step.log.cluster().model();
+        removeDeletedMembers(step, model);
+        IdMap<MonotonicTime> deadlines = step.probeSchedule.deadlines();
+        for (int id : poolsDue(step)) {
+            Pool pool = model.pools().get(id);
+            deadlines = pool == null ? deadlines.without(id) : deadlines.with(id, tick(step, pool));
+        }
+        step.probeSchedule = new ProbeSchedule(model, step.probes, deadlines);
+    }
+
+    /** Returns the pools whose probes need scheduling now. */
+    private static SortedSet<Integer> poolsDue(StepContext step) {
+        Model before = step.probeSchedule.model();
+        Model now = step.log.cluster().model();
+        SortedSet<Integer> due = new TreeSet<>(now.pools().changedSince(before.pools()));
+        if (!now.segments().changedSince(before.segments()).isEmpty()) {
+            due.addAll(now.pools().keySet());
+        }
+        for (int id : now.members().changedSince(before.members())) {
+            add(before, id, due);
+            add(now, id, due);
+        }
+        step.probes.changedSince(step.probeSchedule.probes()).forEach(id -> add(now, id, due));
+        step.suspicions.byMember().keySet().forEach(id -> add(now, id, due));
+        step.probeSchedule.deadlines().forEach((pool, deadline) -> {
+            if (step.now.reached(deadline)) {
+                due.add(pool);
+            }
+        });
+        return due;
+    }
+
+    private static void add(Model model, int memberId, SortedSet<Integer> pools) {
+        model.members().find(memberId).map(Member::poolId).ifPresent(pools::add);
+    }
+
+    private static void removeDeletedMembers(StepContext step, Model model) {
+        for (int id : model.members().changedSince(step.probeSchedule.model().members())) {
+            Member member = model.members().get(id);
+            if (member == null || member.retired()) {
+                step.probes = step.probes.without(id);
+            }
+        }
+    }
+
+    /** Schedules the probes of all members of a pool, and returns the next deadline. */
+    private static MonotonicTime tick(StepContext step, Pool pool) {
+        MonotonicTime deadline = step.now.plus(IDLE);
+        for (Member member : step.log.cluster().model().membersOf(pool.id())) {
+            if (!member.retired()) {
+                tick(step, member, pool.monitor());
+                MemberProbe probe = step.probes.get(member.id());
+                // A member has no probe state until there is a source address, so every step retries.
+                MonotonicTime next = probe == null ? step.now : ProbeSchedule.deadline(probe, pool, step.now);
+                deadline = deadline.reached(next) ? next : deadline;
+            }
+        }
+        return deadline;
+    }
+
+    private static void tick(StepContext step, Member member, HealthMonitor monitor) {
+        MemberProbe known = step.probes.get(member.id());
+        MemberProbe probe =
+                known == null ? MemberProbe.first(step.now) : countResults(step, member.id(), known, monitor);
+        boolean suspected = step.suspicions.isSuspected(member.id(), step.now);
+        if (!suspected && probe.recheck().granted() > 0) {
+            probe = probe.withRecheck(probe.recheck().withoutGrant());
+        }
+        boolean fast = probe.failing() || (suspected && probe.recheck().granted() > 0 && probe.up());
+        // A probe that times out must not delay the fast probes.
+        int inFlightMax = fast ? inFlightMax(monitor) : 1;
+        boolean spaced = step.now.reached(probe.recheck().next());
+        boolean normal = probe.isDue(step.now, inFlightMax) && (spaced || !fast);
+        if (!normal
+                && fast
+                && spaced
+                && probe.queue().pending().size() < inFlightMax
+                && probe.recheck().allowance().permits(step.now, monitor.interval(), monitor.fall())) {
+            recheck(step, member, monitor, probe);
+            return;
+        }
+        Optional<IpAddress> source = normal ? source(step, member) : Optional.empty();
+        if (source.isPresent()) {
+            MemberProbe started = probe.started(step.now, next(step, member, monitor), monitor);
+            start(step, member, monitor, source.get(), started);
+        } else if (known != null && !probe.equals(known)) {
+            step.putProbe(member.id(), probe);
+        }
+    }
+
+    /** Starts an extra probe, unless the node-wide budget for extra probes is exhausted. */
+    private static void recheck(StepContext step, Member member, HealthMonitor monitor, MemberProbe probe) {
+        Optional<IpAddress> source = source(step, member);
+        if (source.isEmpty()) {
+            step.putProbe(member.id(), probe);
+        } else if (step.rechecks.permits(step.now)) {
+            step.rechecks = step.rechecks.spend(step.now);
+            start(step, member, monitor, source.get(), probe.rechecked(step.now, monitor));
+        } else {
+            step.rechecks = step.rechecks.skip();
+            step.putProbe(member.id(), probe.withRecheck(probe.recheck().after(step.now, monitor.fastInterval())));
+        }
+    }
+
+    private static void start(
+            StepContext step, Member member, HealthMonitor monitor, IpAddress source, MemberProbe started) {
+        step.putProbe(member.id(), started);
+        step.emit(new NodeEffect.Probe(
+                new ProbeTarget(member.id(), started.queue().lastNumber(), member.key(), monitor, source)));
+    }
+
+    /** Returns the limit on overlapping fast probes: the number that fits into one timeout, plus one. */
+    private static int inFlightMax(HealthMonitor monitor) {
+        long fast = monitor.fastInterval().toNanos();
+        return Math.toIntExact((monitor.timeout().toNanos() + fast - 1) / fast) + 1;
+    }
+
+    /**
+     * Returns the source address for a probe; empty while the switch does not forward this node's local traffic on the
+     * segment. A probe through an empty switch gives no evidence: after a full restart every node would report every
+     * member down.
+     */
+    private static Optional<IpAddress> source(StepContext step, Member member) {
+        // Cached per step: hundreds of probes may start from the same few addresses.
+        return step.probeSources.computeIfAbsent(
+                new StepContext.ProbeSourceKey(
+                        member.segmentId(), member.key().address().family()),
+                _ -> find(step, member));
+    }
+
+    private static Optional<IpAddress> find(StepContext step, Member member) {
+        return step.log
+                .cluster()
+                .model()
+                .segments()
+                .find(member.segmentId())
+                .flatMap(segment -> segment.network(member.key().address().family())
+                        .flatMap(network -> source(step, segment.name(), network.prefix())));
+    }
+
+    private static Optional<IpAddress> source(StepContext step, String segment, IpPrefix network) {
+        return step.datapath
+                .snapshot()
+                .flatMap(
+                        snapshot -> Optional.ofNullable(step.settings.segments().get(segment))
+                                .flatMap(attachment -> SwitchIntents.port(step, snapshot, attachment))
+                                .filter(port -> forwardsLocalTraffic(snapshot, port))
+                                .flatMap(port -> port.addresses().stream()
+                                        .filter(network::contains)
+                                        .findFirst()));
+    }
+
+    private static boolean forwardsLocalTraffic(SwitchSnapshot snapshot, Port port) {
+        return Pipeline.localTraffic(port).stream().allMatch(flow -> {
+            InstalledFlow installed = snapshot.own().get(flow.key());
+            return installed != null && installed.flow().equals(flow);
+        });
+    }
+
+    private static MonotonicTime next(StepContext step, Member member, HealthMonitor monitor) {
+        return PhasedSchedule.next(step.now, step.settings.self().value() + "/" + member.key(), monitor.interval());
+    }
+}

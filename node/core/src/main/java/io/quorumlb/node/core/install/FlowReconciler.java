@@ -1,0 +1,400 @@
+package io.quorumlb.node.core.install;
+
+import io.quorumlb.node.core.forwarding.SwitchIntents;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEffect.Severity;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.dataplane.SwitchComparison;
+import io.quorumlb.node.core.state.dataplane.SwitchState;
+import io.quorumlb.node.core.state.dataplane.SwitchState.Phase;
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.FlowDelta;
+import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.Group;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.Pipeline;
+import io.quorumlb.ovs.pipeline.ReadBack;
+import io.quorumlb.ovs.pipeline.RetainedFlows;
+import io.quorumlb.ovs.pipeline.SlotFunctions;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Reconciles the switch with the committed state: dumps the flows, compares them, sends only the difference, and
+ * verifies the result with another dump.
+ *
+ * <p>The node changes nothing until it has caught up with the Raft log and read its network state. Until then the
+ * switch forwards with the flows that the previous controller process left.
+ */
+public final class FlowReconciler {
+    private static final Duration AUDIT_PERIOD = Duration.ofSeconds(2);
+    /** Limits audits of a large switch to one sixth of the time. */
+    private static final int AUDIT_PAUSE_FACTOR = 5;
+
+    private static final Duration AUDIT_PERIOD_MAX = Duration.ofSeconds(30);
+    /** A restarted switch is back within a few hundred milliseconds, and connecting to a missing socket is cheap. */
+    private static final Duration RETRY = Duration.ofMillis(50);
+    /**
+     * Shorter than the audit period and longer than a change takes, so the next audit retries a change that did not
+     * persist.
+     */
+    private static final Duration CHANGE_RETRY = Duration.ofSeconds(1);
+
+    /** A switch that has just restarted may not have created its ports yet. */
+    private static final Duration RECOVERY_AUDIT_PERIOD = Duration.ofMillis(100);
+
+    /**
+     * The number of pools that are compared, changed and verified in one batch. A full dump is needed only if any flow
+     * may differ.
+     */
+    private static final int POOLS_MAX = 32;
+
+    private static final int SHOWN_MAX = 3;
+
+    private FlowReconciler() {}
+
+    public static void onSwitchRead(StepContext step, SwitchSnapshot snapshot, long flowModsSent) {
+        if (step.datapath.phase() == Phase.READING_IN_DOUBT) {
+            requestFullDump(step);
+            return;
+        }
+        if (step.datapath.snapshot().isEmpty()) {
+            step.logEvent(
+                    Severity.INFO,
+                    "switch-read",
+                    "switch read own_flows=%d foreign_flows=%d ports=%s",
+                    snapshot.own().size(),
+                    snapshot.foreign().size(),
+                    snapshot.ports().keySet());
+        }
+        checkForeignFlows(step, snapshot);
+        SwitchOutages.onRead(step, snapshot);
+        Optional<SortedSet<Integer>> changed =
+                step.datapath.snapshot().flatMap(before -> ReadBack.changedPools(before, snapshot));
+        boolean compared = everythingServed(step)
+                && step.datapath.verified().isPresent()
+                && step.datapath.verified().equals(step.datapath.compared());
+        // Almost every audit finds the same flows as before, and then the derived state stays valid.
+        if (compared && changed.filter(SortedSet::isEmpty).isPresent()) {
+            step.datapath = step.datapath.readUnchanged(snapshot, step.now, flowModsSent);
+        } else if (changed.isPresent()
+                && step.datapath.comparison().basis().isPresent()
+                && step.datapath
+                        .dump()
+                        .installed()
+                        .keySet()
+                        .equals(InstalledDigests.definitions(step).keySet())) {
+            SortedSet<Integer> pools = changed.get();
+            step.datapath = step.datapath.readSuspecting(
+                    snapshot, InstalledDigests.changed(step, snapshot, pools), pools, step.now, flowModsSent);
+        } else {
+            step.datapath = step.datapath.read(snapshot, InstalledDigests.of(step, snapshot), step.now, flowModsSent);
+        }
+    }
+
+    /**
+     * Processes a dump of the changed pools. Other flows are assumed unchanged: the flow monitor and the audit detect
+     * external changes.
+     */
+    public static void onPoolsRead(StepContext step, SortedSet<Integer> pools, SwitchSnapshot part, long flowModsSent) {
+        Optional<SwitchSnapshot> before = step.datapath.snapshot();
+        boolean change = step.datapath.comparison().attempt().isPresent();
+        if (!change && before.isPresent() && SwitchAudit.onPartRead(step, before.get(), pools, part, flowModsSent)) {
+            return;
+        }
+        if (before.isEmpty() || !change) {
+            // The knowledge of the other flows was invalidated in the meantime.
+            requestFullDump(step);
+            return;
+        }
+        SwitchSnapshot snapshot = ReadBack.merge(before.get(), pools, part);
+        step.datapath =
+                step.datapath.readPools(snapshot, InstalledDigests.of(step, part.ownFlows(), pools), flowModsSent);
+    }
+
+    private static void checkForeignFlows(StepContext step, SwitchSnapshot snapshot) {
+        int before = step.datapath.snapshot().map(old -> old.foreign().size()).orElse(0);
+        if (snapshot.foreign().size() != before) {
+            step.logEvent(
+                    Severity.WARNING,
+                    "foreign-flows",
+                    "foreign flow count changed from=%d to=%d%s",
+                    before,
+                    snapshot.foreign().size(),
+                    snapshot.foreign().stream()
+                            .findFirst()
+                            .map(flow -> " first=\"" + flow.flow() + "\"")
+                            .orElse(""));
+            step.dirty = true;
+        }
+    }
+
+    public static void onChangeApplied(StepContext step) {
+        // Only a read-back shows whether the switch holds the flows that were sent.
+        step.datapath
+                .comparison()
+                .attempt()
+                .flatMap(SwitchComparison.Attempt::pools)
+                .filter(pools -> pools.size() <= POOLS_MAX)
+                .ifPresentOrElse(pools -> requestPoolDump(step, pools), () -> requestFullDump(step));
+    }
+
+    /**
+     * Handles a change with an unknown outcome by dumping the flows. The previous dump stays valid unless the new one
+     * fails.
+     */
+    public static void onChangeUnconfirmed(StepContext step, String reason) {
+        boolean again = step.datapath
+                .comparison()
+                .attempt()
+                .filter(attempt -> attempt.count() > 1)
+                .isPresent();
+        if (!again) {
+            step.logEvent(
+                    Severity.WARNING,
+                    "change-unconfirmed",
+                    "the switch did not confirm a flow change reason=\"%s\"",
+                    reason);
+        }
+        // A full dump, because the connection may have been replaced.
+        requestFullDump(step);
+    }
+
+    /** Verifies the flows again after a process pause. */
+    public static void onResume(StepContext step) {
+        step.datapath = step.datapath.unverified();
+        if (step.datapath.phase() != Phase.IDLE) {
+            // The call in flight may predate the pause.
+            step.datapath = step.datapath.readAgain(step.now);
+        } else if (step.datapath.snapshot().isPresent()) {
+            requestFullDump(step);
+        }
+    }
+
+    public static void onSwitchFailed(StepContext step, String reason) {
+        if (!reason.equals(step.datapath.dump().failure())) {
+            step.logEvent(Severity.WARNING, "switch-failed", "switch unavailable reason=\"%s\"", reason);
+            step.dirty = true;
+        }
+        if (step.datapath.phase() != Phase.CHANGING) {
+            SwitchOutages.onLost(step);
+        }
+        step.datapath = step.datapath.failed(reason, step.now.plus(RETRY));
+    }
+
+    /** Processing a flow dump threw an exception. Nothing counts as verified until a later dump was processed. */
+    public static void onDumpDiscarded(StepContext step) {
+        step.datapath = step.datapath.snapshot().isEmpty()
+                ? step.datapath.failed("an internal error prevents reading its flows", step.now.plus(CHANGE_RETRY))
+                : step.datapath.unverified().withPhase(Phase.IDLE).readAgain(step.now.plus(CHANGE_RETRY));
+    }
+
+    /**
+     * Handles the loss of the connection. A call in flight fails by itself, has reconnected, or completed just before
+     * the loss.
+     */
+    public static void onConnectionLost(StepContext step, String reason) {
+        if (step.datapath.phase() == Phase.IDLE) {
+            onSwitchFailed(step, reason);
+        } else {
+            SwitchOutages.onLost(step);
+            step.datapath = step.datapath.invalidated();
+            if (step.datapath.phase() == Phase.READING) {
+                step.datapath = step.datapath.withPhase(Phase.READING_IN_DOUBT);
+            }
+        }
+    }
+
+    /** Discards all knowledge of the switch and schedules a full dump. */
+    static void invalidate(StepContext step) {
+        step.datapath = step.datapath.invalidated().readAgain(step.now);
+    }
+
+    public static void tick(StepContext step) {
+        if (step.datapath.phase() != Phase.IDLE) {
+            return;
+        }
+        if (step.datapath.snapshot().isEmpty()) {
+            if (step.now.reached(step.datapath.dump().at())) {
+                requestFullDump(step);
+            }
+            return;
+        }
+        FlowRepair.tick(step);
+        SwitchSnapshot snapshot = step.datapath.snapshot().get();
+        if (step.log.caughtUp()) {
+            if (!step.fingerprint.accepted()) {
+                HashFingerprint.prepare(step, snapshot);
+            } else {
+                reconcile(step, snapshot);
+            }
+        }
+        if (step.datapath.phase() == Phase.IDLE) {
+            boolean audit = auditDue(step);
+            if (step.datapath.readAgainAt().filter(step.now::reached).isPresent()
+                    || (audit && !SwitchAudit.isIncremental(step, snapshot))) {
+                requestFullDump(step);
+            } else if (SwitchAudit.isIncremental(step, snapshot)) {
+                SwitchAudit.tick(step, snapshot, audit);
+            }
+        }
+    }
+
+    /** Brings the switch to the desired state. Nearly every step finds the inputs unchanged and returns at once. */
+    private static void reconcile(StepContext step, SwitchSnapshot snapshot) {
+        var inputs = new SwitchState.ReconcileInputs(
+                step.log.cluster(),
+                step.neighbours.version(),
+                step.network.view(),
+                step.datapath.dump().version());
+        if (step.datapath.compared().isPresent()
+                && step.datapath.reconciledInputs().equals(Optional.of(inputs))) {
+            return;
+        }
+        SortedSet<Integer> scope =
+                step.datapath.reconciledInputs().flatMap(inputs::changedPools).orElseGet(() -> all(step));
+        if (!scope.isEmpty()) {
+            SwitchIntents.updateServedPools(step, scope);
+        }
+        SwitchIntents.intent(step, snapshot)
+                .ifPresent(intent ->
+                        QuarantineInstaller.install(step, snapshot, intent, rest -> compare(step, snapshot, rest)));
+        step.datapath = step.datapath.withReconciledInputs(Optional.of(inputs));
+    }
+
+    /** Returns the configured pools and the deleted pools that are still served. */
+    private static SortedSet<Integer> all(StepContext step) {
+        SortedSet<Integer> all =
+                new TreeSet<>(step.log.cluster().model().pools().keySet());
+        all.addAll(step.datapath.built().keySet());
+        all.addAll(step.datapath.serving().keySet());
+        all.addAll(step.datapath.quarantine().unbuilt().keySet());
+        return all;
+    }
+
+    private static boolean auditDue(StepContext step) {
+        Duration period = step.datapath.outage().isRecent(step.now)
+                ? RECOVERY_AUDIT_PERIOD
+                : auditPeriod(step.datapath.dump().took());
+        return step.now.reached(step.datapath.dump().at().plus(period));
+    }
+
+    /**
+     * The flow monitor reports external changes at once. The audit is only a safety net, so an expensive one may run
+     * less often.
+     */
+    private static Duration auditPeriod(Duration took) {
+        Duration pause = took.multipliedBy(AUDIT_PAUSE_FACTOR);
+        Duration bounded = pause.compareTo(AUDIT_PERIOD_MAX) < 0 ? pause : AUDIT_PERIOD_MAX;
+        return bounded.compareTo(AUDIT_PERIOD) > 0 ? bounded : AUDIT_PERIOD;
+    }
+
+    private static void requestFullDump(StepContext step) {
+        step.datapath = step.datapath.dumpRequested(step.now);
+        step.emit(new NodeEffect.ReadSwitch());
+    }
+
+    private static void requestPoolDump(StepContext step, SortedSet<Integer> pools) {
+        step.datapath = step.datapath.withPhase(Phase.READING);
+        step.emit(new NodeEffect.ReadPools(pools));
+    }
+
+    private static void compare(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent) {
+        if (step.datapath.compared().equals(Optional.of(intent))) {
+            return;
+        }
+        if (!step.datapath
+                .dump()
+                .installed()
+                .keySet()
+                .equals(InstalledDigests.definitions(step).keySet())) {
+            step.datapath = step.datapath.withInstalled(InstalledDigests.of(step, snapshot));
+        }
+        Optional<SortedSet<Integer>> scope = everythingServed(step)
+                ? step.datapath.comparison().basis().flatMap(basis -> basis.scope(intent))
+                : Optional.empty();
+        Optional<SortedSet<Integer>> part = scope.filter(pools -> pools.size() > POOLS_MAX)
+                .flatMap(pools -> step.datapath.comparison().basis().map(basis -> basis.next(pools, POOLS_MAX)));
+        Optional<SortedSet<Integer>> now = part.or(() -> scope);
+        FlowMap<Flow> held = now.map(pools -> ReadBack.flowsOf(snapshot, pools)).orElseGet(snapshot::ownFlows);
+        RetainedFlows retained = step.datapath.quarantine().retained();
+        List<Flow> desired = now.map(pools -> Pipeline.flows(intent, pools))
+                .orElseGet(() -> retained.merge(Pipeline.flows(intent), snapshot.flows()));
+        SortedMap<Integer, Group> groups = retained.mergeGroups(SlotFunctions.groups(intent), snapshot.groups());
+        FlowDelta delta = FlowDelta.between(held, desired).withGroups(of(part, snapshot.groups()), of(part, groups));
+        if (delta.isEmpty() && part.isPresent()) {
+            step.datapath = step.datapath.withInstalled(InstalledDigests.of(step, held, part.get()));
+            SortedSet<Integer> left = new TreeSet<>(scope.get());
+            left.removeAll(part.get());
+            step.datapath = step.datapath.matched(intent, part.get(), left);
+            step.dirty = true;
+            return;
+        }
+        if (delta.isEmpty()) {
+            if (!step.datapath.verified().equals(Optional.of(intent))) {
+                // The dump may have been interpreted with earlier table definitions.
+                step.datapath = step.datapath.withInstalled(scope.map(pools -> InstalledDigests.of(step, held, pools))
+                        .orElseGet(() -> InstalledDigests.of(step, snapshot)));
+                step.dirty = true;
+            }
+            step.datapath = step.datapath.matched(intent);
+            SwitchOutages.onVerified(step);
+            return;
+        }
+        Optional<SwitchComparison.Attempt> attempt = step.datapath
+                .comparison()
+                .attempt()
+                .filter(last -> last.intent().equals(intent));
+        if (attempt.filter(last -> !step.now.reached(last.retryAt())).isPresent()) {
+            if (attempt.get().count() == 1) {
+                step.logEvent(
+                        Severity.WARNING,
+                        "flows-not-held",
+                        "the switch does not hold the flows that were sent; %d flows differ: %s",
+                        delta.size(),
+                        summarize(delta));
+            }
+            step.datapath = step.datapath.waiting(intent);
+            return;
+        }
+        if (FlowRepair.admitRepair(step, snapshot, intent, delta)) {
+            var next = new SwitchComparison.Attempt(
+                    intent,
+                    attempt.map(SwitchComparison.Attempt::count).orElse(0) + 1,
+                    step.now.plus(CHANGE_RETRY),
+                    ReadBack.affectedPools(delta, snapshot.own()));
+            step.datapath = step.datapath.changing(next, scope);
+            step.emit(new NodeEffect.ChangeSwitch(delta));
+        }
+        step.dirty = true;
+    }
+
+    /** Returns true if the intent alone decides which flows the switch should hold. */
+    private static boolean everythingServed(StepContext step) {
+        return step.datapath.quarantine().retained().isEmpty();
+    }
+
+    /** Returns the groups of the given pools, or all groups. */
+    private static SortedMap<Integer, Group> of(Optional<SortedSet<Integer>> pools, SortedMap<Integer, Group> groups) {
+        SortedMap<Integer, Group> those = new TreeMap<>(groups);
+        pools.ifPresent(some -> those.keySet().removeIf(group -> !some.contains(SlotFunctions.poolOf(group))));
+        return those;
+    }
+
+    private static String summarize(FlowDelta delta) {
+        List<String> changes = new ArrayList<>();
+        delta.putGroups().forEach(group -> changes.add("restores " + group));
+        delta.deleteGroups().forEach(group -> changes.add("removes group " + Integer.toUnsignedString(group)));
+        delta.delete().forEach(key -> changes.add("removes " + key));
+        delta.add().forEach(flow -> changes.add("restores " + flow));
+        String first = String.join("; ", changes.subList(0, Math.min(SHOWN_MAX, changes.size())));
+        return changes.size() > SHOWN_MAX ? first + "; ..." : first;
+    }
+}

@@ -1,0 +1,119 @@
+package io.quorumlb.node.core.install;
+
+import io.quorumlb.node.core.state.NodeEffect.Severity;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.dataplane.SwitchProblem;
+import io.quorumlb.node.core.state.dataplane.SwitchSetup;
+import io.quorumlb.ovs.flow.SwitchDatabase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Checks the switch's OVSDB configuration, and logs each problem once when it appears and once when it is resolved.
+ * Changes nothing.
+ */
+public final class SwitchConfigCheck {
+    private static final String SECURE = "secure";
+
+    private SwitchConfigCheck() {}
+
+    public static void onDatabaseRead(StepContext step, SwitchDatabase database) {
+        SwitchSetup before = step.datapath.setup();
+        List<SwitchProblem> problems = problems(step.settings, database);
+        step.datapath = step.datapath.withSetup(new SwitchSetup(Optional.of(database), "", problems));
+        checkVersion(step, before.database(), database);
+        for (SwitchProblem problem : problems) {
+            if (!before.problems().contains(problem)) {
+                step.logEvent(Severity.WARNING, problem.code(), "%s", problem.message());
+                step.dirty = true;
+            }
+        }
+        for (SwitchProblem problem : before.problems()) {
+            if (problems.stream().noneMatch(still -> still.code().equals(problem.code()))) {
+                step.logEvent(Severity.INFO, problem.code(), "resolved: %s", problem.message());
+                step.dirty = true;
+            }
+        }
+        if (!before.failure().isEmpty()) {
+            step.logEvent(Severity.INFO, "database-read", "OVSDB is reachable again");
+            step.dirty = true;
+        }
+    }
+
+    private static void checkVersion(StepContext step, Optional<SwitchDatabase> before, SwitchDatabase database) {
+        String old = before.map(SwitchDatabase::version).orElse("");
+        if (old.equals(database.version())) {
+            return;
+        }
+        step.logEvent(
+                Severity.INFO,
+                "switch-version",
+                "Open vSwitch version from=%s to=%s datapath=%s",
+                old.isEmpty() ? "unknown" : old,
+                database.version(),
+                SwitchSetup.datapath(database));
+        step.dirty = true;
+        if (!old.isEmpty()) {
+            // A different Open vSwitch process holds the flows now, so all knowledge of the old one is invalid.
+            FlowReconciler.invalidate(step);
+        }
+    }
+
+    public static void onDatabaseFailed(StepContext step, String reason) {
+        SwitchSetup before = step.datapath.setup();
+        if (!before.failure().equals(reason)) {
+            step.logEvent(Severity.WARNING, "database-failed", "cannot read OVSDB reason=\"%s\"", reason);
+            step.datapath = step.datapath.withSetup(new SwitchSetup(before.database(), reason, before.problems()));
+            step.dirty = true;
+        }
+    }
+
+    private static List<SwitchProblem> problems(NodeSettings settings, SwitchDatabase database) {
+        if (database.bridge().isEmpty()) {
+            return List.of(new SwitchProblem("bridge-missing", "the configured bridge does not exist in OVSDB"));
+        }
+        List<SwitchProblem> problems = new ArrayList<>();
+        SwitchDatabase.Bridge bridge = database.bridge().get();
+        if (!bridge.failMode().equals(SECURE)) {
+            problems.add(new SwitchProblem(
+                    "fail-mode",
+                    ("bridge %s: fail_mode must be secure but is %s; without quorumlb's flows the bridge would forward like a hub. Changing it"
+                                    + " clears all flows once, so take the node out of traffic and run: ovs-vsctl set-fail-mode %s"
+                                    + " secure")
+                            .formatted(
+                                    bridge.name(),
+                                    bridge.failMode().isEmpty() ? "not set" : bridge.failMode(),
+                                    bridge.name())));
+        }
+        if (!bridge.controllers().isEmpty()) {
+            problems.add(new SwitchProblem(
+                    "second-controller",
+                    ("bridge %s has the OpenFlow controller %s configured, which may change quorumlb's flows. Removing it clears all"
+                                    + " flows once, so take the node out of traffic and run: ovs-vsctl del-controller %s")
+                            .formatted(bridge.name(), String.join(" ", bridge.controllers()), bridge.name())));
+        }
+        Stream.concat(Stream.of(settings.uplink()), settings.segments().values().stream())
+                .flatMap(attachment -> Stream.of(attachment.port(), attachment.interfaceName()))
+                .flatMap(name -> port(name, database).stream())
+                .forEach(problems::add);
+        return problems;
+    }
+
+    /** A missing port is not reported here: the OpenFlow connection detects it first. */
+    private static Optional<SwitchProblem> port(String name, SwitchDatabase database) {
+        SwitchDatabase.Port port = database.ports().get(name);
+        if (port == null) {
+            return Optional.empty();
+        }
+        if (!port.error().isEmpty()) {
+            return Optional.of(new SwitchProblem(
+                    "port-failed", "Open vSwitch could not create port %s: %s".formatted(name, port.error())));
+        }
+        return port.linkState().equals("down")
+                ? Optional.of(new SwitchProblem("port-down", "the link of port %s is down".formatted(name)))
+                : Optional.empty();
+    }
+}

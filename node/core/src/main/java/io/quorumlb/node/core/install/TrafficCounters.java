@@ -1,0 +1,214 @@
+package io.quorumlb.node.core.install;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.dataplane.CounterState;
+import io.quorumlb.node.core.state.dataplane.RatedCount;
+import io.quorumlb.node.core.state.dataplane.TrafficView;
+import io.quorumlb.node.core.state.dataplane.TrafficView.OfDrop;
+import io.quorumlb.node.core.state.dataplane.TrafficView.OfLeaving;
+import io.quorumlb.node.core.state.dataplane.TrafficView.OfListener;
+import io.quorumlb.node.core.state.dataplane.TrafficView.OfMember;
+import io.quorumlb.node.core.state.dataplane.TrafficView.OfVip;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.FlowCounterKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Accumulates the switch's flow counters. This adds no load on the switch, because the audit dumps all flows anyway.
+ */
+public final class TrafficCounters {
+
+    private TrafficCounters() {}
+
+    public static void onSwitchRead(StepContext step, SwitchSnapshot snapshot) {
+        ClusterState cluster = step.log.cluster();
+        // No counter may be dropped before the node has caught up with the configuration.
+        boolean known = step.log.caughtUp();
+        step.counters = step.counters.read(
+                step.counters.counters().read(snapshot.own(), counted -> !known || exists(cluster, counted)), step.now);
+    }
+
+    private static boolean exists(ClusterState cluster, FlowCounterKey counted) {
+        Model model = cluster.model();
+        return switch (counted) {
+            case FlowCounterKey.Received(int listener) -> model.listeners().containsKey(listener);
+            case FlowCounterKey.Forwarded(int listener, int member) ->
+                model.listeners().containsKey(listener) && present(model, member);
+            case FlowCounterKey.Replied(var reply) -> listener(model, reply).isPresent();
+            case FlowCounterKey.Returned(int member, var reply) ->
+                present(model, member) && listener(model, reply).isPresent();
+            case FlowCounterKey.Echoed _ -> true;
+            case FlowCounterKey.Older _ -> false;
+            case FlowCounterKey.Heard(int member) -> mayLeave(cluster, member);
+            case FlowCounterKey.Ended(int member) -> mayLeave(cluster, member);
+            case FlowCounterKey.Dropped drop ->
+                (drop.poolId() == 0 || model.pools().containsKey(drop.poolId()))
+                        && (drop.memberId() == 0 || present(model, drop.memberId()));
+        };
+    }
+
+    /** A member that serves again briefly still has the connections that were counted before. */
+    private static boolean mayLeave(ClusterState cluster, int memberId) {
+        return cluster.model()
+                .members()
+                .find(memberId)
+                .filter(member -> !member.retired())
+                .flatMap(member -> cluster.generation(member.poolId()))
+                .filter(generation -> generation.handoverFrom() > 0)
+                .isPresent();
+    }
+
+    private static boolean present(Model model, int memberId) {
+        return model.members()
+                .find(memberId)
+                .filter(member -> !member.retired())
+                .isPresent();
+    }
+
+    /** Returns the listener that matches the reply flow; of nested port ranges, the narrowest. */
+    private static Optional<Listener> listener(Model model, FlowCounterKey.Reply reply) {
+        return model.listeners().values().stream()
+                .filter(listener -> poolsOf(model, listener).contains(reply.poolId())
+                        && listener.vip().equals(reply.vip())
+                        && matchesReply(listener.traffic(), reply))
+                .min(Comparator.comparingInt(
+                        listener -> listener.traffic().ports().last()
+                                - listener.traffic().ports().first()));
+    }
+
+    private static boolean matchesReply(Traffic traffic, FlowCounterKey.Reply reply) {
+        return switch (traffic) {
+            case Traffic.Ports(Protocol protocol, var ports, var _) ->
+                protocol.number() == reply.protocol() && ports.first() <= reply.port() && reply.port() <= ports.last();
+            case Traffic.AllPorts(Protocol protocol) -> protocol.number() == reply.protocol() && reply.port() == 0;
+            case Traffic.Everything() -> reply.protocol() == 0;
+        };
+    }
+
+    /** The listener and member to which replies belong. */
+    private record Pair(int listenerId, int memberId) implements Comparable<Pair> {
+        private static final Comparator<Pair> ORDER =
+                Comparator.comparingInt(Pair::listenerId).thenComparingInt(Pair::memberId);
+
+        @Override
+        public int compareTo(Pair other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    /** Returns the counters mapped to the configured objects; empty before the first flow dump. */
+    public static Optional<TrafficView> view(NodeState state, MonotonicTime now) {
+        return state.counters().readAt().map(at -> view(state.cluster(), state.counters(), now, at));
+    }
+
+    private static TrafficView view(
+            ClusterState cluster, CounterState counters, MonotonicTime now, MonotonicTime readAt) {
+        Model model = cluster.model();
+        SortedMap<Integer, RatedCount> answered = new TreeMap<>();
+        SortedMap<Pair, RatedCount> returned = new TreeMap<>();
+        SortedMap<FlowCounterKey.Reply, Optional<Listener>> listeners = new TreeMap<>();
+        List<OfDrop> drops = new ArrayList<>();
+        List<OfLeaving> leaving = new ArrayList<>();
+        for (FlowCounterKey counted : counters.counters().totals().keySet()) {
+            switch (counted) {
+                case FlowCounterKey.Replied(var reply) ->
+                    listeners
+                            .computeIfAbsent(reply, missing -> listener(model, missing))
+                            .ifPresent(listener ->
+                                    answered.merge(listener.id(), counters.rated(counted), RatedCount::plus));
+                case FlowCounterKey.Returned(int member, var reply) ->
+                    listeners
+                            .computeIfAbsent(reply, missing -> listener(model, missing))
+                            .ifPresent(listener -> returned.merge(
+                                    new Pair(listener.id(), member), counters.rated(counted), RatedCount::plus));
+                case FlowCounterKey.Dropped drop ->
+                    drops.add(new OfDrop(
+                            drop, pool(model, drop.poolId()), member(model, drop.memberId()), counters.rated(drop)));
+                case FlowCounterKey.Heard(int member) ->
+                    leaving(cluster, member)
+                            .ifPresent(found -> leaving.add(new OfLeaving(found, openConnections(counters, member))));
+                case FlowCounterKey.Received _,
+                        FlowCounterKey.Forwarded _,
+                        FlowCounterKey.Echoed _,
+                        FlowCounterKey.Older _,
+                        FlowCounterKey.Ended _ -> {
+                    // Looked up by key below.
+                }
+            }
+        }
+        List<OfListener> ofListeners = new ArrayList<>();
+        List<OfMember> ofMembers = new ArrayList<>();
+        SortedMap<IpAddress, OfVip> ofVips = new TreeMap<>();
+        for (Listener listener : model.listeners().values()) {
+            var both = new OfVip(
+                    counters.rated(new FlowCounterKey.Received(listener.id())),
+                    answered.getOrDefault(listener.id(), RatedCount.ZERO));
+            ofListeners.add(new OfListener(listener, both.received(), both.returned()));
+            ofVips.merge(listener.vip(), both, OfVip::plus);
+            for (int pool : poolsOf(model, listener)) {
+                for (Member member : model.presentMembersOf(pool)) {
+                    ofMembers.add(new OfMember(
+                            listener,
+                            member,
+                            counters.rated(new FlowCounterKey.Forwarded(listener.id(), member.id())),
+                            returned.getOrDefault(new Pair(listener.id(), member.id()), RatedCount.ZERO)));
+                }
+            }
+        }
+        return new TrafficView(
+                now.since(readAt),
+                ofListeners,
+                ofVips,
+                ofMembers,
+                drops,
+                counters.rated(new FlowCounterKey.Echoed()),
+                leaving);
+    }
+
+    private static Optional<Member> leaving(ClusterState cluster, int memberId) {
+        return cluster.model()
+                .members()
+                .find(memberId)
+                .filter(member -> cluster.generation(member.poolId())
+                        .flatMap(generation -> generation.member(memberId))
+                        .filter(known -> known.effectiveWeight() == 0)
+                        .isPresent());
+    }
+
+    private static long openConnections(CounterState counters, int member) {
+        long heard = counters.rated(new FlowCounterKey.Heard(member)).total().packets();
+        return Math.max(
+                0,
+                heard - counters.rated(new FlowCounterKey.Ended(member)).total().packets());
+    }
+
+    /** Returns the pools to which a listener may forward: its own pool and its fallback pool. */
+    private static List<Integer> poolsOf(Model model, Listener listener) {
+        return Stream.concat(Stream.of(listener.poolId()), model.fallbackOf(listener).map(Pool::id).stream())
+                .toList();
+    }
+
+    private static String pool(Model model, int poolId) {
+        return model.pools().find(poolId).map(Pool::name).orElse("");
+    }
+
+    private static String member(Model model, int memberId) {
+        return model.members().find(memberId).map(Member::name).orElse("");
+    }
+}

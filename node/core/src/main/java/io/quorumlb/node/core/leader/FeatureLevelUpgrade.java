@@ -1,0 +1,83 @@
+package io.quorumlb.node.core.leader;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.report.ClusterView.NodeView;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEffect.Severity;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+
+/**
+ * Raises the feature level, on the leader, to the lowest level that any node supports, including nodes out of service.
+ * An unreachable node blocks the upgrade, because it may return with its old version.
+ */
+public final class FeatureLevelUpgrade {
+    /** A proposal that is not applied within this time is repeated. */
+    private static final Duration PERIOD = Duration.ofMillis(500);
+
+    private FeatureLevelUpgrade() {}
+
+    public static void tick(StepContext step) {
+        boolean mayRise = step.log.cluster().featureLevel() < step.settings.featureLevel();
+        boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
+        if (!mayRise || !leads || !step.now.reached(step.leaderTasks.nextClusterSettingsCheck())) {
+            return;
+        }
+        NodeState state = step.state();
+        int least = step.settings.nodes().stream()
+                .mapToInt(node -> supportedLevel(state, node, step.now).orElse(0))
+                .min()
+                .orElse(0);
+        boolean rises = least > step.log.cluster().featureLevel();
+        step.leaderTasks = step.leaderTasks.withNextClusterSettingsCheck(step.now.plus(PERIOD));
+        if (rises) {
+            step.logEvent(
+                    Severity.INFO,
+                    "feature-level-proposed",
+                    "all nodes support a higher feature level; proposing it level=%d",
+                    least);
+            step.emit(new NodeEffect.Propose(new Command.SetFeatureLevel(least)));
+        }
+    }
+
+    /** Returns the highest level that a node supports; empty if it is unreachable. */
+    private static OptionalInt supportedLevel(NodeState state, NodeId node, MonotonicTime now) {
+        if (node.equals(state.settings().self())) {
+            return OptionalInt.of(state.settings().featureLevel());
+        }
+        return ClusterViews.view(state, node, now)
+                .freshReport()
+                .map(report -> OptionalInt.of(report.featureLevel()))
+                .orElse(OptionalInt.empty());
+    }
+
+    /** Returns true if a reachable node runs a version that predates feature levels. */
+    static boolean hasLevelZeroNode(NodeState state, MonotonicTime now) {
+        return state.settings().nodes().stream()
+                .anyMatch(node -> supportedLevel(state, node, now).equals(OptionalInt.of(0)));
+    }
+
+    /** Returns a description of the nodes that block a feature level; empty if none does. */
+    public static String blockers(NodeState state, int level, MonotonicTime now) {
+        if (state.cluster().featureLevel() >= level) {
+            return "";
+        }
+        return state.settings().nodes().stream()
+                .filter(node -> supportedLevel(state, node, now).orElse(0) < level)
+                .map(node -> blockers(ClusterViews.view(state, node, now)))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String blockers(NodeView node) {
+        return node.freshReport()
+                .map(report -> "node %s supports only level %d".formatted(node.node(), report.featureLevel()))
+                .orElseGet(() -> "node %s %s".formatted(node.node(), ClusterViews.describeUnreachable(node)));
+    }
+}

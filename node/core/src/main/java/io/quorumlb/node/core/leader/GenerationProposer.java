@@ -1,0 +1,267 @@
+package io.quorumlb.node.core.leader;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.ConcurrentWrites;
+import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.model.Guard;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.EvidenceCollector;
+import io.quorumlb.consensus.plan.Hold;
+import io.quorumlb.consensus.plan.Plan;
+import io.quorumlb.consensus.plan.Planner;
+import io.quorumlb.consensus.plan.PoolStart;
+import io.quorumlb.consensus.plan.PoolView;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.node.core.forwarding.DigestAgreement;
+import io.quorumlb.node.core.report.Observations;
+import io.quorumlb.node.core.state.Containment;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEffect.Severity;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.PlanningBasis;
+import io.quorumlb.node.core.state.PoolHistory;
+import io.quorumlb.node.core.state.Proposal;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Plans each pool and, on the leader, proposes its next generation. */
+public final class GenerationProposer {
+    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY = Duration.ofMillis(200);
+
+    /** The state machine rejected a plan made from its own state. That is a bug, and a fast retry does not help. */
+    private static final Duration REJECTED_RETRY = Duration.ofSeconds(5);
+
+    /** The scan period while idle. New input triggers a scan at once. */
+    private static final Duration SCAN_PERIOD = Duration.ofMillis(100);
+
+    /** The pause after a scan, per thousand members scanned. It limits scanning to about a tenth of one CPU. */
+    private static final Duration PAUSE_PER_THOUSAND_MEMBERS = Duration.ofMillis(100);
+
+    /** After this many stale proposals in a row, changes of health are proposed without the configuration's changes. */
+    private static final int STALE_MAX = 2;
+
+    private GenerationProposer() {}
+
+    public static void onProposalFinished(StepContext step, Command.CommitGeneration command, ProposeOutcome outcome) {
+        int poolId = command.poolId();
+        Proposal proposal = step.proposals.get(poolId);
+        if (proposal == null) {
+            return;
+        }
+        switch (outcome) {
+            case ProposeOutcome.Committed(Outcome.Done _) -> {
+                // The entry arrives through the Raft log. Until then the same change must not be proposed again.
+            }
+            case ProposeOutcome.Committed(Outcome.Rejected rejection) -> {
+                if (rejection.cause() == Outcome.Cause.STALE) {
+                    step.proposals.remove(poolId);
+                    PoolHistory history = step.planning.pool(poolId);
+                    step.planning = step.planning.withPool(
+                            poolId, history.withStaleProposals(Math.min(STALE_MAX, history.staleProposals() + 1)));
+                } else {
+                    step.logEvent(
+                            Severity.WARNING,
+                            "generation-refused",
+                            "generation rejected pool=%d reason=\"%s\"",
+                            poolId,
+                            rejection.message());
+                    step.proposals.put(poolId, proposal.until(step.now.plus(REJECTED_RETRY)));
+                }
+            }
+            // The next leader plans it.
+            case ProposeOutcome.NotLeader _, ProposeOutcome.TooNew _ ->
+                step.proposals.put(poolId, proposal.until(step.now.plus(RETRY)));
+            case ProposeOutcome.Unknown(String reason) -> {
+                step.logEvent(
+                        Severity.WARNING,
+                        "generation-unknown",
+                        "outcome of generation proposal unknown pool=%d reason=\"%s\"",
+                        poolId,
+                        reason);
+                step.proposals.put(poolId, proposal.until(step.now.plus(RETRY)));
+            }
+        }
+    }
+
+    /** Returns true if there is new input or the scan period has elapsed. */
+    static boolean isScanDue(StepContext step) {
+        MonotonicTime last = step.planning.scannedAt();
+        Duration pause = PAUSE_PER_THOUSAND_MEMBERS.multipliedBy(
+                step.planning.basis().map(PlanningBasis::members).orElse(0) / 1000);
+        return step.now.reached(last.plus(SCAN_PERIOD.compareTo(pause) > 0 ? SCAN_PERIOD : pause))
+                || ((step.dirty || step.inputReceived) && step.now.reached(last.plus(pause)));
+    }
+
+    public static void tick(StepContext step) {
+        SortedSet<Integer> freed = releaseFinishedProposals(step);
+        if (freed.isEmpty() && !isScanDue(step)) {
+            return;
+        }
+        boolean agreed = DigestAgreement.allAgree(step.state());
+        PlanningScope.Scan scan = PlanningScope.next(step, freed, !agreed);
+        Observations observations = new Observations(step.state(), step.now);
+        HealthHistory.update(step, scan, observations);
+        // A leader that builds different tables than the majority must not plan: the other nodes could not install the
+        // result.
+        boolean leads = step.log.leadership() instanceof Leadership.Leading
+                && step.log.caughtUp()
+                && DigestAgreement.outvoted(step.state()).isEmpty();
+        for (Pool pool : scan.pools()) {
+            if (!leads) {
+                recordHolds(step, pool, Optional.empty(), List.of());
+            } else if (!step.proposals.containsKey(pool.id())) {
+                Containment.pool(step, pool.id(), "planning", () -> {
+                    Optional<Command.CommitGeneration> correction =
+                            agreed ? Optional.empty() : DigestAgreement.correction(step.state(), pool);
+                    correction.ifPresentOrElse(
+                            command -> propose(step, pool, command, 0, 0),
+                            () -> planAndPropose(step, pool, observations));
+                });
+            }
+        }
+    }
+
+    /** Removes the proposals that are committed or timed out, and returns their pools, which may be planned again. */
+    private static SortedSet<Integer> releaseFinishedProposals(StepContext step) {
+        SortedSet<Integer> freed = new TreeSet<>();
+        step.proposals.forEach((id, proposal) -> {
+            if (step.now.reached(proposal.blockedUntil())
+                    || step.log.cluster().generationNumber(id) >= proposal.number()) {
+                freed.add(id);
+            }
+        });
+        step.proposals.keySet().removeAll(freed);
+        return freed;
+    }
+
+    private static void planAndPropose(StepContext step, Pool pool, Observations observations) {
+        var planned = planned(step.state(), pool, observations, step.now);
+        recordHolds(step, pool, Optional.of(planned), planned.plan().holds());
+        if (proposable(step, pool, planned) instanceof Plan.Commit commit && !isFirstAndEarly(step, commit)) {
+            var command = duringStart(step, pool, commit.command())
+                    .withEvidence(EvidenceCollector.collect(
+                            commit.byHealth(),
+                            observations::of,
+                            step.settings.voters(),
+                            pool.monitor(),
+                            (observer, member) ->
+                                    step.planning.member(member, step.now).since(observer, step.now)));
+            propose(
+                    step,
+                    pool,
+                    command,
+                    commit.movement().moved(),
+                    commit.movement().collateral());
+        }
+    }
+
+    /** Returns the generation with the handover that it needs if the pool has just begun to serve. */
+    private static Command.CommitGeneration duringStart(StepContext step, Pool pool, Command.CommitGeneration command) {
+        if (command.handoverFrom() == 0) {
+            return command;
+        }
+        return PoolStart.continuedBy(step.log.cluster(), pool, command)
+                .filter(start -> isYoungerThan(step, start.first(), PoolStart.length(pool)))
+                .map(start -> start.adjust(command))
+                .orElse(command);
+    }
+
+    /** Both clocks must agree: a node that replays its log has only just applied old generations. */
+    private static boolean isYoungerThan(StepContext step, PoolGeneration generation, Duration limit) {
+        NodeState state = step.state();
+        long committed = generation.committedMillis();
+        return (committed == 0 || state.replicatedTime(step.now) - committed < limit.toMillis())
+                && state.appliedAgo(generation.poolId(), generation.number(), step.now)
+                        .filter(age -> age.compareTo(limit) < 0)
+                        .isPresent();
+    }
+
+    /** Returns the plan, or only its changes of health if writes to the pool keep invalidating the whole of it. */
+    private static Plan proposable(StepContext step, Pool pool, PoolHistory.Planned planned) {
+        boolean starved = planned.plan() instanceof Plan.Commit
+                && step.planning.pool(pool.id()).staleProposals() >= STALE_MAX
+                && ConcurrentWrites.tolerated(step.log.cluster());
+        return starved && Planner.healthOnly(step.log.cluster(), pool, planned.view()) instanceof Plan.Commit health
+                ? health
+                : planned.plan();
+    }
+
+    private static boolean isFirstAndEarly(StepContext step, Plan.Commit commit) {
+        return commit.command().effectiveWeights().values().stream().anyMatch(weight -> weight > 0)
+                && SlotFunctionChoice.pending(step);
+    }
+
+    static void propose(StepContext step, Pool pool, Command.CommitGeneration command, int moved, int collateral) {
+        step.proposals.put(pool.id(), new Proposal(command.number(), step.now.plus(PROPOSAL_TIMEOUT)));
+        step.logEvent(
+                Severity.INFO,
+                "generation-proposed",
+                "generation proposed pool=%s generation=%d digest=%s moved=%d collateral=%d cause=%s reason=\"%s\"",
+                pool.name(),
+                command.number(),
+                command.expected(),
+                moved,
+                collateral,
+                command.cause(),
+                command.reason());
+        step.emit(new NodeEffect.Propose(command));
+    }
+
+    /**
+     * Stores the plan and its holds, and logs each hold once when it starts and once when it ends. Transient holds are
+     * not logged.
+     */
+    private static void recordHolds(
+            StepContext step, Pool pool, Optional<PoolHistory.Planned> planned, List<Hold> all) {
+        List<Hold> holds = all.stream().filter(hold -> !hold.isTransient()).toList();
+        PoolHistory history = step.planning.pool(pool.id());
+        List<String> before = history.holds().stream().map(Hold::code).toList();
+        List<String> after = holds.stream().map(Hold::code).toList();
+        holds.stream()
+                .filter(hold -> !before.contains(hold.code()))
+                .forEach(
+                        hold -> step.logEvent(Severity.WARNING, hold.code(), "pool=%s %s", pool.name(), hold.detail()));
+        before.stream()
+                .filter(code -> !after.contains(code))
+                .forEach(code -> step.logEvent(Severity.INFO, "hold-ended", "pool=%s %s has ended", pool.name(), code));
+        step.dirty |= !holds.equals(history.holds());
+        PoolHistory next = history.with().planned(planned).holds(holds).build();
+        boolean massFailure = after.contains(Guard.MASS_FAILURE.code());
+        step.planning =
+                step.planning.withPool(pool.id(), massFailure ? next.withMassFailureAt(Optional.of(step.now)) : next);
+    }
+
+    /** Returns the plan that this node would make for the pool as leader. */
+    public static Plan plan(NodeState state, Pool pool, MonotonicTime now) {
+        return planned(state, pool, new Observations(state, now), now).plan();
+    }
+
+    /** Returns the plan that this node would make if every guard were overridden. */
+    public static Plan unguarded(NodeState state, Pool pool, MonotonicTime now) {
+        var view = HealthHistory.view(state, pool, new Observations(state, now), now);
+        return Planner.unguarded(state.cluster(), pool, view.withPhase(PoolView.Phase.FREE));
+    }
+
+    private static PoolHistory.Planned planned(
+            NodeState state, Pool pool, Observations observations, MonotonicTime now) {
+        var view = HealthHistory.view(state, pool, observations, now);
+        long revision = state.cluster().revision();
+        long generation = state.cluster().generationNumber(pool.id());
+        return state.planning()
+                .pool(pool.id())
+                .planned()
+                .filter(last -> last.revision() == revision
+                        && last.generation() == generation
+                        && last.view().equals(view))
+                .orElseGet(() ->
+                        new PoolHistory.Planned(revision, generation, view, Planner.plan(state.cluster(), pool, view)));
+    }
+}

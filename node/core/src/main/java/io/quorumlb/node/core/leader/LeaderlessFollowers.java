@@ -1,0 +1,57 @@
+package io.quorumlb.node.core.leader;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.record.NodeReport;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Detects nodes that gossip with the leader but report having no leader. A leader that sends a snapshot to a paused
+ * node may wait forever for the response and stop replicating to it; a new leader starts over. A leader steps down at
+ * most once per such node. If that does not help, the network path is broken.
+ */
+final class LeaderlessFollowers {
+    /** A node start or an election takes a few seconds. */
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+
+    private LeaderlessFollowers() {}
+
+    /** Returns a node that a different leader might be able to replicate to. */
+    static Optional<NodeId> check(StepContext step) {
+        NodeState state = step.state();
+        SortedMap<NodeId, MonotonicTime> leaderless = new TreeMap<>();
+        SortedSet<NodeId> steppedDownFor = new TreeSet<>(step.leaderTasks.steppedDownFor());
+        for (NodeId node : state.settings().nodes()) {
+            if (node.equals(step.settings.self())) {
+                continue;
+            }
+            Optional<NodeReport> report =
+                    ClusterViews.view(state, node, step.now).freshReport();
+            if (report.filter(LeaderlessFollowers::hasNoLeader).isPresent()) {
+                leaderless.put(node, step.leaderTasks.leaderless().getOrDefault(node, step.now));
+            } else if (report.isPresent()) {
+                steppedDownFor.remove(node);
+            }
+        }
+        step.leaderTasks = step.leaderTasks.withLeaderless(leaderless).withSteppedDownFor(steppedDownFor);
+        return leaderless.entrySet().stream()
+                .filter(entry -> step.now.since(entry.getValue()).compareTo(LIMIT) > 0
+                        && !steppedDownFor.contains(entry.getKey()))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    static boolean hasNoLeader(NodeReport report) {
+        return report.leadership() instanceof Leadership.Searching;
+    }
+}

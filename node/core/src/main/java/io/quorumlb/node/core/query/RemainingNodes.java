@@ -1,0 +1,92 @@
+package io.quorumlb.node.core.query;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.ForwardingNodes;
+import io.quorumlb.node.core.report.NodeHealth;
+import io.quorumlb.node.core.report.NodeHealthEvaluator;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The nodes that remain if one node is taken out.
+ *
+ * @param staying the other voters that are able to continue
+ * @param required the number of voters required for quorum
+ * @param missing one message for each other node that does not count
+ */
+public record RemainingNodes(SortedSet<NodeId> staying, int required, List<String> missing) {
+    public RemainingNodes {
+        staying = Collections.unmodifiableSortedSet(new TreeSet<>(staying));
+        missing = List.copyOf(missing);
+    }
+
+    /**
+     * Returns the voters that forward traffic without the node. The node keeps its vote, so a majority of all voters is
+     * required. A voter counts only if it forwards every listener that the node forwards.
+     */
+    public static RemainingNodes without(NodeState state, NodeId node, MonotonicTime now) {
+        SortedSet<NodeId> staying = new TreeSet<>();
+        List<String> missing = new ArrayList<>();
+        ForwardingNodes carriers = ForwardingNodes.of(state, now);
+        for (NodeHealth status : NodeHealthEvaluator.of(state, now)) {
+            if (!status.node().equals(node)) {
+                Optional<String> lacks = carriers.missingListener(status.node(), new TreeSet<>(List.of(node)));
+                if (!status.serving()) {
+                    missing.add("%s is not forwarding (%s)".formatted(status.node(), status.reason()));
+                } else if (lacks.isPresent()) {
+                    missing.add(lacks.get());
+                } else if (state.settings().voters().contains(status.node())) {
+                    staying.add(status.node());
+                }
+            }
+        }
+        return new RemainingNodes(staying, state.settings().majority(), missing);
+    }
+
+    /**
+     * Returns the voters that remain once the node loses its vote. A majority of them must be available, or the change
+     * could never be reverted.
+     */
+    public static RemainingNodes withoutVoteOf(NodeState state, NodeId node, MonotonicTime now) {
+        SortedSet<NodeId> voters = new TreeSet<>(state.settings().voters());
+        voters.remove(node);
+        SortedSet<NodeId> staying = new TreeSet<>();
+        List<String> missing = new ArrayList<>();
+        for (NodeId voter : voters) {
+            if (ClusterViews.caughtUp(state, voter, now)
+                    .filter(report -> !(report.leadership() instanceof Leadership.Searching))
+                    .isPresent()) {
+                staying.add(voter);
+            } else {
+                boolean reachable = ClusterViews.view(state, voter, now).reachable();
+                missing.add(
+                        "%s %s".formatted(voter, reachable ? "has not caught up with the Raft log" : "is unreachable"));
+            }
+        }
+        return new RemainingNodes(staying, voters.size() / 2 + 1, missing);
+    }
+
+    /** Returns a message if the remaining nodes would not form a quorum; empty if they would. */
+    public Optional<String> quorumProblem(NodeId node) {
+        if (staying.size() >= required) {
+            return Optional.empty();
+        }
+        String left = staying.isEmpty()
+                ? "without %s no other node would remain".formatted(node)
+                : "without %s only %s would remain, so this would lose quorum (%d required)"
+                        .formatted(
+                                node,
+                                staying.stream().map(NodeId::value).collect(Collectors.joining(" and ")),
+                                required);
+        return Optional.of(missing.isEmpty() ? left : left + ": " + String.join("; ", missing));
+    }
+}

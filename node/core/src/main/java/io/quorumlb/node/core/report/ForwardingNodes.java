@@ -1,0 +1,190 @@
+package io.quorumlb.node.core.report;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.report.ClusterView.NodeView;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.RouteState;
+import io.quorumlb.node.core.state.record.Defect;
+import io.quorumlb.node.core.state.record.InstallState;
+import io.quorumlb.node.core.state.record.NodeReport;
+import io.quorumlb.node.core.state.record.PoolReport;
+import io.quorumlb.node.core.state.record.RouteGap;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the nodes that forward a listener's traffic, from their fresh reports. A node forwards it if it exports the VIP
+ * over an Established BGP session and its switch holds a committed slot table of the pool. The table may be of an
+ * earlier generation: a change is installed atomically, so the switch forwards throughout.
+ */
+public final class ForwardingNodes {
+    /**
+     * A node with a fresh report.
+     *
+     * @param tables the reports of the pools whose table is in its switch, by pool ID
+     */
+    private record Reporter(NodeReport report, SortedMap<Integer, PoolReport> tables) {}
+
+    private final ClusterState cluster;
+    private final SortedSet<IpAddress> required;
+    private final SortedMap<NodeId, Reporter> reporters = new TreeMap<>();
+    private final List<NodeId> silent = new ArrayList<>();
+
+    private ForwardingNodes(ClusterState cluster) {
+        this.cluster = cluster;
+        this.required = RouteState.requiredVips(cluster);
+    }
+
+    /** Returns the forwarding nodes as this node sees them. */
+    public static ForwardingNodes of(NodeState state, MonotonicTime now) {
+        var forwarding = new ForwardingNodes(state.cluster());
+        for (NodeView node : ClusterViews.of(state, now).nodes()) {
+            node.freshReport()
+                    .ifPresentOrElse(
+                            report -> forwarding.add(node.node(), report), () -> forwarding.silent.add(node.node()));
+        }
+        return forwarding;
+    }
+
+    private void add(NodeId node, NodeReport report) {
+        SortedMap<Integer, PoolReport> tables = new TreeMap<>();
+        report.pools().stream().filter(this::holdsTable).forEach(pool -> tables.put(pool.poolId(), pool));
+        reporters.put(node, new Reporter(report, tables));
+    }
+
+    private boolean holdsTable(PoolReport pool) {
+        boolean verified = pool.state() == InstallState.CONVERGED || pool.state() == InstallState.FROZEN;
+        // The reporting node may have applied a generation that this node has not.
+        if (verified && pool.generation() >= cluster.generationNumber(pool.poolId())) {
+            return true;
+        }
+        return pool.state() != InstallState.NO_SWITCH
+                && cluster.history().getOrDefault(pool.poolId(), List.of()).reversed().stream()
+                        .anyMatch(generation -> pool.installed().equals(Optional.of(generation.expected()))
+                                && !generation.eligible().isEmpty());
+    }
+
+    /** Returns the nodes that forward the listener's traffic, to its fallback pool while that is active. */
+    public SortedSet<NodeId> nodes(Listener listener) {
+        SortedSet<NodeId> nodes = new TreeSet<>();
+        if (required.contains(listener.vip())) {
+            int pool = servingPool(listener);
+            reporters.forEach((node, reporter) -> {
+                if (reporter.report.announces(listener.vip()) && forwards(reporter, listener, pool)) {
+                    nodes.add(node);
+                }
+            });
+        }
+        return nodes;
+    }
+
+    /** A quarantined pool forwards by its retained flows, although the node may be unable to compute their digest. */
+    private static boolean forwards(Reporter reporter, Listener listener, int pool) {
+        List<Defect> defects = reporter.report.defects();
+        return defects.stream().noneMatch(defect -> defect.unserved().contains(listener.id()))
+                && (reporter.tables.containsKey(pool)
+                        || defects.stream().anyMatch(defect -> defect.concerns(Defect.Scope.POOL, pool)));
+    }
+
+    private int servingPool(Listener listener) {
+        return cluster.model()
+                .fallbackOf(listener)
+                .filter(_ -> cluster.empty(listener.poolId()))
+                .map(Pool::id)
+                .orElse(listener.poolId());
+    }
+
+    /** Returns the forwarding nodes whose table is outdated and not merely being updated. */
+    List<NodeId> outdated(Listener listener) {
+        int pool = servingPool(listener);
+        return nodes(listener).stream()
+                .filter(node -> Optional.ofNullable(reporters.get(node))
+                        .filter(reporter -> reporter.report.routes().lastResort()
+                                || Optional.ofNullable(reporter.tables.get(pool))
+                                        .filter(this::stuck)
+                                        .isPresent())
+                        .isPresent())
+                .toList();
+    }
+
+    private boolean stuck(PoolReport pool) {
+        return switch (pool.state()) {
+            // An installation that does not finish lets the route lease expire, which the node reports.
+            case CONVERGED, INSTALLING, NOT_SERVING -> false;
+            case FROZEN -> pool.generation() < cluster.generationNumber(pool.poolId());
+            default -> true;
+        };
+    }
+
+    /** Returns a message about the first defect that a node reports for the listener or its pool. */
+    Optional<String> defect(Listener listener) {
+        return reporters.values().stream()
+                .flatMap(reporter -> reporter.report.defects().stream())
+                .filter(defect -> defect.concerns(Defect.Scope.LISTENER, listener.id())
+                        || defect.concerns(Defect.Scope.POOL, servingPool(listener)))
+                .findFirst()
+                .map(defect -> Defects.describe(cluster.model(), defect));
+    }
+
+    /** Returns the nodes without a fresh report. They may or may not be forwarding. */
+    List<NodeId> silent() {
+        return List.copyOf(silent);
+    }
+
+    /** Returns why nodes that have a route for the VIP do not export it, one message per cause. */
+    List<String> exportProblems(IpAddress vip) {
+        SortedMap<String, List<NodeId>> nodes = new TreeMap<>();
+        reporters.forEach((node, reporter) -> reporter.report
+                .routes()
+                .gap(vip)
+                .filter(RouteGap::offered)
+                .ifPresent(gap -> nodes.computeIfAbsent(gap.reason(), _ -> new ArrayList<>())
+                        .add(node)));
+        return nodes.entrySet().stream()
+                .map(entry -> "node %s: %s".formatted(names(entry.getValue()), entry.getKey()))
+                .toList();
+    }
+
+    /**
+     * Returns a message about the first listener that one of the others forwards and the node does not; empty if none.
+     */
+    public Optional<String> missingListener(NodeId node, SortedSet<NodeId> others) {
+        return cluster.model().listeners().values().stream()
+                .filter(listener -> {
+                    SortedSet<NodeId> nodes = nodes(listener);
+                    return !nodes.contains(node) && others.stream().anyMatch(nodes::contains);
+                })
+                .findFirst()
+                .map(listener -> "%s is not forwarding listener %s: %s"
+                        .formatted(
+                                node,
+                                listener.name(),
+                                Optional.ofNullable(reporters.get(node))
+                                        .flatMap(reporter ->
+                                                reporter.report.routes().gap(listener.vip()))
+                                        .map(RouteGap::reason)
+                                        .orElse("see 'lbctl cluster status'")));
+    }
+
+    /** Returns the first listener that only this node forwards. */
+    public Optional<Listener> forwardedOnlyBy(NodeId node) {
+        return cluster.model().listeners().values().stream()
+                .filter(listener -> List.copyOf(nodes(listener)).equals(List.of(node)))
+                .findFirst();
+    }
+
+    static String names(List<NodeId> nodes) {
+        return nodes.stream().map(NodeId::value).collect(Collectors.joining(", "));
+    }
+}

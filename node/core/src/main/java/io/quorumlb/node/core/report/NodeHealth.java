@@ -1,0 +1,14 @@
+package io.quorumlb.node.core.report;
+
+import io.quorumlb.consensus.model.NodeId;
+
+/**
+ * Whether a node forwards its share of the traffic, as seen from this node.
+ *
+ * @param node the node
+ * @param serving true if it exports at least one VIP over an Established BGP session, or there is nothing to announce
+ * @param maintenance true if an operator took it out of traffic, which is not a fault
+ * @param mismatchedPools the number of pools for which it built a different table than the committed one
+ * @param reason a human-readable description of the problem; empty if there is none
+ */
+public record NodeHealth(NodeId node, boolean serving, boolean maintenance, int mismatchedPools, String reason) {}

@@ -1,0 +1,90 @@
+package io.quorumlb.node.core.report;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Maintenance;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.node.core.report.ClusterView.NodeView;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.RouteState;
+import io.quorumlb.node.core.state.record.InstallState;
+import io.quorumlb.node.core.state.record.NodeReport;
+import io.quorumlb.node.core.state.record.PoolReport;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.List;
+
+/** Evaluates the status of every node from the committed state and the nodes' reports. */
+public final class NodeHealthEvaluator {
+    private final ClusterState cluster;
+
+    private NodeHealthEvaluator(ClusterState cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns the status of every node, by ID. */
+    public static List<NodeHealth> of(NodeState state, MonotonicTime now) {
+        var evaluator = new NodeHealthEvaluator(state.cluster());
+        return ClusterViews.of(state, now).nodes().stream().map(evaluator::of).toList();
+    }
+
+    private NodeHealth of(NodeView view) {
+        return view.freshReport()
+                .map(report -> of(view.node(), report))
+                .orElseGet(() -> new NodeHealth(
+                        view.node(),
+                        false,
+                        inMaintenance(view.node()),
+                        0,
+                        cluster.nodes()
+                                .maintenance(view.node())
+                                .map(Maintenance::describe)
+                                .orElseGet(() -> "unreachable from the other nodes"
+                                        + ClusterViews.exitReason(view)
+                                                .map(reason -> ", it " + reason)
+                                                .orElse(""))));
+    }
+
+    private NodeHealth of(NodeId node, NodeReport report) {
+        List<String> mismatchedPools = report.pools().stream()
+                .filter(NodeHealthEvaluator::isMismatched)
+                .flatMap(pool -> cluster.model().pools().find(pool.poolId()).stream())
+                .map(Pool::name)
+                .toList();
+        boolean serving = cluster.nodes().isForwarding(node) && (report.announced() || !anythingToAnnounce());
+        return new NodeHealth(
+                node,
+                serving,
+                inMaintenance(node),
+                mismatchedPools.size(),
+                cluster.nodes()
+                        .maintenance(node)
+                        .map(Maintenance::describe)
+                        .orElseGet(() -> reason(node, report, serving, mismatchedPools)));
+    }
+
+    private boolean inMaintenance(NodeId node) {
+        return cluster.nodes().maintenance(node).isPresent();
+    }
+
+    private String reason(NodeId node, NodeReport report, boolean serving, List<String> mismatchedPools) {
+        if (!cluster.inService(node)) {
+            return cluster.outOfService().getOrDefault(node, "");
+        }
+        if (!mismatchedPools.isEmpty()) {
+            return "it built a different slot table than the committed one for pool "
+                    + String.join(", ", mismatchedPools);
+        }
+        return serving ? "" : report.notAnnouncedReason();
+    }
+
+    private static boolean isMismatched(PoolReport pool) {
+        return pool.state() == InstallState.MISMATCH || pool.state() == InstallState.DIVERGED;
+    }
+
+    private boolean anythingToAnnounce() {
+        return !RouteState.allWithdrawn(cluster)
+                && cluster.model().listeners().values().stream()
+                        .anyMatch(listener ->
+                                cluster.generation(listener.poolId()).isPresent());
+    }
+}

@@ -1,0 +1,34 @@
+package io.quorumlb.node.core.report;
+
+import io.quorumlb.consensus.model.Listener;
+import java.util.List;
+
+/**
+ * Whether the clients of a listener are served. The CLI, the API and the metrics all use this one rule.
+ *
+ * @param listener the listener
+ * @param state the overall status
+ * @param serving the number of members that receive its traffic
+ * @param desired the number of members that should receive traffic
+ * @param nodes the number of nodes that export its VIP over an Established BGP session and have its table in their
+ *     switch
+ * @param reasons one message for each reason why it is not fully serving
+ * @param sinceMillis the last change of the set of eligible members, in milliseconds since the epoch; 0 if unknown
+ */
+public record ServiceHealth(
+        Listener listener, State state, int serving, int desired, int nodes, List<String> reasons, long sinceMillis) {
+    /** The status as clients experience it. */
+    public enum State {
+        SERVING,
+        /** Clients are served, but a member or a node is missing. */
+        DEGRADED,
+        /** No client is served. */
+        DOWN,
+        /** The pool never had a member, or the load balancer is disabled. */
+        IDLE
+    }
+
+    public ServiceHealth {
+        reasons = List.copyOf(reasons);
+    }
+}

@@ -1,0 +1,273 @@
+package io.quorumlb.node.core.report;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.Verdict;
+import io.quorumlb.consensus.plan.Verdicts;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.Observation;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.node.core.report.ServiceHealth.State;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Evaluates the status of every listener from the committed state and the nodes' reports. */
+public final class ServiceHealthEvaluator {
+    /** The number of members that a reason names. The rest are counted. */
+    private static final int NAMES_MAX = 3;
+
+    private final NodeState state;
+    private final ClusterState cluster;
+    private final Observations observations;
+    private final UnobservedMembers unobserved;
+    private final ForwardingNodes forwarding;
+    private final SortedMap<Integer, PoolSummary> pools = new TreeMap<>();
+
+    /** The facts shared by all listeners of a pool. */
+    private record PoolSummary(
+            int serving, int desired, List<String> out, List<String> kept, long sinceMillis, boolean hadMembers) {}
+
+    private ServiceHealthEvaluator(NodeState state, MonotonicTime now) {
+        this.state = state;
+        this.cluster = state.cluster();
+        this.observations = new Observations(state, now);
+        this.unobserved = new UnobservedMembers(state, now);
+        this.forwarding = ForwardingNodes.of(state, now);
+    }
+
+    /** Returns the status of every listener, by ID. */
+    public static List<ServiceHealth> of(NodeState state, MonotonicTime now) {
+        var evaluator = new ServiceHealthEvaluator(state, now);
+        return evaluator.cluster.model().listeners().values().stream()
+                .map(evaluator::of)
+                .toList();
+    }
+
+    private ServiceHealth of(Listener listener) {
+        PoolSummary pool = pools.computeIfAbsent(listener.poolId(), this::pool);
+        SortedSet<NodeId> nodes = forwarding.nodes(listener);
+        List<String> reasons = new ArrayList<>();
+        forwarding.defect(listener).ifPresent(reasons::add);
+        State found = evaluate(listener, pool, nodes, reasons);
+        return new ServiceHealth(listener, found, pool.serving, pool.desired, nodes.size(), reasons, pool.sinceMillis);
+    }
+
+    private State evaluate(Listener listener, PoolSummary pool, SortedSet<NodeId> nodes, List<String> reasons) {
+        if (cluster.model().disabledVips().contains(listener.vip())) {
+            reasons.add("its load balancer is disabled");
+            return State.IDLE;
+        }
+        if (!pool.hadMembers) {
+            reasons.add(pool.desired == 0 ? "its pool has no members yet" : "no member has become healthy yet");
+            reasons.addAll(pool.out);
+            return pool.desired == 0 ? State.IDLE : State.DOWN;
+        }
+        if (pool.serving == 0 || cluster.empty(listener.poolId())) {
+            reasons.add(describeEmptyPolicy(listener));
+            reasons.addAll(pool.out);
+            if (!fallbackServes(listener)) {
+                return State.DOWN;
+            }
+            if (nodes.isEmpty()) {
+                reasons.addAll(0, noForwardingNodeReasons(listener));
+            }
+            return nodes.isEmpty() ? State.DOWN : State.DEGRADED;
+        }
+        if (nodes.isEmpty()) {
+            reasons.addAll(noForwardingNodeReasons(listener));
+            return State.DOWN;
+        }
+        reasons.addAll(pool.out);
+        List<String> missing = state.settings().nodes().stream()
+                .filter(node -> !nodes.contains(node)
+                        && !JoinProgress.isJoining(state, node)
+                        && cluster.nodes().maintenance(node).isEmpty())
+                .map(NodeId::value)
+                .toList();
+        if (!missing.isEmpty()) {
+            reasons.add((missing.size() == 1 ? "node %s is not forwarding" : "nodes %s are not forwarding")
+                    .formatted(String.join(", ", missing)));
+            reasons.addAll(forwarding.exportProblems(listener.vip()));
+        }
+        List<NodeId> outdated = forwarding.outdated(listener);
+        if (!outdated.isEmpty()) {
+            reasons.add(
+                    "node %s may be forwarding with an outdated slot table".formatted(ForwardingNodes.names(outdated)));
+        }
+        State found = reasons.isEmpty() ? State.SERVING : State.DEGRADED;
+        reasons.addAll(pool.kept);
+        return found;
+    }
+
+    private List<String> noForwardingNodeReasons(Listener listener) {
+        List<String> reasons = new ArrayList<>(forwarding.exportProblems(listener.vip()));
+        if (reasons.isEmpty()) {
+            reasons.add("no node is announcing the VIP with a verified slot table; see 'lbctl cluster status'");
+        }
+        if (!forwarding.silent().isEmpty()) {
+            reasons.add("node %s is unreachable but may still be forwarding"
+                    .formatted(ForwardingNodes.names(forwarding.silent())));
+        }
+        return reasons;
+    }
+
+    private boolean fallbackServes(Listener listener) {
+        return cluster.model()
+                .fallbackOf(listener)
+                .filter(other -> pools.computeIfAbsent(other.id(), this::pool).serving > 0)
+                .isPresent();
+    }
+
+    /** Describes the effect on clients while the pool is empty. */
+    private static String describeEmptyPolicy(Listener listener) {
+        return switch (listener.whenEmpty()) {
+            case EmptyPolicy.Drop _ -> "no healthy members: client packets are dropped";
+            case EmptyPolicy.Reject _ -> "no healthy members: client connections are rejected";
+            case EmptyPolicy.FailOpen _ -> "no healthy members: failing open to all enabled members";
+            case EmptyPolicy.FallbackPool(String pool) ->
+                "no healthy members: fallback pool %s is serving".formatted(pool);
+            case EmptyPolicy.Withdraw _ -> "no healthy members: the VIP is withdrawn";
+        };
+    }
+
+    private PoolSummary pool(int id) {
+        List<PoolGeneration> history = cluster.history().getOrDefault(id, List.of());
+        SortedSet<Integer> serving = history.isEmpty() ? new TreeSet<>() : ids(history.getLast());
+        List<Member> desired = cluster.model().presentMembersOf(id).stream()
+                .filter(cluster::acceptsTraffic)
+                .toList();
+        List<String> out = new ArrayList<>(desired.stream()
+                .filter(member -> !serving.contains(member.id()))
+                .limit(NAMES_MAX)
+                .map(member -> "%s%s: %s".formatted(member.name(), port(member), describeCause(member)))
+                .toList());
+        long more = desired.stream()
+                        .filter(member -> !serving.contains(member.id()))
+                        .count()
+                - out.size();
+        if (more > 0) {
+            out.add("%d more not receiving traffic".formatted(more));
+        }
+        List<Member> downButEligible = desired.stream()
+                .filter(member -> serving.contains(member.id()) && isDown(member))
+                .toList();
+        if (!downButEligible.isEmpty()) {
+            out.add("%s still %s traffic: %s; see 'lbctl pool plan %s'"
+                    .formatted(
+                            names(downButEligible),
+                            downButEligible.size() == 1 ? "receives" : "receive",
+                            describeCause(downButEligible.getFirst()),
+                            poolName(id)));
+        }
+        cluster.model().pools().find(id).flatMap(unobserved::describe).ifPresent(out::add);
+        return new PoolSummary(
+                serving.size(),
+                // Includes members that a guard keeps in traffic, so that the serving count never exceeds the total.
+                (int) Stream.concat(desired.stream().map(Member::id), serving.stream())
+                        .distinct()
+                        .count(),
+                out,
+                kept(id, serving),
+                since(history),
+                history.stream().anyMatch(generation -> !generation.eligible().isEmpty()));
+    }
+
+    /**
+     * Describes the members that still receive traffic after an operator took them out: briefly, or because a guard
+     * holds the change.
+     */
+    private List<String> kept(int pool, SortedSet<Integer> serving) {
+        List<Member> kept = cluster.model().presentMembersOf(pool).stream()
+                .filter(member -> serving.contains(member.id()) && !cluster.acceptsTraffic(member))
+                .toList();
+        return kept.isEmpty()
+                ? List.of()
+                : List.of((kept.size() == 1
+                                ? "%s is drained or held down but still receives traffic; see 'lbctl pool plan %s'"
+                                : "%s are drained or held down but still receive traffic; see 'lbctl pool plan %s'")
+                        .formatted(names(kept), poolName(pool)));
+    }
+
+    /** Returns true if a majority sees the member down and no operator holds it up. */
+    private boolean isDown(Member member) {
+        return !cluster.heldHealth(member.id()).equals(Optional.of(Health.UP))
+                && Optional.ofNullable(cluster.model().pools().get(member.poolId()))
+                        .map(pool -> Verdicts.decide(
+                                observations.of(member.id()), state.settings().voters(), pool.monitor()))
+                        .filter(Verdict.Down.class::isInstance)
+                        .isPresent();
+    }
+
+    private String poolName(int id) {
+        return Optional.ofNullable(cluster.model().pools().get(id))
+                .map(Pool::name)
+                .orElse("");
+    }
+
+    private static String names(List<Member> members) {
+        return members.stream().limit(NAMES_MAX).map(Member::name).collect(Collectors.joining(", "))
+                + (members.size() > NAMES_MAX ? ", ..." : "");
+    }
+
+    private static SortedSet<Integer> ids(PoolGeneration generation) {
+        return generation.eligible().stream().map(TableMember::id).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static long since(List<PoolGeneration> history) {
+        long since = 0;
+        for (PoolGeneration generation : history.reversed()) {
+            if (!ids(generation).equals(ids(history.getLast()))) {
+                return since;
+            }
+            since = generation.committedMillis();
+        }
+        return since;
+    }
+
+    /** Names the port of a linked pool's member, because the source pool has the same server on another port. */
+    private String port(Member member) {
+        return Optional.ofNullable(cluster.model().pools().get(member.poolId()))
+                .flatMap(Pool::follow)
+                .map(followed -> " on port " + followed.port())
+                .orElse("");
+    }
+
+    /** Returns the most common probe error among the nodes that see the member down. */
+    private String describeCause(Member member) {
+        List<Observation> found = observations.of(member.id());
+        SortedMap<String, Integer> down = new TreeMap<>();
+        found.stream()
+                .filter(seen -> seen.health() == Health.DOWN)
+                .forEach(seen -> down.merge(seen.detail(), 1, Integer::sum));
+        int observers = down.values().stream().mapToInt(Integer::intValue).sum();
+        if (observers == 0) {
+            return found.isEmpty()
+                    ? "waiting for its first health checks"
+                    : "healthy but not eligible yet; see 'lbctl member explain'";
+        }
+        String detail = down.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElse("");
+        return "%s, seen by %d of %d nodes"
+                .formatted(
+                        detail.isEmpty() ? "down" : detail,
+                        observers,
+                        state.settings().voters().size());
+    }
+}

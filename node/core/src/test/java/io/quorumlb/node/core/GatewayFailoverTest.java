@@ -1,0 +1,312 @@
+package io.quorumlb.node.core;
+
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.record.InstallState;
+import io.quorumlb.ovs.packet.ArpFrame;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Gateway failover and failback, in a cluster led by n1. */
+@Tag("slow")
+class GatewayFailoverTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final List<String> OF_N3 = List.of("10.20.0.253", "10.30.0.253");
+
+    private final SimCluster cluster = SimCluster.converged();
+
+    @BeforeEach
+    void settle() {
+        cluster.run(Duration.ofSeconds(15));
+        cluster.forget();
+    }
+
+    /** The node's machine stands still: nothing of it answers. */
+    private void freeze(NodeId node) {
+        cluster.node(node).frozen = true;
+        cluster.nodes().forEach(other -> other.pathAnswers = asked -> !asked.equals(node));
+    }
+
+    private void thaw(NodeId node) {
+        cluster.node(node).frozen = false;
+        cluster.nodes().forEach(other -> other.pathAnswers = _ -> true);
+    }
+
+    /** The node installs nothing while its fingerprint is muted. */
+    private void startWithEmptySwitch(NodeId node) {
+        cluster.node(node).ovs.flows.clear();
+        cluster.node(node).ovs.groups.clear();
+        cluster.restartControllers(node);
+        cluster.node(node).muted.add(NodeEffect.TakeFingerprint.class);
+        thaw(node);
+    }
+
+    private boolean away() {
+        return !cluster.log.state().movedGateways().isEmpty();
+    }
+
+    private SortedSet<String> answersFor(NodeId... nodes) {
+        SortedSet<String> addresses = new TreeSet<>();
+        for (NodeId node : nodes) {
+            cluster.node(node).report().gateways().servedGateways().stream()
+                    .map(IpAddress::toString)
+                    .forEach(addresses::add);
+        }
+        return addresses;
+    }
+
+    /** Returns the addresses that the nodes have told everybody about. */
+    private SortedSet<String> told(NodeId... nodes) {
+        SortedSet<String> told = new TreeSet<>();
+        for (NodeId node : nodes) {
+            cluster.node(node)
+                    .wanted(NodeEffect.SendFrames.class)
+                    .forEach(send -> send.frames()
+                            .forEach(frame ->
+                                    told.add(((ArpFrame) frame).sender().toString())));
+        }
+        return told;
+    }
+
+    @Test
+    void aFrozenNodesGatewaysGoToTheOthersWithinASecondAndAHalf() {
+        freeze(N3);
+        Duration took = cluster.until(() -> answersFor(N1, N2).containsAll(OF_N3), Duration.ofSeconds(3));
+        assertTrue(took.compareTo(Duration.ofMillis(1500)) < 0, took.toString());
+        cluster.run(Duration.ofMillis(500));
+        SortedSet<String> told = told(N1);
+        told.addAll(told(N2));
+        assertEquals(new TreeSet<>(OF_N3), told);
+        assertEquals(
+                1,
+                cluster.node(N1)
+                        .said("addresses=[10.20.0.253] home=n3 from=n3 to=n1")
+                        .size());
+        assertEquals(
+                1,
+                cluster.node(N2)
+                        .said("addresses=[10.30.0.253] home=n3 from=n3 to=n2")
+                        .size());
+    }
+
+    /** Who gets replies from now on may have forgotten which VIPs were asked. */
+    @Test
+    void whoeverCarriesRequestsTellsAgainWhenRepliesTakeAnotherWay() {
+        assertEquals(0, cluster.node(N2).wanted(NodeEffect.ResendVipMarks.class).size());
+        freeze(N3);
+        cluster.until(this::away, Duration.ofSeconds(3));
+        cluster.run(Duration.ofMillis(100));
+        assertEquals(1, cluster.node(N2).wanted(NodeEffect.ResendVipMarks.class).size());
+        thaw(N3);
+        cluster.until(() -> !away(), Duration.ofSeconds(30));
+        cluster.run(Duration.ofMillis(100));
+        assertEquals(2, cluster.node(N2).wanted(NodeEffect.ResendVipMarks.class).size());
+    }
+
+    @Test
+    void soDoTheLeaders() {
+        freeze(N1);
+        cluster.run(SECOND);
+        cluster.log.elect(N2);
+        cluster.until(
+                () -> answersFor(N2, N3).containsAll(List.of("10.20.0.251", "10.30.0.251")), Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aSuccessorThatHasNotReadItsSwitchYetKeepsItsGateways() {
+        cluster.restartControllers(N3);
+        NodeDriver successor = cluster.node(N3);
+        successor.muted.add(NodeEffect.ReadSwitch.class);
+        cluster.run(Duration.ofSeconds(4));
+        assertTrue(successor.state().datapath().snapshot().isEmpty());
+        assertEquals(List.of(), cluster.node(N1).said("gateways proposed"));
+        assertEquals(List.of(), cluster.node(N1).said("gateway goes from"));
+    }
+
+    @Test
+    void aDeadControllerKeepsItsGateways() {
+        cluster.node(N3).frozen = true;
+        cluster.run(Duration.ofSeconds(8));
+        assertFalse(away());
+        cluster.restartControllers(N3);
+        cluster.run(Duration.ofSeconds(3));
+        assertFalse(away());
+        assertEquals(List.of(), cluster.node(N3).wanted(NodeEffect.ChangeSwitch.class));
+    }
+
+    /** A kernel that sends the looks to an old MAC address makes a dead node of a dead controller. */
+    @Test
+    void whereASilentNodeIsIsAskedAnewOnce() {
+        cluster.node(N3).frozen = true;
+        cluster.run(Duration.ofSeconds(3));
+        assertEquals(
+                List.of("10.20.0.13", "10.30.0.13"),
+                cluster.node(N1).wanted(NodeEffect.ResolveNeighbours.class).stream()
+                        .flatMap(ask -> ask.requests().stream())
+                        .map(question -> question.target().toString())
+                        .filter(target -> target.endsWith(".13"))
+                        .toList());
+    }
+
+    @Test
+    void oneAnswerAnywhereCountsMoreThanTheLeadersSilence() {
+        cluster.node(N3).frozen = true;
+        cluster.node(N1).pathAnswers = _ -> false;
+        cluster.run(Duration.ofSeconds(5));
+        assertFalse(away());
+    }
+
+    @Test
+    void whoCannotLookSaysNothingOfAnothersPath() {
+        cluster.node(N3).frozen = true;
+        cluster.nodes().forEach(node -> node.trouble = Optional.of("too many open files"));
+        cluster.run(Duration.ofSeconds(5));
+        assertFalse(away());
+    }
+
+    /** A firewall's refusals are rationed: one a second for each who asks. */
+    @Test
+    void oneAnswerASecondIsEnough() {
+        cluster.node(N3).frozen = true;
+        cluster.run(SECOND);
+        for (int i = 0; i < 8; i++) {
+            cluster.nodes().forEach(node -> node.pathAnswers = _ -> true);
+            cluster.run(Duration.ofMillis(120));
+            cluster.nodes().forEach(node -> node.pathAnswers = _ -> false);
+            cluster.run(Duration.ofMillis(980));
+        }
+        assertFalse(away());
+        cluster.until(this::away, Duration.ofSeconds(3));
+    }
+
+    @Test
+    void aControllerThatDoesNotComeBackLosesThemAtLast() {
+        cluster.node(N3).frozen = true;
+        cluster.until(this::away, Duration.ofSeconds(22));
+    }
+
+    @Test
+    void aWokenNodeTellsNothingAndStopsAnsweringAndGetsItsOwnBackLater() {
+        freeze(N3);
+        cluster.until(this::away, Duration.ofSeconds(3));
+        cluster.run(Duration.ofSeconds(4));
+        cluster.forget();
+        thaw(N3);
+        cluster.run(Duration.ofMillis(100));
+        cluster.until(() -> cluster.node(N3).report().pools().getFirst().state() == InstallState.CONVERGED, SECOND);
+        assertEquals(new TreeSet<>(), answersFor(N3));
+        cluster.run(Duration.ofSeconds(8));
+        assertTrue(away());
+        assertEquals(new TreeSet<>(), told(N3));
+        cluster.until(() -> answersFor(N3).containsAll(OF_N3), Duration.ofSeconds(4));
+        cluster.run(SECOND);
+        assertEquals(new TreeSet<>(OF_N3), told(N3));
+        assertFalse(away());
+        assertEquals(2, answersFor(N1).size());
+    }
+
+    @Test
+    void whoHasThemTellsAgainWhenTheirHomeIsBack() {
+        freeze(N3);
+        cluster.until(this::away, Duration.ofSeconds(3));
+        cluster.run(Duration.ofSeconds(5));
+        cluster.forget();
+        cluster.run(SECOND);
+        assertEquals(new TreeSet<>(), told(N1, N2), "told enough for now");
+        thaw(N3);
+        cluster.run(Duration.ofSeconds(2));
+        assertTrue(told(N1, N2).containsAll(OF_N3), () -> told(N1, N2).toString());
+    }
+
+    @Test
+    void beforeItsReadBarrierAWokenNodeTellsNothing() {
+        freeze(N3);
+        cluster.until(this::away, Duration.ofSeconds(3));
+        cluster.run(SECOND);
+        cluster.forget();
+        cluster.node(N3).muted.add(NodeEffect.ReadBarrier.class);
+        thaw(N3);
+        cluster.run(Duration.ofSeconds(3));
+        assertEquals(List.of(), cluster.node(N3).wanted(NodeEffect.SendFrames.class));
+        assertEquals(List.of(), cluster.node(N3).wanted(NodeEffect.ChangeSwitch.class));
+    }
+
+    @Test
+    void withoutItsSwitchANodeLosesThemAfterMoreThanARestartTakes() {
+        cluster.node(N3).ovs.reachable = false;
+        cluster.run(Duration.ofMillis(900));
+        assertFalse(away());
+        cluster.until(this::away, Duration.ofSeconds(4));
+        cluster.node(N3).ovs.reachable = true;
+        cluster.until(() -> !away(), Duration.ofSeconds(13));
+    }
+
+    /** Members would reply by a switch that has no rows for their replies. */
+    @ParameterizedTest(name = "it leads: {0}")
+    @ValueSource(booleans = {false, true})
+    void aMachineThatHasStartedGetsItsOwnBackOnlyAfterItsSwitchIsFilled(boolean leads) {
+        freeze(N3);
+        cluster.until(this::away, Duration.ofSeconds(3));
+        startWithEmptySwitch(N3);
+        if (leads) {
+            cluster.log.elect(N3);
+        }
+        cluster.run(Duration.ofSeconds(15));
+        assertEquals(InstallState.INSTALLING, cluster.node(N3).web().state());
+        assertTrue(away());
+        cluster.node(N3).muted.clear();
+        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, N3), Duration.ofSeconds(30));
+        cluster.run(Duration.ofSeconds(9));
+        assertTrue(away());
+        cluster.until(() -> !away(), Duration.ofSeconds(2));
+    }
+
+    @Test
+    void anEmptySwitchTakesNothingOver() {
+        freeze(N3);
+        cluster.until(this::away, Duration.ofSeconds(3));
+        startWithEmptySwitch(N3);
+        cluster.run(Duration.ofSeconds(2));
+        freeze(N2);
+        cluster.until(() -> answersFor(N1).size() == 6, Duration.ofSeconds(3));
+    }
+
+    @Test
+    void aChangeOnItsWayToTheSwitchDoesNotPutOffTheReturn() {
+        freeze(N3);
+        cluster.until(this::away, Duration.ofSeconds(3));
+        thaw(N3);
+        cluster.run(Duration.ofSeconds(5));
+        cluster.node(N3).ovs.refuses = true;
+        cluster.admin("be1", AdminState.DRAINED);
+        cluster.run(SECOND);
+        assertEquals(InstallState.INSTALLING, cluster.node(N3).web().state());
+        cluster.node(N3).ovs.refuses = false;
+        cluster.until(() -> !away(), Duration.ofSeconds(6));
+    }
+
+    @Test
+    void nodesThatStartAreNotTakenForLost() {
+        cluster.restartControllers(N1, N2, N3);
+        cluster.log.elect(N2);
+        cluster.run(Duration.ofSeconds(5));
+        assertFalse(away());
+    }
+}

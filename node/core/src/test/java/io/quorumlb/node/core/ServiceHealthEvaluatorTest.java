@@ -1,0 +1,119 @@
+package io.quorumlb.node.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealth.State;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.report.UnservedListeners;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class ServiceHealthEvaluatorTest {
+    private final SimCluster cluster = SimCluster.converged();
+
+    private ServiceHealth web() {
+        return ServiceHealthEvaluator.of(cluster.node(ClusterFixture.N2).state(), cluster.now())
+                .getFirst();
+    }
+
+    private void settle() {
+        cluster.run(Duration.ofSeconds(12));
+    }
+
+    @Test
+    void allAreThere() {
+        ServiceHealth web = web();
+        assertEquals(State.SERVING, web.state());
+        assertEquals(List.of(4, 4, 3), List.of(web.serving(), web.desired(), web.nodes()));
+        assertEquals(List.of(), web.reasons());
+    }
+
+    @Test
+    void whoIsDrainedIsNotMissed() {
+        cluster.admin("be1", AdminState.DRAINED);
+        settle();
+        assertEquals(State.SERVING, web().state());
+        assertEquals(3, web().desired());
+    }
+
+    @Test
+    void aMemberThatIsDownIsNamedWithWhatWasFound() {
+        cluster.answers(1, false);
+        settle();
+        ServiceHealth web = web();
+        assertEquals(State.DEGRADED, web.state());
+        assertEquals(List.of(3, 4), List.of(web.serving(), web.desired()));
+        assertEquals(1, web.reasons().size(), web.reasons()::toString);
+        assertEquals("be1: ", web.reasons().getFirst().substring(0, 5));
+        assertEquals(", seen by 3 of 3 nodes", web.reasons().getFirst().replaceAll("^.*(?=, seen)", ""));
+    }
+
+    @Test
+    void withoutAMemberItSaysWhatClientsGet() {
+        cluster.log.operator(new Command.SetWhenEmpty("web-http", new EmptyPolicy.Reject()));
+        cluster.log.operator(new Command.SetPoolGuards(
+                "web",
+                new PoolGuards(
+                        100, 100, 0, PoolGuards.Flapping.DEFAULT, Duration.ZERO, PoolGuards.DEFAULT.settleMax())));
+        for (int member = 1; member <= 4; member++) {
+            cluster.answers(member, false);
+        }
+        settle();
+        assertEquals(State.DOWN, web().state());
+        assertEquals("clients are refused", web().reasons().getFirst());
+        assertEquals("others that are out: 1", web().reasons().getLast());
+    }
+
+    @Test
+    void aNodeThatIsGoneIsMissed() {
+        cluster.node(ClusterFixture.N3).frozen = true;
+        settle();
+        assertEquals(State.DEGRADED, web().state());
+        assertEquals(List.of("not over node n3"), web().reasons());
+    }
+
+    @Test
+    void withoutALeaderClientsAreServedOn() {
+        cluster.log.loseLeader();
+        settle();
+        assertEquals(State.SERVING, web().state(), web().reasons()::toString);
+    }
+
+    @Test
+    void aPoolThatNeverHadAMemberIsNoTrouble() {
+        var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+        cluster.log.operator(new Command.CreatePool(TestObjects.pool(0, "later", HashAlgoVersion.V2, 256, monitor)));
+        cluster.log.operator(new Command.CreateListener(
+                "later", TestObjects.listener(0, "later", ClusterFixture.VIP, Protocol.TCP, 8443, 0)));
+        settle();
+        ServiceHealth later = ServiceHealthEvaluator.of(
+                        cluster.node(ClusterFixture.N1).state(), cluster.now())
+                .getLast();
+        assertEquals(State.IDLE, later.state());
+        assertEquals(State.SERVING, web().state());
+        assertEquals(List.of(), UnservedListeners.of(cluster.log.state()), "the doctor says the same");
+    }
+
+    @Test
+    void whoServesAgainstAnOperatorsWordIsNamed() {
+        for (int member = 1; member <= 4; member++) {
+            cluster.admin("be" + member, AdminState.DRAINED);
+            settle();
+        }
+        assertEquals(State.SERVING, web().state());
+        assertEquals(List.of(1, 1), List.of(web().serving(), web().desired()));
+        assertEquals(List.of("be4 is not to serve and still does: 'lbctl pool plan web' says why"), web().reasons());
+    }
+}

@@ -1,0 +1,131 @@
+package io.quorumlb.simulated.log;
+
+import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.machine.ApplyResult;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.simulated.log.LogMessage.Entry;
+import io.quorumlb.simulated.log.LogMessage.Snapshot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** Tracks a replica's commit index and applies the committed entries in order, after a short random delay. */
+final class ApplyLoop {
+    /** Receives each applied entry. */
+    @FunctionalInterface
+    interface Listener {
+        /** Receives the entry's index and, if it had a command, the outcome. */
+        void applied(long index, Optional<Outcome> outcome);
+    }
+
+    private record Waiter(long index, Runnable action) {}
+
+    private final ReplicaStorage disk;
+    private final LogSettings settings;
+    private final ReplicaProcess process;
+    private final Random random;
+    private final Consumer<LogEvent> consumer;
+    private final Listener listener;
+    private final List<Waiter> waiters = new ArrayList<>();
+    private ClusterState state;
+    private long committed;
+    private long applied;
+    private boolean scheduled;
+
+    ApplyLoop(
+            ReplicaStorage disk,
+            LogSettings settings,
+            ReplicaProcess process,
+            Random random,
+            Consumer<LogEvent> consumer,
+            Listener listener) {
+        this.disk = disk;
+        this.settings = settings;
+        this.process = process;
+        this.random = random;
+        this.consumer = consumer;
+        this.listener = listener;
+        state = disk.snapshot().state();
+        committed = disk.snapshot().index();
+        applied = committed;
+    }
+
+    long committed() {
+        return committed;
+    }
+
+    long applied() {
+        return applied;
+    }
+
+    ClusterState state() {
+        return state;
+    }
+
+    /** Publishes the state of the stored snapshot. */
+    void start() {
+        if (applied > 0) {
+            consumer.accept(new LogEvent.Advanced(applied, state));
+        }
+    }
+
+    /** Advances the commit index and schedules the entries to be applied. */
+    void commit(long index) {
+        committed = Math.max(committed, index);
+        if (!scheduled && applied < committed) {
+            scheduled = true;
+            long maxDelayNanos = settings.applyMax().toNanos();
+            process.after(Duration.ofNanos((long) (random.nextDouble() * maxDelayNanos)), () -> {
+                scheduled = false;
+                while (process.running() && applied < Math.min(committed, disk.lastIndex())) {
+                    applyNext();
+                }
+            });
+        }
+    }
+
+    private void applyNext() {
+        applied++;
+        Entry entry = disk.entry(applied);
+        Optional<Outcome> outcome = entry.command().map(command -> {
+            ApplyResult result = settings.applier().apply(state, command);
+            state = result.state();
+            return result.outcome();
+        });
+        consumer.accept(new LogEvent.Advanced(applied, state));
+        listener.applied(applied, outcome);
+        runDueWaiters();
+        if (applied - disk.snapshot().index() >= settings.snapshotEntries()) {
+            disk.snapshotTaken(new Snapshot(applied, entry.term(), state), settings.keptEntries());
+        }
+    }
+
+    /** Installs a leader's snapshot if it is ahead of the commit index. */
+    void install(Snapshot snapshot) {
+        if (snapshot.index() > committed) {
+            disk.snapshotInstalled(snapshot);
+            committed = snapshot.index();
+            applied = snapshot.index();
+            state = snapshot.state();
+            consumer.accept(new LogEvent.Advanced(applied, state));
+            runDueWaiters();
+        }
+    }
+
+    /** Runs an action once an index is applied, immediately if it already is. */
+    void whenApplied(long index, Runnable action) {
+        waiters.add(new Waiter(index, action));
+        runDueWaiters();
+    }
+
+    private void runDueWaiters() {
+        List<Waiter> due =
+                waiters.stream().filter(waiter -> waiter.index() <= applied).toList();
+        waiters.removeAll(due);
+        due.forEach(waiter -> waiter.action().run());
+    }
+}

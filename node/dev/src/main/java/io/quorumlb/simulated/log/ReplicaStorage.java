@@ -1,0 +1,149 @@
+package io.quorumlb.simulated.log;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.simulated.log.LogMessage.Entry;
+import io.quorumlb.simulated.log.LogMessage.Snapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The persistent state of a simulated replica, which survives its process. Every write is immediate and atomic. */
+final class ReplicaStorage {
+    private long term;
+    private Optional<NodeId> vote = Optional.empty();
+    private boolean voter;
+    private Snapshot snapshot = Snapshot.NONE;
+    /** Entries up to this index are purged and covered by the snapshot. */
+    private long baseIndex;
+
+    private long baseTerm;
+    private final List<Entry> entries = new ArrayList<>();
+
+    /** Creates empty storage. A node that voted before must not vote again until it is readmitted. */
+    ReplicaStorage(boolean voter) {
+        this.voter = voter;
+    }
+
+    long term() {
+        return term;
+    }
+
+    Optional<NodeId> vote() {
+        return vote;
+    }
+
+    boolean voter() {
+        return voter;
+    }
+
+    Snapshot snapshot() {
+        return snapshot;
+    }
+
+    long baseIndex() {
+        return baseIndex;
+    }
+
+    long lastIndex() {
+        return baseIndex + entries.size();
+    }
+
+    long lastTerm() {
+        return termAt(lastIndex());
+    }
+
+    /** Returns the term of the entry at an index between base and last. */
+    long termAt(long index) {
+        return index == baseIndex ? baseTerm : entry(index).term();
+    }
+
+    Entry entry(long index) {
+        return entries.get((int) (index - baseIndex - 1));
+    }
+
+    /** Returns a copy of at most {@code most} entries, starting at an index. */
+    List<Entry> from(long index, int limit) {
+        int start = (int) (index - baseIndex - 1);
+        return List.copyOf(entries.subList(start, Math.min(entries.size(), start + limit)));
+    }
+
+    void enterTerm(long next) {
+        if (next > term) {
+            term = next;
+            vote = Optional.empty();
+        }
+    }
+
+    void voteFor(NodeId candidate) {
+        vote = Optional.of(candidate);
+    }
+
+    void readmit(NodeId leader) {
+        voter = true;
+        vote = Optional.of(leader);
+    }
+
+    void append(Entry entry) {
+        entries.add(entry);
+    }
+
+    /**
+     * Returns the first index at which the given entries, placed after {@code previousIndex}, conflict with the stored
+     * ones.
+     */
+    Optional<Long> firstConflict(long previousIndex, List<Entry> newEntries) {
+        for (int i = 0; i < newEntries.size(); i++) {
+            long index = previousIndex + 1 + i;
+            if (index > lastIndex()) {
+                break;
+            }
+            if (index > baseIndex && termAt(index) != newEntries.get(i).term()) {
+                return Optional.of(index);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Writes entries after an index. Matching entries stay; a conflicting entry is removed with all that follow it. */
+    void write(long previousIndex, List<Entry> newEntries) {
+        long index = previousIndex;
+        for (Entry entry : newEntries) {
+            index++;
+            if (index <= baseIndex) {
+                continue;
+            }
+            if (index <= lastIndex() && termAt(index) != entry.term()) {
+                entries.subList((int) (index - baseIndex - 1), entries.size()).clear();
+            }
+            if (index > lastIndex()) {
+                entries.add(entry);
+            }
+        }
+    }
+
+    /** Stores a snapshot of the local state and purges all but the last entries before it. */
+    void snapshotTaken(Snapshot taken, long keptEntries) {
+        snapshot = taken;
+        purge(taken.index() - keptEntries);
+    }
+
+    /** Replaces entries with a snapshot from the leader. */
+    void snapshotInstalled(Snapshot installed) {
+        snapshot = installed;
+        if (installed.index() <= lastIndex() && termAt(installed.index()) == installed.term()) {
+            purge(installed.index());
+        } else {
+            entries.clear();
+            baseIndex = installed.index();
+            baseTerm = installed.term();
+        }
+    }
+
+    private void purge(long upTo) {
+        if (upTo > baseIndex) {
+            baseTerm = termAt(upTo);
+            entries.subList(0, (int) (upTo - baseIndex)).clear();
+            baseIndex = upTo;
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.quorumlb.node.setup;
+
+import io.quorumlb.linux.ConntrackSysctl;
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.ovs.flow.DatapathType;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reconciles the host network with the result of setup while the node runs. Each restart of the switch resets part of
+ * it, and a reload of the host firewall removes the ingress guard. If setup never ran, no interface is touched. On the
+ * kernel datapath the conntrack sysctls are reconciled too, with or without setup.
+ */
+public final class NetworkReconciler implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NetworkReconciler.class);
+    private static final Duration PERIOD = Duration.ofSeconds(2);
+    /** The period after a switch restart, because probes and BGP wait for the repair. */
+    private static final Duration FAST_PERIOD = Duration.ofMillis(100);
+
+    private static final Duration FAST_DURATION = Duration.ofSeconds(15);
+
+    private final NetworkSettings settings;
+    private final Path switchProcess;
+    private final UserspaceIngressGuard guard;
+    private final AtomicLong fastUntil = new AtomicLong(System.nanoTime());
+    private final Thread thread = Thread.ofVirtual().name("network-care").unstarted(this::run);
+    /** The last logged error for each item that could not be repaired. */
+    private final SortedMap<String, String> lastErrors = new TreeMap<>();
+    /** The PID of the switch whose version is known to be in its database. */
+    private String recordedPid = "";
+
+    private NetworkReconciler(NetworkSettings settings) {
+        this.settings = settings;
+        this.switchProcess = settings.rundir().resolve("ovs-vswitchd.pid");
+        this.guard = new UserspaceIngressGuard(settings);
+    }
+
+    /** Starts reconciling every two seconds. */
+    public static NetworkReconciler start(NetworkSettings settings) {
+        var reconciler = new NetworkReconciler(settings);
+        if (!settings.links().isEmpty() || settings.datapathType() == DatapathType.SYSTEM) {
+            reconciler.thread.start();
+        }
+        return reconciler;
+    }
+
+    /** Polls faster for a while, because the switch is down and about to restart. Thread-safe. */
+    public void pollFaster() {
+        fastUntil.set(System.nanoTime() + FAST_DURATION.toNanos());
+        LockSupport.unpark(thread);
+    }
+
+    private void run() {
+        while (!Thread.currentThread().isInterrupted()) {
+            reconcile();
+            boolean fast = fastUntil.get() - System.nanoTime() > 0;
+            LockSupport.parkNanos((fast ? FAST_PERIOD : PERIOD).toNanos());
+        }
+    }
+
+    private void reconcile() {
+        if (settings.datapathType() == DatapathType.SYSTEM) {
+            for (ConntrackSysctl sysctl : ConntrackSysctl.values()) {
+                ensure(sysctl.key(), () -> belowMinimum(sysctl), () -> sysctl.setToMinimum(ConntrackSysctl.ROOT));
+            }
+        }
+        boolean setUp = false;
+        for (NetworkLink link : settings.links()) {
+            var port = new InternalPort(link);
+            if (port.exists()) {
+                setUp = true;
+                ensure(link.interfaceName(), port::drift, port::repair);
+            }
+        }
+        if (setUp) {
+            ensure("ingress guard", () -> guard.loaded() ? "" : "was missing", guard::load);
+            ensure("switch version", this::unknownVersion, this::recordVersion);
+        }
+    }
+
+    /** A higher value is the operator's choice and stays. */
+    private static String belowMinimum(ConntrackSysctl sysctl) throws IOException {
+        long value = sysctl.read(ConntrackSysctl.ROOT);
+        return value < sysctl.minimum() ? "was %d, below %d".formatted(value, sysctl.minimum()) : "";
+    }
+
+    private interface DriftCheck {
+        String now() throws IOException, LinuxException;
+    }
+
+    private void ensure(String subject, DriftCheck drift, SetupTask.Action repair) {
+        String failure = "";
+        try {
+            String found = drift.now();
+            if (!found.isEmpty()) {
+                repair.run();
+                LOG.info("event=network-corrected {}: {}; repaired", subject, found);
+            }
+        } catch (IOException | LinuxException e) {
+            failure = String.valueOf(e.getMessage());
+        }
+        if (!failure.equals(
+                        Optional.ofNullable(lastErrors.put(subject, failure)).orElse(""))
+                && !failure.isEmpty()) {
+            LOG.warn("event=network-not-corrected {}: {}", subject, failure);
+        }
+    }
+
+    private String switchPid() throws IOException {
+        return Files.exists(switchProcess) ? Files.readString(switchProcess).strip() : "";
+    }
+
+    /**
+     * Checks the version in the database once per switch process. Debian's start script records it only when it also
+     * starts the database.
+     */
+    private String unknownVersion() throws IOException, LinuxException {
+        String now = switchPid();
+        if (now.isEmpty() || now.equals(recordedPid)) {
+            return "";
+        }
+        try (var configuration = OvsdbSession.open(settings)) {
+            if (new SwitchTasks(settings, configuration).version().done().holds()) {
+                recordedPid = now;
+                return "";
+            }
+            return "was outdated in the database";
+        }
+    }
+
+    private void recordVersion() throws IOException, LinuxException {
+        try (var configuration = OvsdbSession.open(settings)) {
+            new SwitchTasks(settings, configuration).version().action().run();
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,29 @@
+package io.quorumlb.node.announce;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BirdHealthCheckTest {
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+
+    @TempDir
+    Path directory = Path.of("");
+
+    @Test
+    void aBirdThatRunsIsNoTroubleAndOneThatIsGoneIs() throws IOException {
+        Path socket;
+        try (var bird = RealBird.start(directory)) {
+            socket = bird.socket;
+            assertEquals(Optional.empty(), BirdHealthCheck.error(socket, LIMIT));
+        }
+        String trouble = BirdHealthCheck.error(socket, LIMIT).orElse("");
+        assertTrue(trouble.startsWith("BIRD cannot be reached at " + socket), trouble);
+    }
+}

@@ -1,0 +1,10 @@
+package io.quorumlb.node.doctor;
+
+/**
+ * One problem that the doctor found.
+ *
+ * @param node the affected node; empty if the problem concerns the whole cluster
+ * @param code the kind of problem
+ * @param problem a description with the observed value
+ */
+record DoctorFinding(String node, FindingCode code, String problem) {}

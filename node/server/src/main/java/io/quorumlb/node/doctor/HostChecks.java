@@ -1,0 +1,263 @@
+package io.quorumlb.node.doctor;
+
+import io.quorumlb.linux.ConntrackSysctl;
+import io.quorumlb.linux.Offload;
+import io.quorumlb.node.core.query.Symptom;
+import io.quorumlb.node.core.state.record.CertificateReport;
+import io.quorumlb.proto.v1.AuditRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/** Derives findings from the readings of a node's host. */
+final class HostChecks {
+    static final long USABLE_MIN = 256L << 20;
+    static final int USABLE_PERCENT_MIN = 10;
+    private static final int REJECTED_PEERS_MAX = 5;
+    /** Older events are no longer reported. */
+    static final Duration RECENT = Duration.ofHours(1);
+
+    private final String node;
+    private final List<DoctorFinding> found = new ArrayList<>();
+
+    private HostChecks(String node) {
+        this.node = node;
+    }
+
+    /** Returns the findings for the node's host. */
+    static List<DoctorFinding> of(String node, HostEnvironment host) {
+        var checks = new HostChecks(node);
+        host.offloads()
+                .forEach((name, on) ->
+                        checks.offload(FindingCode.OFFLOAD_ON, "TX checksum offload of interface " + name, on));
+        host.receiveOffloads().forEach(checks::receiveOffloads);
+        checks.guards(host);
+        host.forwarding().forEach(checks::forwarding);
+        host.conntrackSysctls().forEach(checks::conntrackSysctl);
+        checks.space(host.space());
+        host.bird().ifPresent(problem -> checks.add(FindingCode.BIRD_DOWN, problem));
+        host.watchdog().ifPresent(problem -> checks.add(FindingCode.WATCHDOG_MISSING, problem));
+        checks.upcallHandler(host.missingUpcallHandler());
+        if (host.differences() instanceof HostReading.Known<List<String>>(var differences)) {
+            // An unreachable switch has its own finding.
+            differences.forEach(sentence -> checks.add(FindingCode.DATAPLANE_DIFFERS, sentence));
+        }
+        if (host.zoneConflicts() instanceof HostReading.Known<List<String>>(var conflicts)) {
+            // An unreachable database has its own finding.
+            conflicts.forEach(message -> checks.add(FindingCode.CONNTRACK_ZONES_SHARED, message));
+        }
+        CertificateReport certificates = host.certificates();
+        certificates.clients().ifPresent(expiry -> checks.certificate("API", expiry, host.now()));
+        certificates.peers().ifPresent(expiry -> checks.certificate("peer", expiry, host.now()));
+        checks.rejectedPeers(host.rejectedPeers(), host.now());
+        host.readableSecrets()
+                .forEach(file -> checks.add(
+                        FindingCode.SECRETS_READABLE, "%s contains secrets and is world-readable".formatted(file)));
+        host.step()
+                .filter(step -> Duration.between(step.seen(), host.now()).compareTo(RECENT) <= 0)
+                .ifPresent(checks::step);
+        return Collections.unmodifiableList(checks.found);
+    }
+
+    /** Returns what is wrong by the node's own state. */
+    static List<DoctorFinding> of(List<Symptom> symptoms) {
+        return symptoms.stream()
+                .map(symptom -> new DoctorFinding(symptom.node().value(), code(symptom.kind()), symptom.sentence()))
+                .toList();
+    }
+
+    /** Returns what is wrong with the service of the whole cluster, which every node finds in the same words. */
+    static List<DoctorFinding> ofService(List<String> unservedListeners) {
+        return unservedListeners.stream()
+                .map(sentence -> new DoctorFinding("", FindingCode.POOL_EMPTY, sentence))
+                .toList();
+    }
+
+    private static FindingCode code(Symptom.Kind kind) {
+        return switch (kind) {
+            case SWITCH_UNREACHABLE -> FindingCode.SWITCH_UNREACHABLE;
+            case DATABASE_UNREACHABLE -> FindingCode.DATABASE_UNREACHABLE;
+            case BRIDGE_MISSING -> FindingCode.BRIDGE_MISSING;
+            case OPENFLOW_VERSION -> FindingCode.OPENFLOW_VERSION;
+            case IN_BAND -> FindingCode.IN_BAND;
+            case FAIL_MODE -> FindingCode.FAIL_MODE;
+            case SECOND_CONTROLLER -> FindingCode.SECOND_CONTROLLER;
+            case PORT_FAILED -> FindingCode.PORT_FAILED;
+            case PORT_MISSING -> FindingCode.PORT_MISSING;
+            case SWITCH_SETTING -> FindingCode.SWITCH_SETTING;
+            case ANNOUNCER -> FindingCode.ANNOUNCER;
+            case FOREIGN_FLOWS -> FindingCode.FOREIGN_FLOWS;
+            case FLOWS_ALTERED -> FindingCode.FLOWS_ALTERED;
+            case FLOWS_CONTESTED -> FindingCode.FLOWS_CONTESTED;
+            case SLOT_FUNCTION -> FindingCode.SLOT_FUNCTION;
+            case COMMITTED_STATE -> FindingCode.STATE_DIFFERS;
+            case SLOW_DISK -> FindingCode.DISK_SLOW;
+            case BLIND -> FindingCode.BLIND_NODE;
+            case CANNOT_ASK -> FindingCode.CANNOT_ASK;
+            case DEAF_LEADER -> FindingCode.DEAF_LEADER;
+        };
+    }
+
+    private void add(FindingCode code, String problem) {
+        found.add(new DoctorFinding(node, code, problem));
+    }
+
+    private void unknown(String subject, String reason) {
+        add(FindingCode.NOT_EXAMINED, "could not check %s: %s".formatted(subject, reason));
+    }
+
+    private void offload(FindingCode code, String subject, HostReading<Boolean> offload) {
+        switch (offload) {
+            case HostReading.Known<Boolean>(var on) -> {
+                if (on) {
+                    add(code, subject + " is on");
+                }
+            }
+            case HostReading.Unknown<Boolean>(String reason) -> unknown("whether %s is on".formatted(subject), reason);
+        }
+    }
+
+    private void receiveOffloads(String port, HostReading<SortedMap<Offload, Offload.State>> offloads) {
+        String subject = "receive offload (GRO, LRO) of port " + port;
+        switch (offloads) {
+            case HostReading.Known<SortedMap<Offload, Offload.State>>(var active) -> {
+                names(active, Offload.State.ON)
+                        .ifPresent(names -> add(FindingCode.RECEIVE_OFFLOAD_ON, subject + " is on: " + names));
+                names(active, Offload.State.FIXED_ON)
+                        .ifPresent(names -> add(
+                                FindingCode.RECEIVE_OFFLOAD_FIXED,
+                                subject + " is on, and the driver cannot turn it off: " + names));
+            }
+            case HostReading.Unknown<SortedMap<Offload, Offload.State>>(String reason) ->
+                unknown("whether %s is on".formatted(subject), reason);
+        }
+    }
+
+    private static Optional<String> names(SortedMap<Offload, Offload.State> active, Offload.State state) {
+        List<Offload> matching = active.keySet().stream()
+                .filter(offload -> active.get(offload) == state)
+                .toList();
+        return matching.isEmpty() ? Optional.empty() : Optional.of(Offload.names(matching));
+    }
+
+    private void upcallHandler(HostReading<Boolean> upcallHandler) {
+        switch (upcallHandler) {
+            case HostReading.Known<Boolean>(var missing) -> {
+                if (missing) {
+                    add(
+                            FindingCode.SWITCH_UNHEARD,
+                            "the kernel datapath has no upcall handler, so the switch forwards no new flows");
+                }
+            }
+            case HostReading.Unknown<Boolean>(String reason) -> unknown("the kernel datapath's upcall handler", reason);
+        }
+    }
+
+    private void guards(HostEnvironment host) {
+        switch (host.guarded()) {
+            case HostReading.Known<SortedSet<String>>(var guarded) ->
+                host.ports().stream()
+                        .filter(port -> !guarded.contains(port))
+                        .forEach(port -> add(
+                                FindingCode.GUARD_MISSING,
+                                "port %s has no nftables ingress chain with policy drop".formatted(port)));
+            case HostReading.Unknown<SortedSet<String>>(String reason) -> unknown("the nftables ingress guard", reason);
+        }
+    }
+
+    private void forwarding(String name, HostReading<String> setting) {
+        switch (setting) {
+            case HostReading.Known<String>(String value) -> {
+                if (!value.equals("0")) {
+                    add(FindingCode.IP_FORWARD_ON, "%s is %s, must be 0".formatted(name, value));
+                }
+            }
+            case HostReading.Unknown<String>(String reason) -> unknown(name, reason);
+        }
+    }
+
+    private void conntrackSysctl(ConntrackSysctl sysctl, HostReading<Long> setting) {
+        switch (setting) {
+            case HostReading.Known<Long>(Long value) -> {
+                if (value < sysctl.minimum()) {
+                    add(
+                            FindingCode.CONNTRACK_SYSCTL,
+                            "%s is %d, must be at least %d".formatted(sysctl.key(), value, sysctl.minimum()));
+                }
+            }
+            case HostReading.Unknown<Long>(String reason) -> unknown(sysctl.key(), reason);
+        }
+    }
+
+    private void space(HostReading<HostEnvironment.DiskSpace> space) {
+        switch (space) {
+            case HostReading.Known<HostEnvironment.DiskSpace>(var usage) -> {
+                if (nearlyFull(usage)) {
+                    add(
+                            FindingCode.DISK_NEARLY_FULL,
+                            "the file system of %s has %d of %d MiB free; at least %d %% and %d MiB are required"
+                                    .formatted(
+                                            usage.directory(),
+                                            usage.usable() >> 20,
+                                            usage.total() >> 20,
+                                            USABLE_PERCENT_MIN,
+                                            USABLE_MIN >> 20));
+                }
+            }
+            case HostReading.Unknown<HostEnvironment.DiskSpace>(String reason) ->
+                unknown("the free space of the data directory", reason);
+        }
+    }
+
+    private static boolean nearlyFull(HostEnvironment.DiskSpace usage) {
+        return usage.usable() < USABLE_MIN || usage.usable() < usage.total() / 100 * USABLE_PERCENT_MIN;
+    }
+
+    private void certificate(String kind, Instant expiry, Instant now) {
+        if (!expiry.isAfter(now)) {
+            add(FindingCode.CERTIFICATE_ENDED, "the %s certificate expired at %s".formatted(kind, expiry));
+        } else if (expiry.isBefore(now.plus(CertificateReport.EXPIRY_WARNING))) {
+            add(
+                    FindingCode.CERTIFICATE_ENDS,
+                    "the %s certificate expires at %s, in %d days"
+                            .formatted(
+                                    kind, expiry, Duration.between(now, expiry).toDays()));
+        }
+    }
+
+    /** Lists the most recent first and limits their number, so that a port scan cannot flood the output. */
+    private void rejectedPeers(List<AuditRecord> rejectedPeers, Instant now) {
+        rejectedPeers.stream()
+                .filter(rejection ->
+                        rejection.getTimeMillis() >= now.minus(RECENT).toEpochMilli())
+                .sorted(Comparator.comparingLong(AuditRecord::getTimeMillis).reversed())
+                .limit(REJECTED_PEERS_MAX)
+                .forEach(rejection -> add(
+                        FindingCode.PEER_REFUSED,
+                        "rejected %s on port %s (count %d, last at %s): %s"
+                                .formatted(
+                                        rejection.getAddress(),
+                                        rejection.getMethod(),
+                                        rejection.getCount(),
+                                        Instant.ofEpochMilli(rejection.getTimeMillis()),
+                                        rejection.getMessage())));
+    }
+
+    private void step(HostEnvironment.ClockStep step) {
+        add(
+                FindingCode.CLOCK_STEP,
+                String.format(
+                        Locale.ROOT,
+                        "the wall clock stepped %s by %.1f s at %s",
+                        step.by().isNegative() ? "back" : "forward",
+                        step.by().abs().toMillis() / 1000.0,
+                        step.seen()));
+    }
+}

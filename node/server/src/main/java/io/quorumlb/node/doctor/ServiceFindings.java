@@ -1,0 +1,43 @@
+package io.quorumlb.node.doctor;
+
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealth.State;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Derives findings for listeners that are down or degraded, by the same rule as {@code lbctl status}. */
+final class ServiceFindings {
+    private static final int NAMES_MAX = 3;
+
+    /** Listeners with the same status and reasons share one finding. */
+    private record Kind(State state, List<String> reasons) {}
+
+    private ServiceFindings() {}
+
+    /** Returns the findings. Empty pools are omitted, because every node reports them itself. */
+    static List<DoctorFinding> of(List<ServiceHealth> services) {
+        Map<Kind, List<String>> byKind = new LinkedHashMap<>();
+        services.stream()
+                .filter(service ->
+                        service.state() == State.DEGRADED || (service.state() == State.DOWN && service.serving() > 0))
+                .forEach(service -> byKind.computeIfAbsent(
+                                new Kind(service.state(), service.reasons()), _ -> new ArrayList<>())
+                        .add(service.listener().name()));
+        return byKind.entrySet().stream()
+                .map(entry -> toFinding(entry.getKey(), entry.getValue()))
+                .toList();
+    }
+
+    private static DoctorFinding toFinding(Kind kind, List<String> names) {
+        String named = names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "));
+        String more = names.size() > NAMES_MAX ? " and %d more".formatted(names.size() - NAMES_MAX) : "";
+        boolean down = kind.state == State.DOWN;
+        return new DoctorFinding(
+                "",
+                down ? FindingCode.SERVICE_DOWN : FindingCode.SERVICE_DEGRADED,
+                "%s%s %s: %s".formatted(named, more, down ? "down" : "degraded", String.join("; ", kind.reasons)));
+    }
+}

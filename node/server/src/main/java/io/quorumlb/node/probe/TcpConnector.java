@@ -1,0 +1,103 @@
+package io.quorumlb.node.probe;
+
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.IpAddress;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.net.StandardSocketOptions;
+import java.net.UnknownHostException;
+import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+
+/**
+ * Opens TCP connections in two steps, because the same kernel error has a different meaning in each. Before the SYN is
+ * sent, "permission denied" comes from this node's firewall; afterwards it comes from the remote firewall.
+ */
+final class TcpConnector {
+    private TcpConnector() {}
+
+    /**
+     * Connects and returns a blocking channel. Closing it resets the connection, unless {@link GracefulCloser} closes
+     * it.
+     *
+     * @throws LocalSendException if nothing could be sent
+     * @throws SocketTimeoutException if the connection attempt timed out
+     * @throws IOException for any other failure
+     */
+    static SocketChannel open(IpAddress source, MemberKey target, Deadline deadline) throws IOException {
+        SocketChannel channel = startConnect(source, socketAddress(target.address(), target.port()));
+        try {
+            finishConnect(channel, deadline);
+            return channel;
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    static InetSocketAddress socketAddress(IpAddress address, int port) throws UnknownHostException {
+        return new InetSocketAddress(InetAddress.getByAddress(address.bytes()), port);
+    }
+
+    private static SocketChannel startConnect(IpAddress source, InetSocketAddress target) throws IOException {
+        SocketChannel channel = openChannel(source);
+        try {
+            channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+            channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+            channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+            channel.bind(socketAddress(source, 0));
+            channel.configureBlocking(false);
+            var _ = channel.connect(target);
+            channel.configureBlocking(true);
+            return channel;
+        } catch (ConnectException e) {
+            channel.close();
+            throw e;
+        } catch (IOException e) {
+            channel.close();
+            throw new LocalSendException(source, e);
+        }
+    }
+
+    private static SocketChannel openChannel(IpAddress source) throws LocalSendException {
+        try {
+            return SocketChannel.open();
+        } catch (IOException e) {
+            throw new LocalSendException(source, e);
+        }
+    }
+
+    /** Completes the connection. A blocking channel has no timeout, so a timer closes it at the deadline. */
+    private static void finishConnect(SocketChannel channel, Deadline deadline) throws IOException {
+        if (channel.isConnected()) {
+            return;
+        }
+        Duration left = Duration.ofMillis(deadline.remainingMillis());
+        Thread timer = Thread.startVirtualThread(() -> closeAfter(left, channel));
+        try {
+            var _ = channel.finishConnect();
+        } catch (AsynchronousCloseException e) {
+            var timeout = new SocketTimeoutException(
+                    "no connection within %d ms".formatted(deadline.limit().toMillis()));
+            timeout.initCause(e);
+            throw timeout;
+        } finally {
+            timer.interrupt();
+        }
+    }
+
+    private static void closeAfter(Duration time, SocketChannel channel) {
+        try {
+            Thread.sleep(time);
+            channel.close();
+        } catch (InterruptedException _) {
+            // The connection was established or refused in time.
+        } catch (IOException _) {
+            // The channel is closed anyway, which wakes the connecting thread.
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.quorumlb.node.telemetry;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.quorumlb.node.core.report.NodeHealth;
+import io.quorumlb.node.core.report.PoolHealth;
+import io.quorumlb.node.core.report.PoolHealth.MemberHealth;
+import io.quorumlb.node.core.state.dataplane.TrafficView;
+import io.quorumlb.ovs.pipeline.DropCause;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Meters for the status of pools, members and nodes, labelled by name. */
+final class StatusMeters {
+    private static final double MILLIS_PER_SECOND = 1e3;
+
+    private final ObjectMeters meters;
+
+    StatusMeters(MeterRegistry registry) {
+        meters = new ObjectMeters(registry);
+    }
+
+    /** Updates the meters of these objects and removes those of all other objects. */
+    void update(List<PoolHealth> pools, List<NodeHealth> nodes, Optional<TrafficView> traffic) {
+        Map<Integer, Double> rates = new HashMap<>();
+        Map<Integer, Long> dropped = new HashMap<>();
+        Map<Integer, Long> remaining = new HashMap<>();
+        traffic.ifPresent(view -> {
+            view.members()
+                    .forEach(of -> rates.merge(of.member().id(), of.forwarded().packetsPerSecond(), Double::sum));
+            view.leaving().forEach(of -> remaining.put(of.member().id(), of.connections()));
+            view.drops().stream()
+                    .filter(of -> isNoMemberDrop(of.drop().cause()))
+                    .forEach(of -> dropped.merge(
+                            of.drop().poolId(), of.dropped().total().packets(), Long::sum));
+        });
+        for (PoolHealth pool : pools) {
+            Tags tags = Tags.of(
+                    "pool",
+                    Integer.toString(pool.pool().id()),
+                    "pool_name",
+                    pool.pool().name());
+            update(pool, tags);
+            Optional.ofNullable(dropped.get(pool.pool().id()))
+                    .ifPresent(packets -> meters.counter(
+                            "quorumlb.pool.refused.packets",
+                            "Client packets dropped or rejected because the pool had no eligible members",
+                            tags,
+                            packets));
+            pool.members().forEach(member -> {
+                Tags named = tags.and("member", member.member().name());
+                update(member, named, rates);
+                Optional.ofNullable(remaining.get(member.member().id()))
+                        .ifPresent(connections -> meters.gauge(
+                                "quorumlb.member.remaining.connections",
+                                "Open TCP connections of a member that receives no new ones; counts only connections that have sent packets",
+                                named,
+                                connections));
+            });
+        }
+        nodes.forEach(this::update);
+        meters.sweep();
+    }
+
+    private static boolean isNoMemberDrop(DropCause cause) {
+        return cause == DropCause.NO_MEMBER || cause == DropCause.REJECTED;
+    }
+
+    private void update(PoolHealth pool, Tags tags) {
+        pool.up()
+                .ifPresent(up -> meters.gauge(
+                        "quorumlb.pool.up",
+                        "1 if the pool has a serving member, 0 if it no longer has one",
+                        tags,
+                        flag(up)));
+        meters.gauge("quorumlb.pool.members.serving", "Members that receive the pool's traffic", tags, pool.serving());
+        meters.gauge(
+                "quorumlb.pool.members.wanted", "Members that should receive the pool's traffic", tags, pool.desired());
+        meters.gauge(
+                "quorumlb.pool.members.unobserved",
+                "Members without fresh probe results from a majority of the nodes",
+                tags,
+                pool.unobserved());
+        changeTimeGauge("quorumlb.pool.changed.seconds", "the pool's serving members", tags, pool.sinceMillis());
+    }
+
+    private void update(MemberHealth member, Tags tags, Map<Integer, Double> rates) {
+        member.up()
+                .ifPresent(up -> meters.gauge(
+                        "quorumlb.member.up",
+                        "1 if a majority of the nodes observes the member as up, 0 if down",
+                        tags,
+                        flag(up)));
+        meters.gauge("quorumlb.member.serving", "1 if the member receives traffic", tags, flag(member.serving()));
+        meters.gauge(
+                "quorumlb.member.wanted",
+                "1 if the member should receive traffic, 0 if it is drained or held down",
+                tags,
+                flag(member.desired()));
+        changeTimeGauge("quorumlb.member.changed.seconds", "the member's serving state", tags, member.sinceMillis());
+        if (!member.desired() && !member.serving()) {
+            meters.gauge(
+                    "quorumlb.member.remaining.packets.per.second",
+                    "Packet rate on the remaining connections of a member that receives no new ones",
+                    tags,
+                    rates.getOrDefault(member.member().id(), 0.0));
+        }
+    }
+
+    private void update(NodeHealth node) {
+        Tags tags = Tags.of("node", node.node().value());
+        meters.gauge(
+                "quorumlb.node.serving",
+                "1 if the node is forwarding its share of the traffic, as seen by the scraped node",
+                tags,
+                flag(node.serving()));
+        meters.gauge(
+                "quorumlb.node.maintenance",
+                "1 if an operator has put the node into maintenance",
+                tags,
+                flag(node.maintenance()));
+        meters.gauge(
+                "quorumlb.node.other.tables",
+                "Pools for which the node built a slot table that differs from the committed one",
+                tags,
+                node.mismatchedPools());
+        if (!node.reason().isEmpty()) {
+            meters.gauge(
+                    "quorumlb.node.reason",
+                    "Always 1; the label describes the node's problem",
+                    tags.and("reason", ReasonLabel.of(node.reason())),
+                    1);
+        }
+    }
+
+    private void changeTimeGauge(String name, String subject, Tags tags, long sinceMillis) {
+        if (sinceMillis > 0) {
+            meters.gauge(
+                    name,
+                    "Time of the last change to " + subject + ", in Unix seconds",
+                    tags,
+                    sinceMillis / MILLIS_PER_SECOND);
+        }
+    }
+
+    private static double flag(boolean value) {
+        return value ? 1 : 0;
+    }
+}

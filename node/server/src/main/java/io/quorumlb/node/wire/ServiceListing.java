@@ -1,0 +1,50 @@
+package io.quorumlb.node.wire;
+
+import io.quorumlb.consensus.wire.ModelCodec;
+import io.quorumlb.consensus.wire.NodesCodec;
+import io.quorumlb.consensus.wire.WireEnum;
+import io.quorumlb.node.core.report.ClusterView;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.LastCommit;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.proto.v1.ListServicesResponse;
+import io.quorumlb.proto.v1.ServiceState;
+import io.quorumlb.proto.v1.ServiceStatus;
+
+/** Builds the response to ListServices: the service status of each listener. */
+public final class ServiceListing {
+    private static final WireEnum<ServiceHealth.State, ServiceState> STATE =
+            WireEnum.of(ServiceHealth.State.class, ServiceState.class, "a service state");
+
+    private ServiceListing() {}
+
+    /** Returns the services as this node sees them. */
+    public static ListServicesResponse of(NodeState state, MonotonicTime now) {
+        ClusterView view = ClusterViews.of(state, now);
+        var response = ListServicesResponse.newBuilder()
+                .setNodes(state.settings().nodes().size())
+                .setConverged(view.converged())
+                .setVerdict(LastCommit.summary(state, view, now, System.currentTimeMillis()))
+                .setLastCommitMillis(LastCommit.millis(state.cluster()))
+                .setLeaderlessMillis(LastCommit.leaderless(state, now).toMillis())
+                .setAnsweredBy(state.settings().self().value());
+        state.cluster()
+                .nodes()
+                .maintenance()
+                .forEach((node, maintenance) -> response.addMaintenance(NodesCodec.toWire(node, maintenance)));
+        ServiceHealthEvaluator.of(state, now)
+                .forEach(service -> response.addServices(ServiceStatus.newBuilder()
+                        .setListener(ModelCodec.toWire(
+                                service.listener(), state.cluster().model()))
+                        .setState(STATE.toWire(service.state()))
+                        .setServing(service.serving())
+                        .setWanted(service.desired())
+                        .setNodes(service.nodes())
+                        .addAllReasons(service.reasons())
+                        .setSinceMillis(service.sinceMillis())));
+        return response.build();
+    }
+}

@@ -1,0 +1,179 @@
+package io.quorumlb.node.access;
+
+import static io.quorumlb.node.access.NodeWithRoles.SEGMENT;
+import static io.quorumlb.node.access.NodeWithRoles.failed;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Status.Code;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.AuditRecord;
+import io.quorumlb.proto.v1.ListAuditRecordsRequest;
+import io.quorumlb.proto.v1.ListSegmentsRequest;
+import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.WatchRequest;
+import java.io.IOException;
+import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests authentication and authorisation on the gRPC port, the HTTP port and the unix socket. */
+@Tag("slow")
+class ClientAccessTest {
+    @TempDir
+    private Path directory;
+
+    private NodeWithRoles site;
+
+    @BeforeEach
+    void start() throws IOException, GeneralSecurityException {
+        site = new NodeWithRoles(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        site.close();
+    }
+
+    @Test
+    void whoMayOpenTheSocketAdministersUnderItsOwnName() throws Exception {
+        Path socket = directory.resolve("api.sock");
+        String body = "{\"segment\": {\"name\": \"p2\", \"prefix\": \"10.20.0.0/24\"}}";
+        String request =
+                "POST /quorumlb.v1.ControlService/CreateSegment HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
+                        .formatted(body.length(), body);
+        try (var _ = site.node.local(socket);
+                var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.US_ASCII)));
+            String answer = new String(Channels.newInputStream(channel).readAllBytes(), StandardCharsets.US_ASCII);
+            assertTrue(answer.startsWith("HTTP/1.1 200"), answer);
+        }
+        var done = site.audit(ListAuditRecordsRequest.newBuilder()).getRecords(0);
+        assertEquals(
+                "%s (uid %s)".formatted(System.getProperty("user.name"), Files.getAttribute(directory, "unix:uid")),
+                done.getCaller());
+        assertEquals("unix socket", done.getAddress());
+    }
+
+    @Test
+    void whoDoesNotSayWhoItIsIsRefusedOnBothPortsAndRecorded() throws Exception {
+        String message = String.valueOf(failed(
+                        Code.UNAUTHENTICATED,
+                        () -> site.node.api(site.nobody()).listSegments(ListSegmentsRequest.getDefaultInstance()))
+                .getMessage());
+        assertTrue(message.contains("without a client certificate and without a token; say who you are"), message);
+        HttpResponse<String> refused = site.post("CreateSegment", "not even looked at");
+        assertEquals(401, refused.statusCode(), refused.body());
+        assertTrue(refused.body().contains("UNAUTHENTICATED"), refused.body());
+        List<AuditRecord> records =
+                site.audit(ListAuditRecordsRequest.newBuilder()).getRecordsList();
+        assertEquals(
+                List.of("CreateSegment", "ListSegments"),
+                records.stream().map(AuditRecord::getMethod).toList());
+        AuditRecord first = records.getFirst();
+        assertEquals("UNAUTHENTICATED", first.getStatus());
+        assertTrue(first.getAddress().startsWith("127.0.0.1:"), first.getAddress());
+        assertEquals("n1", first.getNode());
+        assertEquals("", first.getCaller());
+    }
+
+    @Test
+    void theHealthServiceStaysOpen() throws IOException {
+        var health = HealthGrpc.newBlockingStub(site.node.channel(site.nobody().build()))
+                .withDeadlineAfter(20, TimeUnit.SECONDS)
+                .check(HealthCheckRequest.getDefaultInstance());
+        assertNotEquals(ServingStatus.UNKNOWN, health.getStatus());
+    }
+
+    @Test
+    void aViewerReadsAndDoesNotWriteOnBothPorts() throws Exception {
+        for (var api : List.of(site.as("viewer"), site.node.api(site.nobody(), NodeWithRoles.TOKEN))) {
+            assertEquals(
+                    0,
+                    api.listSegments(ListSegmentsRequest.getDefaultInstance()).getSegmentsCount());
+            assertTrue(api.watch(WatchRequest.getDefaultInstance()).hasNext());
+            assertEquals(
+                    1,
+                    api.apply(ApplyRequest.newBuilder()
+                                    .setSite(Site.newBuilder().addSegments(SEGMENT.getSegment()))
+                                    .setDryRun(true)
+                                    .build())
+                            .getChangesCount());
+            String message = String.valueOf(failed(Code.PERMISSION_DENIED, () -> api.createSegment(SEGMENT))
+                    .getMessage());
+            assertTrue(message.contains("has the role viewer, CreateSegment takes the role operator"), message);
+        }
+        assertEquals(
+                200,
+                site.post("ListSegments", "", "Authorization", "Bearer " + NodeWithRoles.TOKEN)
+                        .statusCode());
+        HttpResponse<String> refused = site.post(
+                "CreateSegment", "{\"segment\": {\"name\": \"p3\"}}", "Authorization", "Bearer " + NodeWithRoles.TOKEN);
+        assertEquals(403, refused.statusCode(), refused.body());
+        assertTrue(refused.body().contains("'dashboard' has the role viewer"), refused.body());
+        assertEquals(
+                401,
+                site.post("ListSegments", "", "Authorization", "Bearer guess").statusCode());
+        List<AuditRecord> records = site.audit(
+                        ListAuditRecordsRequest.newBuilder().setCaller("dashboard"))
+                .getRecordsList();
+        assertEquals(
+                List.of("p3", "p2"),
+                records.stream().map(AuditRecord::getObject).toList());
+        assertTrue(site.node.configured().segments().isEmpty());
+    }
+
+    @ParameterizedTest
+    // A client does not even show a certificate of an authority that the node does not name.
+    @CsvSource({"fake, UNAUTHENTICATED", "ended, UNAVAILABLE"})
+    void certificatesOfStrangersAndOfThePastMakeNobody(String alias, Code code) throws Exception {
+        TestCa signer = alias.equals("fake")
+                ? new TestCa(directory, "stranger").issue("fake", "CN=anna, OU=quorumlb-admin")
+                : site.ca.issueEnded("ended", "CN=anna, OU=quorumlb-admin");
+        var api = site.node.api(site.as(signer, alias));
+        failed(code, () -> api.listSegments(ListSegmentsRequest.getDefaultInstance()));
+    }
+
+    private HttpResponse<String> metrics(HttpClient asking, String... headers) throws Exception {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create("https://127.0.0.1:%d/metrics".formatted(site.node.jsonPort())));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        return asking.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    @Test
+    void metricsAreForThoseWhomTheNodeKnows() throws Exception {
+        HttpResponse<String> unknown = metrics(site.client);
+        assertEquals(401, unknown.statusCode());
+        assertTrue(unknown.body().startsWith("the call came without a client certificate"), unknown.body());
+        assertEquals(
+                401, metrics(site.client, "Authorization", "Bearer nonsense").statusCode());
+        HttpResponse<String> known = metrics(site.client, "Authorization", "Bearer " + NodeWithRoles.TOKEN);
+        assertEquals(200, known.statusCode(), known::body);
+        assertEquals("quorumlb_up 1\n", known.body());
+    }
+}

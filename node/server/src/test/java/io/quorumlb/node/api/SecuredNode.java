@@ -1,0 +1,180 @@
+package io.quorumlb.node.api;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.grpc.stub.MetadataUtils;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.access.AccessSettings;
+import io.quorumlb.node.access.ClientAccess;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.record.GossipMessage;
+import io.quorumlb.node.gossip.PeerEndpoint;
+import io.quorumlb.node.gossip.PeerStatistics;
+import io.quorumlb.node.http.AuthenticatedMetrics;
+import io.quorumlb.node.http.HttpEndpoint;
+import io.quorumlb.node.http.HttpLimits;
+import io.quorumlb.node.http.LocalEndpoint;
+import io.quorumlb.node.json.HostNames;
+import io.quorumlb.node.json.JsonGateway;
+import io.quorumlb.node.webui.WebUi;
+import io.quorumlb.proto.v1.AuditRecord;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.Examination;
+import io.quorumlb.proto.v1.GetMembershipResponse;
+import io.quorumlb.proto.v1.NodeCounters;
+import io.quorumlb.proto.v1.NodeProbes;
+import io.quorumlb.proto.v1.NodeTrace;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/** A node on loopback that serves both ports over TLS and requires authentication. */
+public final class SecuredNode implements AutoCloseable {
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    final StandaloneNode inner;
+    private final ClientAccess access;
+    private final ServerServiceDefinition guarded;
+    private final ApiServer grpc;
+    private final HttpEndpoint json;
+    private final List<ManagedChannel> channels = new ArrayList<>();
+
+    /** Leads alone. */
+    public SecuredNode(AccessSettings settings) throws IOException {
+        this(settings, StandaloneNode.leading(), (_, _) -> {});
+    }
+
+    /** Takes what peers say. */
+    SecuredNode(AccessSettings settings, StandaloneNode inner, BiConsumer<NodeId, GossipMessage> gossip)
+            throws IOException {
+        this.inner = inner;
+        access = ClientAccess.open(settings, StandaloneNode.N1, _ -> {});
+        var control = new ControlEndpoint(
+                inner.watch,
+                inner.log,
+                inner.links,
+                inner.journal,
+                _ -> NodeTrace.getDefaultInstance(),
+                access::rejectedCalls,
+                Examination::getDefaultInstance,
+                System::nanoTime);
+        guarded = access.guarded(control);
+        grpc = ApiServer.start(
+                new ApiServer.Addresses(InetAddress.ofLiteral("127.0.0.4"), 0, 0),
+                new ApiServer.ClientConfig(
+                        List.of(guarded, access.guarded(ProtoReflectionServiceV1.newInstance())),
+                        access.grpc(),
+                        ApiServer.BindScope.LOOPBACK),
+                new ApiServer.PeerConfig(
+                        new PeerEndpoint(
+                                () -> inner.watch.current().settings(),
+                                gossip,
+                                inner.log,
+                                inner.links.relayCalls(),
+                                _ -> NodeCounters.getDefaultInstance(),
+                                _ -> NodeTrace.getDefaultInstance(),
+                                _ -> NodeProbes.getDefaultInstance(),
+                                access::rejectedCalls,
+                                Examination::getDefaultInstance,
+                                GetMembershipResponse::getDefaultInstance,
+                                new PeerStatistics(_ -> {})),
+                        InsecureServerCredentials.create()),
+                inner.watch,
+                NodeState::ready);
+        json = HttpEndpoint.start(
+                new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1"))),
+                0,
+                new AuthenticatedMetrics(
+                        () -> "quorumlb_up 1\n",
+                        request -> access.authenticatePage(
+                                request.path(), request.header("Authorization"), request.session(), request.from()),
+                        new WebUi(new JsonGateway(
+                                guarded, new HostNames(new TreeSet<>(), HostNames.UnknownNames.REJECTED)))),
+                access.tls(),
+                HttpLimits.DEFAULT);
+    }
+
+    /** Returns the configuration that the node has now. */
+    public Model configured() {
+        return inner.watch.current().cluster().model();
+    }
+
+    /** Lets the log take what the first release did not know. */
+    public void raiseFeatureLevel() {
+        var _ = inner.commit(new Command.SetFeatureLevel(1));
+    }
+
+    /** What it has refused. */
+    List<AuditRecord> refused() {
+        return access.rejectedCalls();
+    }
+
+    /** Serves administrators of this machine as well. */
+    public LocalEndpoint local(Path socket) throws IOException {
+        return LocalEndpoint.start(
+                socket,
+                "quorumlb",
+                new JsonGateway(guarded, new HostNames(new TreeSet<>(), HostNames.UnknownNames.REJECTED)),
+                HttpLimits.DEFAULT);
+    }
+
+    int apiPort() {
+        return grpc.apiPort();
+    }
+
+    int peerPort() {
+        return grpc.peerPort();
+    }
+
+    /** Returns the port of HTTP and JSON. */
+    public int jsonPort() {
+        return json.listening().getFirst().getPort();
+    }
+
+    /** Returns a connection to the port of gRPC, closed with the node. */
+    public ManagedChannel channel(ChannelCredentials credentials) {
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), grpc.apiPort()), credentials)
+                .overrideAuthority("127.0.0.1")
+                .build();
+        channels.add(channel);
+        return channel;
+    }
+
+    /** Returns the API for who shows this certificate. */
+    public ControlServiceGrpc.ControlServiceBlockingStub api(TlsChannelCredentials.Builder credentials) {
+        return ControlServiceGrpc.newBlockingStub(channel(credentials.build())).withDeadlineAfter(60, TimeUnit.SECONDS);
+    }
+
+    /** Returns the API for who has this token. */
+    public ControlServiceGrpc.ControlServiceBlockingStub api(TlsChannelCredentials.Builder credentials, String token) {
+        Metadata headers = new Metadata();
+        headers.put(AUTHORIZATION, "Bearer " + token);
+        return api(credentials).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        json.close();
+        grpc.close();
+        access.close();
+        inner.close();
+    }
+}

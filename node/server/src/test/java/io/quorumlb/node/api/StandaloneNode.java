@@ -1,0 +1,309 @@
+package io.quorumlb.node.api;
+
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.ApplyResult;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.wire.StateDigest;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.network.Attachment;
+import io.quorumlb.node.core.state.network.InterfaceAddress;
+import io.quorumlb.node.core.state.network.NetworkView;
+import io.quorumlb.node.core.state.probe.ProbeResult;
+import io.quorumlb.node.core.state.record.CommittedDigest;
+import io.quorumlb.node.core.state.record.GossipMessage;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.gossip.PeerEndpoint;
+import io.quorumlb.node.gossip.PeerLinks;
+import io.quorumlb.node.gossip.PeerStatistics;
+import io.quorumlb.node.gossip.ScriptedLog;
+import io.quorumlb.node.shell.Inbox;
+import io.quorumlb.node.shell.NodeLoop;
+import io.quorumlb.node.shell.PacketTracing;
+import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.wire.TraceCodec;
+import io.quorumlb.ovs.flow.FlowDelta;
+import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.Group;
+import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.SwitchPort;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.hash.Fingerprint;
+import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.PacketPath;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.Examination;
+import io.quorumlb.proto.v1.GetMembershipResponse;
+import io.quorumlb.proto.v1.NodeCounters;
+import io.quorumlb.proto.v1.NodeProbes;
+import io.quorumlb.proto.v1.NodeTrace;
+import io.quorumlb.proto.v1.TracedPacket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A node with the real loop, core, servers and state machine but a fake environment: its Raft log commits immediately,
+ * its switch is a map, and the test scripts its probe results.
+ */
+final class StandaloneNode implements AutoCloseable {
+    static final NodeId N1 = new NodeId("n1");
+    static final NodeId N2 = new NodeId("n2");
+    static final NodeId N3 = new NodeId("n3");
+    private static final MacAddress MAC = MacAddress.parse("02:00:00:00:00:01");
+    private static final Ipv4Address NEXT_HOP = Ipv4Address.parse("10.10.0.1");
+
+    final ScriptedLog log = new ScriptedLog();
+    final StateWatch watch;
+    final ChangeJournal journal = new ChangeJournal();
+    final ApiServer server;
+    final ManagedChannel channel;
+    volatile boolean membersAnswer = true;
+
+    /** Address and port of one that does not, whatever the others do. */
+    volatile String silentMember = "";
+
+    /** What its switch does with a packet. */
+    volatile PacketTracing.Tracer question = PacketPath::predicted;
+
+    /** What it finds around itself. */
+    volatile Examination examination = Examination.newBuilder()
+            .setNode("n1")
+            .setAnswered(true)
+            .setWallMillis(System.currentTimeMillis())
+            .build();
+
+    final PeerLinks links;
+    final ControlEndpoint control;
+    private final PacketTracing tracing;
+    private final Inbox inbox = new Inbox();
+    private final Thread loop;
+    private final SortedMap<FlowKey, InstalledFlow> flows = new TreeMap<>();
+    private final SortedMap<Integer, Group> groups = new TreeMap<>();
+    private ClusterState cluster = ClusterState.empty();
+    private long index;
+
+    private StandaloneNode(List<NodeId> voters, SortedMap<NodeId, InetSocketAddress> peers) throws IOException {
+        // With nothing above the level of an empty log, it writes nothing but what it is told to.
+        NodeSettings settings = settings(voters).withFeatureLevel(0);
+        watch = new StateWatch(NodeState.initial(settings, new MonotonicTime(System.nanoTime())));
+        tracing = new PacketTracing(watch, (intent, tuple) -> question.trace(intent, tuple));
+        log.answer(this::commit);
+        PeerStatistics tally = new PeerStatistics(_ -> {});
+        links = new PeerLinks(settings, peers, _ -> InsecureChannelCredentials.create(), tally, System::nanoTime);
+        control = new ControlEndpoint(
+                watch, log, links, journal, this::traced, List::of, () -> examination, System::nanoTime);
+        server = ApiServer.start(
+                new ApiServer.Addresses(InetAddress.ofLiteral("127.0.0.3"), 0, 0),
+                open(control),
+                new ApiServer.PeerConfig(
+                        new PeerEndpoint(
+                                () -> settings,
+                                (_, _) -> {},
+                                log,
+                                links.relayCalls(),
+                                _ -> NodeCounters.getDefaultInstance(),
+                                _ -> NodeTrace.getDefaultInstance(),
+                                _ -> NodeProbes.getDefaultInstance(),
+                                List::of,
+                                () -> examination,
+                                GetMembershipResponse::getDefaultInstance,
+                                tally),
+                        InsecureServerCredentials.create()),
+                watch,
+                NodeState::ready);
+        loop = Thread.ofVirtual().start(this::run);
+        channel = NettyChannelBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.3"), server.apiPort()))
+                .usePlaintext()
+                .build();
+    }
+
+    /** Clients without TLS, who may do everything. */
+    static ApiServer.ClientConfig open(ControlEndpoint control) {
+        return new ApiServer.ClientConfig(
+                List.of(
+                        control.bindService(),
+                        ProtoReflectionServiceV1.newInstance().bindService()),
+                InsecureServerCredentials.create(),
+                ApiServer.BindScope.CONTROL_AND_LOOPBACK);
+    }
+
+    /** A cluster of one: it is its own majority. */
+    static StandaloneNode leading() throws IOException {
+        StandaloneNode node = new StandaloneNode(List.of(N1), new TreeMap<>());
+        node.inbox.deliver(new NodeEvent.LeadershipChanged(new Leadership.Leading(1)));
+        return node;
+    }
+
+    /** One of three, of which it can reach those whose addresses are given. */
+    static StandaloneNode ofThree(Leadership leadership, SortedMap<NodeId, InetSocketAddress> peers)
+            throws IOException {
+        StandaloneNode node = new StandaloneNode(List.of(N1, N2, N3), peers);
+        node.inbox.deliver(new NodeEvent.LeadershipChanged(leadership));
+        return node;
+    }
+
+    ControlServiceGrpc.ControlServiceBlockingStub api() {
+        return ControlServiceGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
+    }
+
+    /** Tells the node who leads now. */
+    void hear(Leadership leadership) {
+        inbox.deliver(new NodeEvent.LeadershipChanged(leadership));
+    }
+
+    /** Tells the node what another one says. */
+    void hear(NodeId from, GossipMessage message) {
+        inbox.deliver(new NodeEvent.GossipReceived(from, message));
+    }
+
+    /** Applies the command as the cluster's log would. */
+    synchronized ProposeOutcome commit(Command command) {
+        ApplyResult applied = StateMachine.apply(cluster, command);
+        cluster = applied.state();
+        index++;
+        inbox.deliver(new NodeEvent.LogAdvanced(index, cluster));
+        journal.advanced(index, cluster);
+        return new ProposeOutcome.Committed(applied.outcome());
+    }
+
+    private NodeTrace traced(TracedPacket packet) {
+        return TraceCodec.toWire(
+                tracing.trace(TraceCodec.fromWire(packet)),
+                watch.current().cluster().model());
+    }
+
+    private void run() {
+        try {
+            new NodeLoop(inbox, watch, this::perform, _ -> {}, System::nanoTime).run();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void perform(NodeEffect effect) {
+        switch (effect) {
+            case NodeEffect.Probe(var target) -> {
+                boolean answers = membersAnswer && !target.key().toString().equals(silentMember);
+                inbox.deliver(new NodeEvent.ProbeFinished(
+                        target.memberId(),
+                        target.number(),
+                        new ProbeResult(answers, answers ? "200 in 1 ms" : "silent")));
+            }
+            case NodeEffect.Propose(var command) -> {
+                ProposeOutcome outcome = commit(command);
+                inbox.deliver(new NodeEvent.ProposalFinished(command, outcome));
+            }
+            case NodeEffect.TransferLeadership _ -> {
+                // There is nobody else.
+            }
+            case NodeEffect.ReadBarrier _ -> inbox.deliver(new NodeEvent.BarrierFinished(true));
+            case NodeEffect.ReadSwitch _ -> inbox.deliver(new NodeEvent.SwitchRead(snapshot(), 0));
+            case NodeEffect.ReadPools(var pools) -> {
+                FlowMap<InstalledFlow> own = snapshot()
+                        .own()
+                        .filtered(held -> pools.contains(Cookie.pool(held.flow().cookie())));
+                inbox.deliver(new NodeEvent.PoolsRead(
+                        pools,
+                        new SwitchSnapshot(
+                                own, List.of(), snapshot().ports(), snapshot().groups()),
+                        0));
+            }
+            case NodeEffect.ChangeSwitch(FlowDelta delta) -> {
+                delta.add().forEach(flow -> flows.put(flow.key(), new InstalledFlow(flow, 0, 0)));
+                delta.delete().forEach(flows::remove);
+                delta.putGroups().forEach(group -> groups.put(group.id(), group));
+                delta.deleteGroups().forEach(groups::remove);
+                inbox.deliver(new NodeEvent.SwitchChanged());
+            }
+            case NodeEffect.ComputeStateDigest(long index, var committed) ->
+                inbox.deliver(new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(committed))));
+            case NodeEffect.TakeFingerprint(long number, var _, var _) ->
+                inbox.deliver(new NodeEvent.FingerprintTaken(number, Fingerprint.predicted()));
+            case NodeEffect.ReadNetwork _ -> inbox.deliver(new NodeEvent.NetworkRead(network()));
+            case NodeEffect.Announce _ -> inbox.deliver(new NodeEvent.AnnouncementRead(true, ""));
+            case NodeEffect.KeepAnnounced _, NodeEffect.RestoreAnnounced _ ->
+                inbox.deliver(new NodeEvent.AnnouncementRead(false, ""));
+            case NodeEffect.Withdraw _ -> inbox.deliver(new NodeEvent.AnnouncementRead(false, ""));
+            case NodeEffect.Gossip _,
+                    NodeEffect.LogEvent _,
+                    NodeEffect.SendFrames _,
+                    NodeEffect.ResendVipMarks _,
+                    NodeEffect.ConnectNodes _,
+                    NodeEffect.ProbePeerPath _,
+                    NodeEffect.ResolveNeighbours _,
+                    NodeEffect.CorrectNeighbour _,
+                    NodeEffect.JoinGroups _ -> {
+                // Nobody listens.
+            }
+        }
+    }
+
+    private SwitchSnapshot snapshot() {
+        SortedMap<String, SwitchPort> ports = new TreeMap<>();
+        for (String name : List.of("x-uplink", "uplink", "x-p2", "p2")) {
+            ports.put(name, new SwitchPort(ports.size() + 1, name, MAC));
+        }
+        return new SwitchSnapshot(FlowMap.of(flows), List.of(), ports, groups);
+    }
+
+    private static NetworkView network() {
+        SortedMap<String, InterfaceAddress> interfaces = new TreeMap<>();
+        interfaces.put("uplink", new InterfaceAddress(Ipv4Address.parse("10.10.0.11"), MAC));
+        interfaces.put("p2", new InterfaceAddress(Ipv4Address.parse("10.20.0.251"), MAC));
+        SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours = new TreeMap<>();
+        SortedMap<IpAddress, MacAddress> members = new TreeMap<>();
+        members.put(Ipv4Address.parse("10.20.0.2"), MacAddress.parse("02:00:00:00:02:02"));
+        members.put(Ipv4Address.parse("10.20.0.3"), MacAddress.parse("02:00:00:00:02:03"));
+        neighbours.put("p2", members);
+        SortedMap<IpAddress, MacAddress> routers = new TreeMap<>();
+        routers.put(NEXT_HOP, MAC);
+        neighbours.put("uplink", routers);
+        return new NetworkView(interfaces, neighbours);
+    }
+
+    static NodeSettings settings(List<NodeId> voters) {
+        SortedMap<String, Attachment> segments = new TreeMap<>();
+        segments.put("p2", new Attachment("x-p2", "p2"));
+        return new NodeSettings(
+                "site",
+                N1,
+                new TreeSet<>(voters),
+                1,
+                new Attachment("x-uplink", "uplink"),
+                new TreeMap<>(Map.of(IpFamily.IPV4, NEXT_HOP)),
+                segments);
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+        server.close();
+        links.close();
+        loop.interrupt();
+    }
+}

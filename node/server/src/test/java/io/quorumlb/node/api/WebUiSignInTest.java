@@ -1,0 +1,100 @@
+package io.quorumlb.node.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlb.node.access.AccessSettings;
+import io.quorumlb.node.access.TestCa;
+import io.quorumlb.proto.v1.AuditRecord;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Signs in to the web UI with a real browser. */
+@Tag("slow")
+class WebUiSignInTest {
+    private static final String TOKEN = "look";
+    private static final String SHOWN = "There is no service yet";
+
+    @TempDir
+    private Path directory;
+
+    private TestCa ca;
+    private SecuredNode node;
+    private String origin;
+
+    @BeforeEach
+    void start() throws IOException, GeneralSecurityException {
+        Browser.assumeInstalled();
+        ca = new TestCa(directory, "ca").issue("node", "CN=n1").issue("viewer", "CN=vera, OU=quorumlb-viewer");
+        String digest = HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest(TOKEN.getBytes(StandardCharsets.UTF_8)));
+        Path tokens = Files.writeString(directory.resolve("tokens"), "phone viewer %s\n".formatted(digest));
+        node = new SecuredNode(new AccessSettings.Secured(
+                ca.certificate("node"), ca.key("node"), ca.certificate("ca"), Optional.of(tokens)));
+        origin = "https://127.0.0.1:" + node.jsonPort();
+    }
+
+    @AfterEach
+    void stop() {
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    private void type(Browser browser, String token) throws IOException {
+        var _ = browser.run("await page.fill('#token', '%s'); await page.keyboard.press('Enter');".formatted(token));
+    }
+
+    @Test
+    void aTokenIsAskedForAndKeptForTheTabOnly() throws IOException {
+        try (var browser = new Browser()) {
+            var _ = browser.run("await page.goto('%s/');".formatted(origin));
+            browser.await("#headline", "Who are you\\?");
+            browser.await("#refusal", "without a client certificate and without a token");
+            assertEquals(
+                    List.of("ListServices"),
+                    node.refused().stream().map(AuditRecord::getMethod).toList());
+            type(browser, "guess");
+            browser.await("#refusal", "token is not known");
+            type(browser, TOKEN);
+            browser.await("#headline", SHOWN);
+            var _ = browser.run("await page.reload();");
+            browser.await("#headline", SHOWN);
+            assertEquals("Who are you?", browser.run("""
+                            const other = await context.newPage();
+                            await other.goto('%s/');
+                            await other.waitForSelector('#token');
+                            return other.locator('#headline').innerText();
+                            """.formatted(origin)).asString());
+            var _ = browser.run("await page.click('#forget');");
+            browser.await("#headline", "Who are you\\?");
+            assertEquals(
+                    0,
+                    browser.run(
+                                    "return page.evaluate(() => sessionStorage.length + localStorage.length + document.cookie.length);")
+                            .asInt());
+        }
+    }
+
+    @Test
+    void aClientCertificateIsEnough() throws IOException {
+        try (var browser = new Browser(
+                "--certificate", ca.certificate("viewer").toString(),
+                "--key", ca.key("viewer").toString(),
+                "--origin", origin)) {
+            var _ = browser.run("await page.goto('%s/');".formatted(origin));
+            browser.await("#headline", SHOWN);
+        }
+    }
+}

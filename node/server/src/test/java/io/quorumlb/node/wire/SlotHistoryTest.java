@@ -1,0 +1,95 @@
+package io.quorumlb.node.wire;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.PoolSettings;
+import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.maglev.PoolDefinition;
+import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.proto.v1.GetPoolSlotsResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class SlotHistoryTest {
+    private static final int SLOTS = 256;
+
+    private final List<PoolGeneration> generations = new ArrayList<>();
+
+    /** Adds a generation of two members, of which the first is drained or not. */
+    private SlotTable next(String reason, AdminState first, long handoverFrom) {
+        List<TableMember> members = List.of(
+                new TableMember(1, MemberKey.parse("10.20.0.1:80"), 1, first == AdminState.ENABLED ? 1 : 0),
+                new TableMember(2, MemberKey.parse("10.20.0.2:80"), 1, 1));
+        SortedMap<Integer, PoolSettings.MemberSettings> settings = new TreeMap<>();
+        settings.put(1, new PoolSettings.MemberSettings(1, first, 1));
+        settings.put(2, new PoolSettings.MemberSettings(1, AdminState.ENABLED, 1));
+        SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, 1, SLOTS, members));
+        long number = generations.size() + 1L;
+        generations.add(new PoolGeneration(
+                1,
+                number,
+                1,
+                HashAlgoVersion.V2,
+                SLOTS,
+                members,
+                table.digest(),
+                reason,
+                GenerationCause.CONFIGURATION,
+                List.of(),
+                new PoolSettings(settings),
+                handoverFrom,
+                Remembered.NOTHING,
+                1_000 * number));
+        return table;
+    }
+
+    private GetPoolSlotsResponse said() {
+        var response = GetPoolSlotsResponse.newBuilder();
+        SlotHistory.add(response, generations);
+        return response.build();
+    }
+
+    private static List<Integer> owners(SlotTable table) {
+        List<Integer> owners = new ArrayList<>();
+        for (int slot = 0; slot < SLOTS; slot++) {
+            owners.add(table.owner(slot));
+        }
+        return owners;
+    }
+
+    @Test
+    void beforeTheFirstChangeThereIsNone() {
+        assertEquals(GetPoolSlotsResponse.getDefaultInstance(), said());
+        next("first", AdminState.ENABLED, 0);
+        assertFalse(said().hasLastChange());
+    }
+
+    @Test
+    void theLastChangeIsTheLastThatMovedSlots() {
+        SlotTable before = next("first", AdminState.ENABLED, 0);
+        next("drain", AdminState.DRAINED, 0);
+        next("the same table", AdminState.DRAINED, 0);
+        assertEquals("drain", said().getLastChange().getReason());
+        assertEquals(2, said().getLastChange().getGeneration());
+        assertEquals(2_000, said().getLastChange().getCommittedMillis());
+        assertEquals(owners(before), said().getLastChange().getOwnersBeforeList());
+        assertEquals(List.of(), said().getEldersList());
+    }
+
+    @Test
+    void whileConnectionsAreHandedOverTheirMembersAreNamed() {
+        SlotTable before = next("first", AdminState.ENABLED, 0);
+        next("drain", AdminState.DRAINED, 1);
+        assertEquals(owners(before).stream().map(owner -> owner == 1 ? 1 : 0).toList(), said().getEldersList());
+    }
+}

@@ -1,0 +1,44 @@
+package io.quorumlb.simulation;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Formats the report for a failed seed: the violated invariant, the command to reproduce it, and the preceding events.
+ */
+final class FailureReport {
+    private static final int LINES = 120;
+
+    private FailureReport() {}
+
+    /** Returns the text; runs the seed again to have its transcript. */
+    static String text(Simulation.Result result, PlantedBug planted) {
+        Deque<String> last = new ArrayDeque<>();
+        var again = Simulation.run(result.settings(), planted, Transcript.to(line -> {
+            last.addLast(line);
+            if (last.size() > LINES) {
+                last.removeFirst();
+            }
+        }));
+        String first = line(result);
+        String second = line(again);
+        return "%s%n%s%nsee all of it: verify/simulation/simulate %d --nodes %d%s%nthe last %d lines:%n%s"
+                .formatted(
+                        first,
+                        first.equals(second) ? result.settings() : "RUN AGAIN IT GIVES SOMETHING ELSE: " + second,
+                        result.settings().seed(),
+                        result.settings().nodes(),
+                        planted == PlantedBug.NOTHING ? "" : " --planted " + planted,
+                        last.size(),
+                        String.join(System.lineSeparator(), last));
+    }
+
+    /** Returns the seed and what did not hold in one line. */
+    static String line(Simulation.Result result) {
+        return "seed %d, %d nodes: %s"
+                .formatted(
+                        result.settings().seed(),
+                        result.settings().nodes(),
+                        result.violation().map(InvariantViolation::getMessage).orElse("all invariants hold"));
+    }
+}

@@ -1,0 +1,240 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.machine.ApplyResult;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Origin;
+import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.model.FeatureLevel;
+import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.node.core.report.ReportBuilder;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/** Observes every event of a run and checks the invariants. */
+final class InvariantChecker {
+    /** What is committed may be applied first so long after the last moment at which a majority could talk. */
+    private static final Duration COMMIT_LINGERS = Duration.ofSeconds(1);
+
+    /** Beside one for each write: flapping members give reason for a few a second at most. */
+    private static final int STORM = 60;
+
+    private static final Duration STORM_WITHIN = Duration.ofSeconds(10);
+
+    /** Time in which routes that were withdrawn for want of members are back. */
+    private static final Duration ROUTES_BACK = Duration.ofSeconds(15);
+
+    /** When a generation was committed, and the revision at that time. */
+    private record Committed(long at, long revision) {}
+
+    final CommittedHistory canon = new CommittedHistory();
+    final ProbeOracle book;
+    final SwitchChecks switches;
+    private final GatewayChecks gateways;
+    private final VerdictChecks verdicts;
+    private final UpgradeChecks upgrades = new UpgradeChecks();
+    private final World world;
+    private final Deque<Committed> generationsAt = new ArrayDeque<>();
+    private long majorityTalkedAt;
+    private long withdrawnAt = -ROUTES_BACK.toNanos();
+    private boolean generationsForbidden;
+    private boolean setUp;
+
+    InvariantChecker(World world) {
+        this.world = world;
+        this.book = new ProbeOracle(world.settings.monitor());
+        this.switches = new SwitchChecks(world, canon);
+        this.gateways = new GatewayChecks(canon);
+        this.verdicts = new VerdictChecks(world, book);
+    }
+
+    /** The site is configured and has converged for the first time. */
+    void setUp() {
+        setUp = true;
+    }
+
+    /** From now on nothing gives reason for a generation. */
+    void forbidGenerations() {
+        generationsForbidden = true;
+    }
+
+    /** Nodes that could serve may leave, but not all. */
+    void service() {
+        boolean allLeft = world.nodes().stream().noneMatch(SimNode::announced);
+        boolean withdrawn = world.settings.whenEmpty() instanceof EmptyPolicy.Withdraw
+                && !canon.latest().emptySince().isEmpty();
+        if (withdrawn) {
+            withdrawnAt = world.now();
+        }
+        boolean back = world.now() - withdrawnAt > ROUTES_BACK.toNanos();
+        if (setUp && allLeft && back && world.nodes().stream().allMatch(SimNode::couldServe)) {
+            throw new InvariantViolation(
+                    Invariant.ONE_NODE_STAYS_IN_SERVICE,
+                    "no node is announced: "
+                            + world.nodes().stream()
+                                    .map(node -> node.id + " "
+                                            + ReportBuilder.report(node.state(), node.now())
+                                                    .notAnnouncedReason())
+                                    .toList());
+        }
+    }
+
+    private static void maintenance(SimNode node) {
+        boolean gone = node.state()
+                .announcement()
+                .maintenanceWithdrawAt()
+                .filter(node.now()::reached)
+                .isPresent();
+        if (gone && node.state().log().caughtUp()) {
+            throw new InvariantViolation(
+                    Invariant.MAINTENANCE_LASTS,
+                    "%s announces its routes in maintenance: %s"
+                            .formatted(node.id, node.state().cluster().nodes().maintenance()));
+        }
+    }
+
+    void started(SimNode node) {
+        book.restarted(node);
+        canon.started(node.id);
+    }
+
+    /** Something changed in who can talk to whom. */
+    void reachabilityChanges() {
+        if (world.majorityCanTalk()) {
+            majorityTalkedAt = world.now();
+        }
+    }
+
+    void log(SimNode node, LogEvent event) {
+        if (event instanceof LogEvent.Advanced(long index, ClusterState state)) {
+            known(node, index, state);
+            boolean allOut = world.nodes().stream().noneMatch(other -> state.inService(other.id));
+            if (allOut) {
+                throw new InvariantViolation(
+                        Invariant.ONE_NODE_STAYS_IN_SERVICE, "all nodes are out of service: " + state.outOfService());
+            }
+            long generation = generation(canon.latest());
+            boolean sameTables = sameTables(canon.latest(), state);
+            if (canon.applied(node.id, index, state)) {
+                committed(node, index, generation(state) != generation, sameTables);
+            }
+        }
+    }
+
+    private void known(SimNode node, long index, ClusterState state) {
+        if (node.featureLevel() < FeatureLevel.known()
+                && Math.max(state.featureLevel(), world.log.needed(index)) > node.featureLevel()) {
+            throw new InvariantViolation(
+                    Invariant.ENTRIES_WITHIN_FEATURE_LEVEL,
+                    "%s runs a version of feature level %d, index %d needs %d in a cluster at %d"
+                            .formatted(
+                                    node.id,
+                                    node.featureLevel(),
+                                    index,
+                                    world.log.needed(index),
+                                    state.featureLevel()));
+        }
+    }
+
+    private static long generation(ClusterState state) {
+        return state.history().keySet().stream()
+                .mapToLong(state::generationNumber)
+                .sum();
+    }
+
+    /** Returns true if new generations say no more than how far a handover of connections is. */
+    private static boolean sameTables(ClusterState before, ClusterState after) {
+        return after.history().keySet().stream()
+                .allMatch(pool -> after.generation(pool).equals(before.generation(pool))
+                        || before.generation(pool)
+                                .filter(last -> after.generation(pool).get().continuesHandover(last))
+                                .isPresent());
+    }
+
+    private void committed(SimNode node, long index, boolean generation, boolean sameTables) {
+        reachabilityChanges();
+        Duration since = Duration.ofNanos(world.now() - majorityTalkedAt);
+        if (since.compareTo(COMMIT_LINGERS.plus(world.longestRecentStall())) > 0) {
+            throw new InvariantViolation(
+                    Invariant.NO_COMMIT_WITHOUT_QUORUM,
+                    "%s applies index %d although no majority could talk for %d ms"
+                            .formatted(node.id, index, since.toMillis()));
+        }
+        if (generation) {
+            generationsAt.addLast(new Committed(world.now(), canon.latest().revision()));
+            while (world.now() - generationsAt.getFirst().at() > STORM_WITHIN.toNanos()) {
+                generationsAt.removeFirst();
+            }
+            long writes = canon.latest().revision() - generationsAt.getFirst().revision();
+            if (generationsAt.size() > STORM + writes) {
+                throw new InvariantViolation(
+                        Invariant.NO_GENERATION_STORM,
+                        "%d generations within %d ms".formatted(generationsAt.size(), STORM_WITHIN.toMillis()));
+            }
+        }
+        if (generation && generationsForbidden && !sameTables) {
+            throw new InvariantViolation(
+                    world.settings.kind() == WorldSettings.Kind.BLIND_MAJORITY
+                            ? Invariant.BLIND_MAJORITY_IS_HELD
+                            : Invariant.BLIND_OBSERVER_CHANGES_NOTHING,
+                    "a generation is committed although only blind observers see trouble: "
+                            + canon.latest().history().values().stream()
+                                    .map(history -> history.getLast().reason())
+                                    .toList());
+        }
+    }
+
+    /** Applies a command as the state machine does, and remembers what it made. */
+    ApplyResult apply(ClusterState before, Command command) {
+        ApplyResult applied = world.mischief.apply(before, command);
+        if (applied.outcome() instanceof Outcome.Done) {
+            canon.configured(before.revision(), applied.state().revision(), command);
+        }
+        if (command instanceof Command.Requested(Origin origin, var _)) {
+            canon.answered(origin, before.revision(), applied);
+        }
+        return applied;
+    }
+
+    void before(SimNode node, List<NodeEvent> events) {
+        for (NodeEvent event : events) {
+            if (event instanceof NodeEvent.ProbeFinished(int member, long number, var result)) {
+                book.ended(node, member, number, result.success());
+            }
+        }
+        book.settle(node);
+    }
+
+    void wanted(SimNode node, NodeEffect effect) {
+        if (effect instanceof NodeEffect.Probe(var target)) {
+            book.started(node, target.memberId(), target.number());
+        } else if (effect instanceof NodeEffect.Propose(Command.CommitGeneration command)) {
+            verdicts.proposed(node, command);
+            upgrades.proposed(node, command);
+        } else if (effect instanceof NodeEffect.ChangeSwitch(var delta)) {
+            switches.changeWanted(node, delta);
+        } else if (effect instanceof NodeEffect.SendFrames send) {
+            gateways.told(node, send);
+        } else if (effect instanceof NodeEffect.Announce || effect instanceof NodeEffect.RestoreAnnounced) {
+            maintenance(node);
+        }
+    }
+
+    void after(SimNode node, List<NodeEvent> events) {
+        upgrades.stepped(node);
+        boolean mayClaim = events.stream()
+                .anyMatch(event -> event instanceof NodeEvent.SwitchRead
+                        || event instanceof NodeEvent.PoolsRead
+                        || event instanceof NodeEvent.SwitchChanged
+                        || event instanceof NodeEvent.LogAdvanced
+                        || event instanceof NodeEvent.BarrierFinished);
+        if (mayClaim) {
+            switches.claims(node);
+        }
+    }
+}

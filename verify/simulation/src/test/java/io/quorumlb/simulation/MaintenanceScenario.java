@@ -1,0 +1,68 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Command.Service;
+import io.quorumlb.node.core.query.RemainingNodes;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** Puts a node into maintenance as the API does, restarts its host, and returns it to traffic. */
+final class MaintenanceScenario {
+    private static final Duration LEAVES = Duration.ofSeconds(3);
+    private static final Duration AGAIN = Duration.ofMillis(300);
+
+    /** A write that nobody was told of may come so late. */
+    private static final Duration LATE = Duration.ofSeconds(15);
+
+    private final World world;
+    private final Operators operators;
+
+    MaintenanceScenario(World world, Operators operators) {
+        this.world = world;
+        this.operators = operators;
+    }
+
+    /** Returns the work on a node; its machine is restarted a while after it was asked to leave. */
+    Fault on(SimNode node, Duration restartTakes) {
+        return new Fault("maintenance of " + node.id, () -> begin(node, restartTakes), () -> end(node, world.now()));
+    }
+
+    private Optional<SimNode> asked() {
+        return world.nodes().stream().filter(SimNode::acting).findFirst();
+    }
+
+    private void begin(SimNode node, Duration restartTakes) {
+        asked().ifPresent(asked -> {
+            RemainingNodes others = RemainingNodes.without(asked.state(), node.id, asked.now());
+            if (others.quorumProblem(node.id).isEmpty()) {
+                var leave = new Command.SetMaintenance(
+                        node.id, Service.OUT, "new disk", "admin", others.staying(), others.required());
+                operators.write(asked, leave, _ -> {});
+                world.scheduler.after(LEAVES, () -> restart(node, restartTakes));
+            }
+        });
+    }
+
+    private void restart(SimNode node, Duration takes) {
+        if (world.checks.canon.latest().nodes().maintenance(node.id).isPresent()) {
+            node.stop();
+            node.ovs.stop();
+            world.scheduler.after(takes, () -> {
+                node.ovs.start();
+                node.start();
+            });
+        }
+    }
+
+    private void end(SimNode node, long since) {
+        if (world.now() - since > LATE.toNanos()) {
+            return;
+        }
+        if (world.checks.canon.latest().nodes().maintenance(node.id).isPresent()) {
+            asked().ifPresent(asked -> operators.write(
+                    asked, new Command.SetMaintenance(node.id, Service.IN, "", "admin", new TreeSet<>(), 0), _ -> {}));
+        }
+        world.scheduler.after(AGAIN, () -> end(node, since));
+    }
+}

@@ -1,0 +1,51 @@
+package io.quorumlb.simulation;
+
+/** Bugs that are injected between the core and the simulated world, to show that the simulation detects them. */
+enum PlantedBug {
+    /** No bug. */
+    NOTHING,
+    /** The switch is not read back: the node is told that it holds the flows that were sent. */
+    TRUSTS_MEMORY,
+    /** A relayed record's age restarts at the relay. */
+    FORGETS_AGE_WHEN_RELAYING,
+    /** A stale record is republished under new sequence numbers. */
+    COUNTS_STALE_OBSERVATIONS,
+    /** Unreachable voters are assumed to agree with the local node. */
+    MAJORITY_OF_THE_REACHABLE,
+    /** Fewer than three successes between failures do not count. */
+    COUNTS_NOT_CONSECUTIVELY,
+    /** The leader numbers generations by its clock, and the state machine accepts that. */
+    NUMBERS_BY_CLOCK,
+    /** A restarted node keeps its previous incarnation. */
+    FORGETS_INCARNATIONS,
+    /** Each node orders the members by its own hash set. */
+    ORDER_OF_A_HASH_SET,
+    /** A proposed generation is installed before it is committed. */
+    INSTALLS_BEFORE_COMMIT,
+    /** A node skips the read barrier after a pause. */
+    NO_BARRIER_AFTER_A_PAUSE,
+    /** A node does not learn that its gateways have failed over. */
+    GATEWAYS_STAY_AT_HOME,
+    /** A node ignores handovers. */
+    CONNECTIONS_GO_WITH_SLOTS,
+    /** One node builds a different table than the others for a pool upgrade. */
+    BUILDS_ANOTHER_COMING_TABLE,
+    /** An unknown outcome is reported as success. */
+    UNKNOWN_IS_DONE,
+    /** A retried write is applied again. */
+    FORGETS_REQUESTS,
+    /** No leader advances the replicated clock, so holds never expire. */
+    HOLDS_NEVER_END,
+    /** A switch fails open although some members are up. */
+    OPENS_WITHOUT_NEED,
+    /** Routes count as exported although the BGP session is down. */
+    IGNORES_BGP_SESSIONS,
+    /** Exported routes are not seen. */
+    MISSES_EXPORTS,
+    /** A bundle is applied only in part. */
+    HALF_A_BUNDLE,
+    /** A node of an older version is treated as current. */
+    OLD_VERSIONS_PASS_FOR_NEW,
+    /** The log commits with less than a majority. */
+    LOG_WITHOUT_MAJORITY
+}

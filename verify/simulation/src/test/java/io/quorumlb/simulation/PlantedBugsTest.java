@@ -1,0 +1,115 @@
+package io.quorumlb.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests the simulation itself: each planted bug is detected within 500 seeds, by the invariant that it breaks. */
+@Tag("slow")
+@Tag("simulation")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+class PlantedBugsTest {
+    private static final int SEEDS_MAX = 500;
+
+    /** The fault, the seed that last found it, where the search begins, and the invariants that it may break. */
+    static Stream<Arguments> faults() {
+        return Stream.of(
+                Arguments.of(PlantedBug.TRUSTS_MEMORY, 2, EnumSet.of(Invariant.VERIFIED_BY_READ_BACK)),
+                Arguments.of(
+                        PlantedBug.FORGETS_AGE_WHEN_RELAYING,
+                        5,
+                        EnumSet.of(Invariant.VERDICT_BY_MAJORITY, Invariant.BLIND_OBSERVER_CHANGES_NOTHING)),
+                Arguments.of(
+                        PlantedBug.COUNTS_STALE_OBSERVATIONS,
+                        5,
+                        EnumSet.of(Invariant.VERDICT_BY_MAJORITY, Invariant.BLIND_OBSERVER_CHANGES_NOTHING)),
+                Arguments.of(
+                        PlantedBug.MAJORITY_OF_THE_REACHABLE,
+                        5,
+                        EnumSet.of(Invariant.VERDICT_BY_MAJORITY, Invariant.BLIND_OBSERVER_CHANGES_NOTHING)),
+                Arguments.of(
+                        PlantedBug.COUNTS_NOT_CONSECUTIVELY,
+                        19,
+                        EnumSet.of(Invariant.VERDICT_BY_MAJORITY, Invariant.BLIND_OBSERVER_CHANGES_NOTHING)),
+                Arguments.of(PlantedBug.IGNORES_BGP_SESSIONS, 2, EnumSet.of(Invariant.STATUS_MATCHES_REACHABILITY)),
+                Arguments.of(PlantedBug.MISSES_EXPORTS, 1, EnumSet.of(Invariant.STATUS_MATCHES_REACHABILITY)),
+                Arguments.of(PlantedBug.NUMBERS_BY_CLOCK, 1, EnumSet.of(Invariant.GENERATIONS_ARE_CONSECUTIVE)),
+                Arguments.of(PlantedBug.FORGETS_INCARNATIONS, 1, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
+                Arguments.of(
+                        PlantedBug.ORDER_OF_A_HASH_SET,
+                        3,
+                        EnumSet.of(Invariant.ONLY_COMMITTED_IS_INSTALLED, Invariant.CONVERGES_WITHIN_BOUND)),
+                Arguments.of(PlantedBug.INSTALLS_BEFORE_COMMIT, 1, EnumSet.of(Invariant.ONLY_COMMITTED_IS_INSTALLED)),
+                Arguments.of(PlantedBug.NO_BARRIER_AFTER_A_PAUSE, 1, EnumSet.of(Invariant.NO_STALE_CHANGE_AFTER_PAUSE)),
+                Arguments.of(PlantedBug.GATEWAYS_STAY_AT_HOME, 1, EnumSet.of(Invariant.GATEWAYS_FOLLOW_THE_LOG)),
+                Arguments.of(PlantedBug.CONNECTIONS_GO_WITH_SLOTS, 3, EnumSet.of(Invariant.OLDER_CONNECTIONS_STAY)),
+                Arguments.of(PlantedBug.UNKNOWN_IS_DONE, 12, EnumSet.of(Invariant.ACKNOWLEDGED_WRITE_SURVIVES)),
+                Arguments.of(PlantedBug.FORGETS_REQUESTS, 1, EnumSet.of(Invariant.WRITE_APPLIED_ONCE)),
+                Arguments.of(
+                        PlantedBug.OLD_VERSIONS_PASS_FOR_NEW, 1, EnumSet.of(Invariant.ENTRIES_WITHIN_FEATURE_LEVEL)),
+                Arguments.of(PlantedBug.HOLDS_NEVER_END, 1, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
+                Arguments.of(PlantedBug.OPENS_WITHOUT_NEED, 2, EnumSet.of(Invariant.ONLY_ELIGIBLE_MEMBERS)),
+                Arguments.of(PlantedBug.BUILDS_ANOTHER_COMING_TABLE, 7, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
+                Arguments.of(
+                        PlantedBug.HALF_A_BUNDLE,
+                        2,
+                        EnumSet.of(Invariant.ONLY_COMMITTED_IS_INSTALLED, Invariant.UNMOVED_SLOTS_KEEP_THEIR_MEMBER)),
+                Arguments.of(
+                        PlantedBug.LOG_WITHOUT_MAJORITY,
+                        12,
+                        EnumSet.of(
+                                Invariant.NO_COMMIT_WITHOUT_QUORUM,
+                                Invariant.ONE_HISTORY,
+                                Invariant.ONE_DIGEST_PER_GENERATION,
+                                Invariant.ACKNOWLEDGED_WRITE_SURVIVES)));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("faults")
+    void isFound(PlantedBug planted, long from, Set<Invariant> by) {
+        List<Simulation.Result> results = new ArrayList<>(search(planted, from, 1, by));
+        if (results.stream().noneMatch(result -> breaks(result, by))) {
+            results.addAll(search(planted, from + 1, SEEDS_MAX - 1, by));
+        }
+        Optional<Simulation.Result> found =
+                results.stream().filter(result -> breaks(result, by)).findFirst();
+        assertTrue(
+                found.isPresent(),
+                () -> "%s breaks none of %s within %d seeds; broken were: %s"
+                        .formatted(
+                                planted,
+                                by,
+                                SEEDS_MAX,
+                                results.stream()
+                                        .flatMap(result -> result.violation().stream())
+                                        .map(InvariantViolation::invariant)
+                                        .distinct()
+                                        .toList()));
+        System.err.printf(
+                "planted %s: found by %s with seed %d%n",
+                planted,
+                found.get().violation().orElseThrow().invariant(),
+                found.get().settings().seed());
+    }
+
+    private static List<Simulation.Result> search(PlantedBug planted, long from, int count, Set<Invariant> by) {
+        return SeedRunner.run(from, count, 3, planted, _ -> {}, result -> breaks(result, by));
+    }
+
+    private static boolean breaks(Simulation.Result result, Set<Invariant> invariants) {
+        return result.violation()
+                .filter(violation -> invariants.contains(violation.invariant()))
+                .isPresent();
+    }
+}

@@ -1,0 +1,108 @@
+package io.quorumlb.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.testing.Repository;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Every test that the protocol and architecture pages name exists, and every simulation invariant is documented. */
+class ProtocolDocsTest {
+    private static final Path ROOT = Repository.ROOT;
+    private static final Pattern NAMED = Pattern.compile("`(\\w+Test)?(?:\\.(\\w+))?`");
+    private static final Pattern ROW = Pattern.compile("^\\| `([A-Z_]+)` \\|", Pattern.MULTILINE);
+
+    private static final Map<String, Path> TESTS = tests();
+
+    private static String page(String name) throws IOException {
+        return Files.readString(ROOT.resolve("docs").resolve(name));
+    }
+
+    /** Returns what follows a heading, up to the next large one; the whole page without one. */
+    private static String part(String page, String heading) {
+        if (heading.isEmpty()) {
+            return page;
+        }
+        int start = page.indexOf("\n" + heading + "\n");
+        return page.substring(start, page.indexOf("\n## ", start));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"protocol.md, ''", "architecture.md, '### Limits'"})
+    void everyTestThatThePageNamesExists(String name, String heading) throws IOException {
+        List<String> missing = new ArrayList<>();
+        int named = 0;
+        for (String line : part(page(name), heading)
+                .lines()
+                .filter(one -> one.startsWith("|"))
+                .toList()) {
+            Optional<String> source = Optional.empty();
+            Matcher found = NAMED.matcher(line);
+            while (found.find()) {
+                if (found.group(1) != null) {
+                    named++;
+                    source = source(found.group(1));
+                    if (source.isEmpty()) {
+                        missing.add(found.group(1));
+                    }
+                }
+                String method = found.group(2);
+                if (method != null
+                        && source.filter(text -> text.contains(" " + method + "("))
+                                .isEmpty()) {
+                    missing.add(found.group());
+                }
+            }
+        }
+        assertEquals(List.of(), missing);
+        assertTrue(named > 20, "only " + named + " tests are named");
+    }
+
+    @Test
+    void everyInvariantOfTheSimulationIsOnThePage() throws IOException {
+        SortedSet<String> rows = new TreeSet<>();
+        ROW.matcher(page("protocol.md")).results().forEach(row -> rows.add(row.group(1)));
+        SortedSet<String> invariants =
+                Stream.of(Invariant.values()).map(Enum::name).collect(Collectors.toCollection(TreeSet::new));
+        assertEquals(invariants, rows);
+    }
+
+    private static Optional<String> source(String test) throws IOException {
+        Path file = TESTS.get(test + ".java");
+        return file == null ? Optional.empty() : Optional.of(Files.readString(file));
+    }
+
+    /** The sources of all modules' tests, by their names. */
+    private static Map<String, Path> tests() {
+        var tests = new TreeMap<String, Path>();
+        try (Stream<Path> modules = Files.list(ROOT)) {
+            for (Path folder : modules.map(module -> module.resolve("src/test/java"))
+                    .filter(Files::isDirectory)
+                    .toList()) {
+                try (Stream<Path> files = Files.walk(folder)) {
+                    files.forEach(file -> tests.put(file.getFileName().toString(), file));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return tests;
+    }
+}

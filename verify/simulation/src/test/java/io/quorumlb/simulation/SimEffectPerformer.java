@@ -1,0 +1,218 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.wire.StateDigest;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.state.ClusterMembership;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.state.network.Attachment;
+import io.quorumlb.node.core.state.network.InterfaceAddress;
+import io.quorumlb.node.core.state.network.NetworkView;
+import io.quorumlb.node.core.state.probe.ProbeResult;
+import io.quorumlb.node.core.state.probe.ProbeTarget;
+import io.quorumlb.node.core.state.record.CommittedDigest;
+import io.quorumlb.node.core.state.record.GossipMessage;
+import io.quorumlb.ovs.packet.NeighbourRequest;
+import io.quorumlb.ovs.packet.NeighbourUpdate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Performs the core's effects in the simulated world. It is the only class that knows every event and effect. */
+final class SimEffectPerformer {
+    private static final Duration LOOK_TIMEOUT = Duration.ofMillis(300);
+
+    private final World world;
+    private final SimNode node;
+    private final SeededRandom dice;
+
+    SimEffectPerformer(World world, SimNode node, SeededRandom dice) {
+        this.world = world;
+        this.node = node;
+        this.dice = dice;
+    }
+
+    static NodeSettings settings(WorldSettings settings, NodeId self, long incarnation, int featureLevel) {
+        SortedMap<String, Attachment> segments = new TreeMap<>();
+        SimTopology.SEGMENTS.forEach(name -> segments.put(name, new Attachment("x-" + name, name)));
+        SortedMap<NodeId, Ipv4Address> addresses = new TreeMap<>();
+        SimTopology.nodes(settings.nodes())
+                .forEach(node -> addresses.put(node, Ipv4Address.parse("10.40.0." + (addresses.size() + 1))));
+        return new NodeSettings(
+                        "sim",
+                        self,
+                        new TreeSet<>(SimTopology.nodes(settings.nodes())),
+                        incarnation,
+                        new Attachment("x-" + SimTopology.UPLINK, SimTopology.UPLINK),
+                        new TreeMap<>(Map.of(IpFamily.IPV4, SimTopology.ROUTER)),
+                        segments)
+                .withMembership(ClusterMembership.configured(addresses))
+                // The first release says nothing of its folder.
+                .withDisk(featureLevel == 0 ? "" : "folder of " + self)
+                .withFeatureLevel(featureLevel);
+    }
+
+    static NodeEvent event(LogEvent event) {
+        return switch (event) {
+            case LogEvent.Advanced(long index, var state) -> new NodeEvent.LogAdvanced(index, state);
+            case LogEvent.LeadershipChanged(var leadership) -> new NodeEvent.LeadershipChanged(leadership);
+            case LogEvent.DiskLatencyChanged(var pace) -> new NodeEvent.DiskSpeedChanged(pace);
+            case LogEvent.Failed(var _, String reason) ->
+                throw new IllegalStateException("the model's log failed: " + reason);
+        };
+    }
+
+    void perform(NodeEffect effect) {
+        switch (effect) {
+            case NodeEffect.Probe(ProbeTarget target) -> probe(target);
+            // A node that was added and never started receives nothing.
+            case NodeEffect.Gossip(NodeId to, var message) ->
+                world.nodes().stream().filter(peer -> peer.id.equals(to)).forEach(peer -> gossip(peer, message));
+            case NodeEffect.Propose(var command) -> propose(command);
+            case NodeEffect.ReadBarrier _ -> barrier();
+            case NodeEffect.TransferLeadership(var to, String _) -> {
+                var _ = node.log().transferLeadership(to);
+            }
+            case NodeEffect.ReadSwitch _ -> node.ovs.read(answer());
+            case NodeEffect.ReadPools(var pools) -> node.ovs.read(pools, answer());
+            case NodeEffect.ChangeSwitch(var delta) -> node.ovs.change(delta, answer());
+            case NodeEffect.ComputeStateDigest(long index, var committed) ->
+                later(
+                        dice.millis(1, 50),
+                        new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(committed))));
+            case NodeEffect.TakeFingerprint take -> node.ovs.fingerprint(take, answer());
+            case NodeEffect.SendFrames send -> node.ovs.send(send);
+            case NodeEffect.ResendVipMarks _, NodeEffect.ConnectNodes _ -> {
+                // The model's switches forget nothing.
+            }
+            case NodeEffect.ProbePeerPath look -> lookAtPath(look);
+            case NodeEffect.ReadNetwork _ -> later(dice.millis(1, 5), new NodeEvent.NetworkRead(network()));
+            case NodeEffect.ResolveNeighbours(var questions) -> ask(questions);
+            case NodeEffect.CorrectNeighbour _, NodeEffect.JoinGroups _ -> {
+                // The model's kernel knows everybody at once, and its network speaks IPv4.
+            }
+            case NodeEffect.Announce(var vips) -> announce(!vips.isEmpty());
+            case NodeEffect.KeepAnnounced _, NodeEffect.RestoreAnnounced _ -> announce(node.announced());
+            case NodeEffect.Withdraw _ -> announce(false);
+            case NodeEffect.LogEvent _ -> {
+                // In the transcript.
+            }
+        }
+    }
+
+    private void later(Duration delay, NodeEvent event) {
+        int life = node.life();
+        world.scheduler.after(delay, () -> node.deliver(life, event));
+    }
+
+    private Consumer<NodeEvent> answer() {
+        int life = node.life();
+        return event -> node.deliver(life, event);
+    }
+
+    private void probe(ProbeTarget target) {
+        int host = SimTopology.host(target.key().ipv4().orElseThrow());
+        MemberHosts.Answer found = node.ovs.carriesOwnTraffic(SimTopology.segmentOf(host))
+                ? world.hosts.probe(node.id, host, target.monitor())
+                : MemberHosts.timeout(target.monitor());
+        later(
+                found.after(),
+                new NodeEvent.ProbeFinished(
+                        target.memberId(), target.number(), new ProbeResult(found.success(), found.detail())));
+    }
+
+    /** Stations answer at once, if the switch lets the question and the answer through. */
+    private void ask(List<NeighbourRequest> questions) {
+        List<NeighbourUpdate> answers = new ArrayList<>();
+        for (NeighbourRequest question : questions) {
+            Optional.ofNullable(network().neighbours().get(question.interfaceName()))
+                    .filter(_ -> node.ovs.carriesOwnTraffic(question.interfaceName()))
+                    .flatMap(macs -> Optional.ofNullable(macs.get(question.target())))
+                    .ifPresent(mac -> answers.add(new NeighbourUpdate(
+                            question.interfaceName(), question.target(), mac, NeighbourUpdate.Origin.NETWORK)));
+        }
+        if (!answers.isEmpty()) {
+            later(dice.millis(1, 5), new NodeEvent.NeighbourUpdates(answers));
+        }
+    }
+
+    private void lookAtPath(NodeEffect.ProbePeerPath look) {
+        SimNode other = world.node(look.node());
+        boolean answers = SimTopology.SEGMENTS.stream()
+                .filter(segment -> SimTopology.own(other.id, segment).equals(look.target()))
+                .anyMatch(segment -> node.ovs.carriesOwnTraffic(segment) && other.ovs.carriesOwnTraffic(segment));
+        later(answers ? dice.millis(1, 5) : LOOK_TIMEOUT, new NodeEvent.PeerPathProbed(look.node(), answers));
+    }
+
+    private void gossip(SimNode peer, GossipMessage message) {
+        world.gossip
+                .delays(node.id, peer.id)
+                .forEach(delay -> world.scheduler.after(
+                        delay, () -> peer.deliver(peer.life(), new NodeEvent.GossipReceived(node.id, message))));
+    }
+
+    private void propose(Command command) {
+        int life = node.life();
+        // Virtual time is the same for all: the wall clock of the node's machine.
+        Command timed = command instanceof Command.AdvanceClock pass
+                ? pass.atLeast(Duration.ofNanos(world.now()).toMillis())
+                : command;
+        var _ = node.log()
+                .propose(timed)
+                .thenAccept(outcome -> node.deliver(life, new NodeEvent.ProposalFinished(command, outcome)));
+    }
+
+    private void barrier() {
+        int life = node.life();
+        var _ = node.log()
+                .readBarrier()
+                .thenAccept(passed -> node.deliver(life, new NodeEvent.BarrierFinished(passed)));
+    }
+
+    private void announce(boolean on) {
+        int life = node.life();
+        world.scheduler.after(dice.millis(1, 10), () -> {
+            if (node.life() == life && node.running()) {
+                node.routes(on);
+                node.deliver(life, new NodeEvent.AnnouncementRead(on, ""));
+            }
+        });
+    }
+
+    private NetworkView network() {
+        SortedMap<String, InterfaceAddress> interfaces = new TreeMap<>();
+        SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours = new TreeMap<>();
+        for (String network : List.of(SimTopology.UPLINK, "p2", "p3")) {
+            interfaces.put(
+                    network,
+                    new InterfaceAddress(SimTopology.own(node.id, network), SimTopology.ownMac(node.id, network)));
+            neighbours.put(network, new TreeMap<>());
+        }
+        var router = new TreeMap<IpAddress, MacAddress>();
+        router.put(SimTopology.ROUTER, SimTopology.ROUTER_MAC);
+        neighbours.put(SimTopology.UPLINK, router);
+        for (String segment : SimTopology.SEGMENTS) {
+            var known = new TreeMap<IpAddress, MacAddress>();
+            for (int host = 1; host <= WorldSettings.HOSTS_MAX; host++) {
+                if (SimTopology.segmentOf(host).equals(segment)) {
+                    known.put(SimTopology.key(host).ipv4().orElseThrow(), world.hosts.mac(host));
+                }
+            }
+            neighbours.put(segment, known);
+        }
+        return new NetworkView(interfaces, neighbours);
+    }
+}

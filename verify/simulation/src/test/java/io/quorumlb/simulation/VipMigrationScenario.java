@@ -1,0 +1,135 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.simulated.ovs.Packet;
+import io.quorumlb.simulated.ovs.SimulatedConntrack;
+import io.quorumlb.simulated.ovs.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Migrates the service to another VIP. For a while both VIPs use the same member ports. Requests and replies of a
+ * connection pass through the switches of different nodes.
+ */
+final class VipMigrationScenario {
+    static final Ipv4Address NEXT_VIP = Ipv4Address.parse("10.99.0.11");
+
+    private static final int CLIENTS = 4;
+    private static final int SYN = 0x02;
+    private static final int ACK = 0x10;
+
+    private final List<SimNode> nodes;
+    private final SortedMap<NodeId, SimulatedConntrack> memories = new TreeMap<>();
+    private final List<Connection> open = new ArrayList<>();
+
+    /** A connection whose requests go by a node. */
+    private record Connection(SimNode by, Ipv4Address vip, int client) {}
+
+    VipMigrationScenario(List<SimNode> nodes) {
+        this.nodes = nodes;
+        nodes.forEach(node -> memories.put(node.id, new SimulatedConntrack()));
+    }
+
+    /** Returns what adds the new VIP. */
+    static Command begin() {
+        return new Command.CreateListener(SimTopology.POOL, SimTopology.listener("web-next", NEXT_VIP));
+    }
+
+    /** Returns what takes the old one away. */
+    static Command end() {
+        return new Command.DeleteListener("web-http");
+    }
+
+    /** Clients connect to both VIPs, by each node. */
+    void connect() {
+        int client = 0;
+        for (SimNode by : nodes) {
+            for (int i = 0; i < CLIENTS; i++) {
+                for (Ipv4Address vip : List.of(SimTopology.VIP, NEXT_VIP)) {
+                    var connection = new Connection(by, vip, client++);
+                    open.add(connection);
+                    talk(connection, SYN);
+                    talk(connection, ACK);
+                }
+            }
+        }
+    }
+
+    /** All connections to a VIP talk, which may come to any node now. */
+    void talk(Ipv4Address vip) {
+        for (Connection connection : open) {
+            if (connection.vip.equals(vip)) {
+                nodes.forEach(by -> talk(new Connection(by, vip, connection.client), ACK));
+            }
+        }
+    }
+
+    private void talk(Connection connection, int flags) {
+        Packet request = Packet.tcp(
+                        SimTopology.port(SimTopology.UPLINK),
+                        SimTopology.ROUTER_MAC,
+                        SimTopology.ownMac(connection.by.id, SimTopology.UPLINK),
+                        Ipv4Address.parse("10.50.0.1"),
+                        30_000 + connection.client,
+                        connection.vip,
+                        SimTopology.VIP_PORT)
+                .with(Field.TCP_FLAGS, flags);
+        List<Verdict.Departure> sent = new ArrayList<>(sent(connection, connection.by, request));
+        Verdict.Departure toMember = sent.removeLast();
+        for (SimNode other : nodes) {
+            for (Verdict.Departure told : sent) {
+                if (other != connection.by) {
+                    Packet heard =
+                            told.packet().with(Field.IN_PORT, told.port()).with(Field.TCP_FLAGS, flags);
+                    other.ovs.trace(heard, memory(other));
+                }
+            }
+        }
+        for (SimNode node : nodes) {
+            Packet asked = toMember.packet();
+            Packet reply = Packet.tcp(
+                            toMember.port(),
+                            asked.destinationMac(),
+                            SimTopology.ownMac(node.id, segment(toMember.port())),
+                            asked.destination(),
+                            asked.destinationPort(),
+                            asked.source(),
+                            asked.sourcePort())
+                    .with(Field.TCP_FLAGS, flags | ACK);
+            Packet answer = sent(connection, node, reply).getLast().packet();
+            if (!answer.source().equals(connection.vip) || answer.sourcePort() != SimTopology.VIP_PORT) {
+                throw broken(connection, node, "names " + answer);
+            }
+        }
+    }
+
+    private List<Verdict.Departure> sent(Connection connection, SimNode node, Packet packet) {
+        return switch (node.ovs.trace(packet, memory(node))) {
+            case Verdict.Sent sent -> sent.departures();
+            case Verdict.Dropped dropped -> throw broken(connection, node, "ends there: " + dropped);
+        };
+    }
+
+    private SimulatedConntrack memory(SimNode node) {
+        return memories.computeIfAbsent(node.id, _ -> new SimulatedConntrack());
+    }
+
+    private static String segment(int port) {
+        return SimTopology.SEGMENTS.stream()
+                .filter(name -> SimTopology.port(name) == port)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static InvariantViolation broken(Connection connection, SimNode node, String what) {
+        return new InvariantViolation(
+                Invariant.REPLIES_COME_FROM_THE_VIP,
+                "connection %d to %s by %s: what passes %s %s"
+                        .formatted(connection.client, connection.vip, connection.by.id, node.id, what));
+    }
+}

@@ -1,0 +1,178 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.model.FeatureLevel;
+import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
+import io.quorumlb.consensus.monitor.HealthMonitor;
+import io.quorumlb.consensus.monitor.HttpHeaders;
+import io.quorumlb.consensus.monitor.HttpMethod;
+import io.quorumlb.consensus.monitor.HttpProbeRequest;
+import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.net.EmptyPolicy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * The parameters of a run, drawn from its seed.
+ *
+ * @param seed the source of all randomness
+ * @param nodes the number of nodes
+ * @param members the pool's initial member count; operators may add the other hosts
+ * @param algorithm the slot table algorithm
+ * @param slots the slot count M
+ * @param monitor the members' health monitor
+ * @param guards the pool's safety limits
+ * @param tick the longest time between two steps of a node
+ * @param electionMin the shortest election timeout
+ * @param electionMax the longest election timeout
+ * @param faults the length of the period in which faults start
+ * @param kind the scenario
+ * @param whenEmpty the listener's policy for an empty pool
+ * @param minEligible the number of eligible members that ends the empty state
+ * @param old the number of nodes that start on an earlier release and are upgraded one by one during the faults
+ * @param oldLevel the feature level of that release
+ * @param load the target of the writes in a run of kind {@link Kind#WRITE_LOAD}
+ */
+record WorldSettings(
+        long seed,
+        int nodes,
+        int members,
+        HashAlgoVersion algorithm,
+        int slots,
+        HealthMonitor monitor,
+        PoolGuards guards,
+        Duration tick,
+        Duration electionMin,
+        Duration electionMax,
+        Duration faults,
+        Kind kind,
+        EmptyPolicy whenEmpty,
+        int minEligible,
+        int old,
+        int oldLevel,
+        WriteLoad.Target load) {
+    static final int HOSTS_MAX = 8;
+
+    private static final List<Kind> KINDS = kinds();
+
+    private static final List<EmptyPolicy> POLICIES = List.of(
+            new EmptyPolicy.Drop(),
+            new EmptyPolicy.FailOpen(),
+            new EmptyPolicy.FailOpen(),
+            new EmptyPolicy.Withdraw(),
+            new EmptyPolicy.Reject());
+
+    private static List<Kind> kinds() {
+        List<Kind> kinds = new ArrayList<>(Collections.nCopies(16, Kind.ANYTHING));
+        kinds.add(Kind.BLIND_OBSERVER);
+        kinds.add(Kind.OLD_NEWS);
+        kinds.add(Kind.BLIND_MAJORITY);
+        kinds.add(Kind.MINORITY_LOST);
+        return Collections.unmodifiableList(kinds);
+    }
+
+    /** What happens in a world. */
+    enum Kind {
+        /** Any faults, several at a time, and operators. */
+        ANYTHING,
+        /** Nothing but one observer whose probes fail while all members answer the others: no generation may come. */
+        BLIND_OBSERVER,
+        /**
+         * Nothing but one node at a time that sees a member down; what the first ones saw reaches the leader only after
+         * they have died: no generation may come.
+         */
+        OLD_NEWS,
+        /** Nothing but observers that go blind, enough for a majority, while another sees all: no generation may come. */
+        BLIND_MAJORITY,
+        /** As many nodes as the cluster can do without are lost; the others go on, and see a member die. */
+        MINORITY_LOST,
+        /** Nothing but steady writes to a slow log, while a member dies and recovers. */
+        WRITE_LOAD
+    }
+
+    static WorldSettings drawn(long seed, int nodes) {
+        var dice = new SeededRandom(seed).fork("settings " + nodes);
+        var empty = new SeededRandom(seed).fork("when empty");
+        var versions = new SeededRandom(seed).fork("versions " + nodes);
+        var load = new SeededRandom(seed).fork("write load");
+        Kind usual = dice.pick(KINDS);
+        Kind kind = usual == Kind.ANYTHING && load.percent(5) ? Kind.WRITE_LOAD : usual;
+        var interval = Duration.ofMillis(kind == Kind.OLD_NEWS ? 200 : dice.pick(List.of(200, 300, 500, 1000)));
+        var timeout = interval.dividedBy(dice.pick(List.of(1, 2, 2)));
+        var monitor = new HealthMonitor(
+                new MonitorCheck.Http(
+                        new HttpProbeRequest(HttpMethod.GET, "/health", HttpHeaders.NONE),
+                        ExpectedHttpResponse.SUCCESS,
+                        Optional.empty()),
+                OptionalInt.empty(),
+                interval,
+                timeout,
+                (int) dice.between(1, 3),
+                (int) dice.between(1, 3),
+                HealthMonitor.fastIntervalDefault(interval));
+        return new WorldSettings(
+                seed,
+                nodes,
+                (int) dice.between(2, 5),
+                dice.percent(25) ? HashAlgoVersion.V1 : HashAlgoVersion.V2,
+                256,
+                monitor,
+                guards(kind, dice),
+                dice.percent(10) ? Duration.ofMillis(20) : dice.millis(40, 90),
+                Duration.ofMillis(300),
+                Duration.ofMillis(600),
+                dice.millis(5_000, dice.percent(80) ? 12_000 : 40_000),
+                kind,
+                empty.pick(POLICIES),
+                (int) empty.between(1, 3),
+                kind == Kind.ANYTHING && versions.percent(30) ? (int) versions.between(1, nodes) : 0,
+                versions.percent(35) ? 0 : FeatureLevel.known() - 1,
+                load.pick(List.of(WriteLoad.Target.values())));
+    }
+
+    /** Returns the same world with steady writes in place of its faults, in a cluster that stays at a feature level. */
+    WorldSettings underLoad(WriteLoad.Target target, int featureLevel) {
+        return new WorldSettings(
+                seed,
+                nodes,
+                members,
+                algorithm,
+                slots,
+                monitor,
+                guards,
+                tick,
+                electionMin,
+                electionMax,
+                faults,
+                Kind.WRITE_LOAD,
+                whenEmpty,
+                minEligible,
+                featureLevel < FeatureLevel.known() ? 1 : 0,
+                featureLevel,
+                target);
+    }
+
+    private static PoolGuards.Flapping flapping(int limit, Duration halfLife) {
+        return new PoolGuards.Flapping(limit, limit * 3 / 8, halfLife);
+    }
+
+    /** The half-life is short, so that a member that has stopped flapping is back before the world ends. */
+    private static PoolGuards guards(Kind kind, SeededRandom dice) {
+        var flapping = dice.percent(30)
+                ? new PoolGuards.Flapping(0, 0, Duration.ofSeconds(1))
+                : flapping((int) dice.between(1_200, 4_000), dice.millis(1_000, 3_000));
+        boolean panics = kind == Kind.ANYTHING && dice.percent(10);
+        return new PoolGuards(
+                kind == Kind.BLIND_MAJORITY || dice.percent(80) ? 50 : 100,
+                dice.percent(50) ? 60 : 100,
+                panics ? 40 : 0,
+                flapping,
+                Duration.ofMillis(200),
+                Duration.ofSeconds(3));
+    }
+}
