@@ -7,6 +7,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.quorumlb.node.access.PeerAccess;
+import io.quorumlb.node.api.error.ErrorDetailSchema;
 import io.quorumlb.node.connection.BoundedRequests;
 import io.quorumlb.node.connection.CallThreads;
 import io.quorumlb.node.connection.ConnectionLimits;

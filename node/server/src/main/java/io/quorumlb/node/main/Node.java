@@ -21,7 +21,7 @@ import io.quorumlb.node.announce.BirdAnnouncer;
 import io.quorumlb.node.announce.BirdExports;
 import io.quorumlb.node.api.ApiServer;
 import io.quorumlb.node.api.ControlEndpoint;
-import io.quorumlb.node.api.FencedLog;
+import io.quorumlb.node.api.write.FencedLog;
 import io.quorumlb.node.core.install.TrafficCounters;
 import io.quorumlb.node.core.report.LastCommit;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;

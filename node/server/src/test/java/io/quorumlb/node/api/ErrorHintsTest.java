@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorumlb.node.api.error.ErrorHints;
 import io.quorumlb.proto.v1.DeletePoolRequest;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.ExplainMemberRequest;

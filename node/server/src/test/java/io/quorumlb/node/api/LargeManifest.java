@@ -9,6 +9,7 @@ import io.quorumlb.consensus.manifest.ManifestDiff;
 import io.quorumlb.consensus.manifest.ManifestPlan;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.LabelSelector;
+import io.quorumlb.node.api.config.ManifestCodec;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;

@@ -10,6 +10,7 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Command.Service;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.node.api.event.ListChangesHandler;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.proto.v1.CommittedChange;
 import io.quorumlb.proto.v1.ListChangesRequest;

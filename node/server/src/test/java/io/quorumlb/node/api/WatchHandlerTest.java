@@ -25,6 +25,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.node.api.event.WatchHandler;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.proto.v1.ChangeKind;
 import io.quorumlb.proto.v1.ClusterEvent;

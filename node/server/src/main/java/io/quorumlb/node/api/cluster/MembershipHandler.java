@@ -1,0 +1,199 @@
+package io.quorumlb.node.api.cluster;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.Enrollment;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.consensus.wire.NodesCodec;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.request.Commands;
+import io.quorumlb.node.api.request.NodeNames;
+import io.quorumlb.node.core.query.RemainingNodes;
+import io.quorumlb.node.core.report.ForwardingNodes;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.proto.v1.AddNodeRequest;
+import io.quorumlb.proto.v1.ListNodesResponse;
+import io.quorumlb.proto.v1.RemoveNodeRequest;
+import io.quorumlb.proto.v1.ReplaceNodeRequest;
+import io.quorumlb.proto.v1.SetNodeRoleRequest;
+import java.security.SecureRandom;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Handles the RPCs that list and change the cluster's membership. */
+public final class MembershipHandler {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private MembershipHandler() {}
+
+    public static ListNodesResponse list(NodeState state) {
+        var response = ListNodesResponse.newBuilder();
+        SortedMap<NodeId, ClusterNode> members = state.cluster().nodes().members();
+        members.values().forEach(node -> response.addNodes(NodesCodec.toWire(node)));
+        if (members.isEmpty()) {
+            state.settings()
+                    .membership()
+                    .addresses()
+                    .forEach((id, address) ->
+                            response.addNodes(NodesCodec.toWire(new ClusterNode(id, address, VotingRole.VOTER, ""))));
+        }
+        state.leader().ifPresent(leader -> response.setLeader(leader.value()));
+        return response.build();
+    }
+
+    /**
+     * Returns the command that adds a node. A node that has not joined yet may be added again, for example to get a new
+     * join token.
+     */
+    public static Command.SetNode of(AddNodeRequest request, NodeState state) {
+        requireBootstrapped(state);
+        var added = new ClusterNode(
+                NodeNames.parseNew("id", request.getId()),
+                address(request.getAddress()),
+                role(request.getRole(), VotingRole.JOINING),
+                "",
+                newEnrollment(state));
+        Optional<ClusterNode> expected = Optional.ofNullable(
+                        state.cluster().nodes().members().get(added.id()))
+                .filter(ClusterNode::isAwaited);
+        expected.filter(node -> !node.address().equals(added.address())).ifPresent(node -> {
+            throw ApiErrors.rejected(new Outcome.Rejected(
+                    Outcome.Cause.ALREADY_EXISTS,
+                    "address",
+                    "node %1$s is expected at %2$s and has not joined yet: give that address, or run 'lbctl node replace %1$s --address %3$s'"
+                            .formatted(node.id(), node.address(), added.address())));
+        });
+        // The host may already have adopted the enrollment of the first request.
+        return new Command.SetNode(
+                expected, expected.map(node -> node.with(added.role())).orElse(added));
+    }
+
+    public static Command.SetNode of(SetNodeRoleRequest request, NodeState state, MonotonicTime now) {
+        ClusterNode node = requireNode(state, request.getId());
+        VotingRole role = role(request.getRole(), VotingRole.JOINING);
+        if (role == VotingRole.JOINING && node.role() == VotingRole.VOTER) {
+            return new Command.SetNode(Optional.of(node), node);
+        }
+        if (role == VotingRole.NON_VOTER) {
+            requireMajority(state, node.id(), now);
+        }
+        return new Command.SetNode(Optional.of(node), node.with(role));
+    }
+
+    public static Command.SetNode of(ReplaceNodeRequest request, NodeState state, MonotonicTime now) {
+        ClusterNode node = requireNode(state, request.getId());
+        requireMajority(state, node.id(), now);
+        IpAddress address = request.getAddress().isEmpty() ? node.address() : address(request.getAddress());
+        VotingRole role = node.role() == VotingRole.NON_VOTER ? VotingRole.NON_VOTER : VotingRole.JOINING;
+        boolean moves = !address.equals(node.address());
+        if (moves && !node.isAwaited() && state.cluster().featureLevel() < Enrollment.SINCE) {
+            throw ApiErrors.rejected(new Outcome.Rejected(
+                    Outcome.Cause.LIMIT,
+                    "address",
+                    ("moving node %1$s to %2$s needs feature level %3$d, the cluster is at %4$d: upgrade all nodes first. If %1$s is lost,"
+                                    + " run 'lbctl node remove %1$s', upgrade the others, then run 'lbctl node add %1$s --address %2$s'")
+                            .formatted(
+                                    node.id(),
+                                    address,
+                                    Enrollment.SINCE,
+                                    state.cluster().featureLevel())));
+        }
+        boolean repeated = node.isAwaited() && !moves && !node.enrollment().isNone();
+        Enrollment enrollment = repeated ? node.enrollment() : newEnrollment(state);
+        return new Command.SetNode(Optional.of(node), new ClusterNode(node.id(), address, role, "", enrollment));
+    }
+
+    private static Enrollment newEnrollment(NodeState state) {
+        return state.cluster().featureLevel() >= Enrollment.SINCE ? Enrollment.of(RANDOM.nextLong()) : Enrollment.NONE;
+    }
+
+    public static Command.RemoveNode of(RemoveNodeRequest request, NodeState state, MonotonicTime now) {
+        ClusterNode node = requireNode(state, request.getId());
+        requireMajority(state, node.id(), now);
+        if (state.settings().nodes().size() > 1) {
+            ForwardingNodes.of(state, now).forwardedOnlyBy(node.id()).ifPresent(listener -> {
+                throw ApiErrors.rejected(new Outcome.Rejected(
+                        Outcome.Cause.LIMIT,
+                        "id",
+                        ("only node %1$s forwards listener %2$s, which would go down: 'lbctl doctor' shows why the other nodes do not."
+                                        + " To remove it anyway, run 'lbctl node maintenance on %1$s --force' first")
+                                .formatted(node.id(), listener.name())));
+            });
+        }
+        return new Command.RemoveNode(node.id());
+    }
+
+    /** Returns the target of a leadership transfer; empty if any node will do. */
+    static Optional<NodeId> transferTarget(String to, NodeState state) {
+        if (to.isEmpty()) {
+            return Optional.empty();
+        }
+        NodeId node = NodeNames.find("to", to, state.settings().nodes());
+        if (!state.settings().voters().contains(node)) {
+            throw ApiErrors.invalid(
+                    "to",
+                    "node '%s' is not a voter and cannot become leader: choose one of %s"
+                            .formatted(node, state.settings().voters()));
+        }
+        if (state.cluster().nodes().maintenance(node).isPresent()) {
+            throw ApiErrors.rejected(new Outcome.Rejected(
+                    Outcome.Cause.LIMIT,
+                    "to",
+                    "node %1$s is in maintenance and would step down immediately: run 'lbctl node maintenance off %1$s' first"
+                            .formatted(node)));
+        }
+        return Optional.of(node);
+    }
+
+    private static void requireMajority(NodeState state, NodeId without, MonotonicTime now) {
+        SortedSet<NodeId> voters = state.settings().voters();
+        if (voters.contains(without) && voters.size() > 1) {
+            RemainingNodes.withoutVoteOf(state, without, now)
+                    .quorumProblem(without)
+                    .ifPresent(reason -> {
+                        throw ApiErrors.rejected(new Outcome.Rejected(Outcome.Cause.LIMIT, "id", reason));
+                    });
+        }
+    }
+
+    private static void requireBootstrapped(NodeState state) {
+        if (state.cluster().nodes().members().isEmpty()) {
+            throw ApiErrors.rejected(new Outcome.Rejected(
+                    Outcome.Cause.LIMIT,
+                    "id",
+                    "the membership is not committed until all of %s have reported in and run this version: 'lbctl cluster status' shows the missing nodes"
+                            .formatted(state.settings().nodes())));
+        }
+    }
+
+    private static ClusterNode requireNode(NodeState state, String id) {
+        requireBootstrapped(state);
+        SortedMap<NodeId, ClusterNode> members = state.cluster().nodes().members();
+        return Objects.requireNonNull(members.get(NodeNames.find("id", id, new TreeSet<>(members.keySet()))));
+    }
+
+    private static IpAddress address(String address) {
+        return Commands.validated("address", () -> Ipv4Address.parse(address));
+    }
+
+    private static VotingRole role(io.quorumlb.proto.v1.VotingRole requested, VotingRole defaultRole) {
+        return switch (requested) {
+            case VOTING_ROLE_UNSPECIFIED -> defaultRole;
+            case VOTING_ROLE_JOINING -> VotingRole.JOINING;
+            case VOTING_ROLE_NON_VOTER -> VotingRole.NON_VOTER;
+            case VOTING_ROLE_VOTER, UNRECOGNIZED ->
+                throw ApiErrors.invalid(
+                        "role",
+                        "role %s cannot be assigned directly: use VOTING_ROLE_JOINING or VOTING_ROLE_NON_VOTER"
+                                .formatted(requested));
+        };
+    }
+}

@@ -1,0 +1,5 @@
+/** Handlers for nodes: membership, leadership, maintenance, status, counters and diagnostics. */
+@NullMarked
+package io.quorumlb.node.api.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,121 @@
+package io.quorumlb.node.api.config;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.util.FieldMaskUtil;
+import io.quorumlb.consensus.wire.ModelCodec;
+import io.quorumlb.node.api.request.RequestDefaults;
+import io.quorumlb.proto.v1.HashAlgorithm;
+import io.quorumlb.proto.v1.HealthMonitor;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.Segment;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Finds all invalid fields of one object. The model's constructors stop at the first error, so the fields are copied into
+ * a valid sample, one group of interdependent fields at a time; a group that makes the sample invalid is wrong.
+ */
+final class FieldChecks {
+    private static final int INTERVAL_MAX_MILLIS = 3_600_000;
+    private static final FieldMaskUtil.MergeOptions REPLACE =
+            new FieldMaskUtil.MergeOptions().setReplaceMessageFields(true).setReplaceRepeatedFields(true);
+
+    private FieldChecks() {}
+
+    /** Returns the error message of each invalid field by its path inside the object; empty if none is invalid by itself. */
+    static Map<String, String> of(Message object) {
+        return switch (object) {
+            case Segment segment ->
+                check(
+                        segment,
+                        Segment.newBuilder()
+                                .setName("a")
+                                .setPrefix("192.0.2.0/24")
+                                .build(),
+                        sample -> ModelCodec.fromWire((Segment) sample),
+                        List.of("name", "prefix,prefix6,gateways", "labels"));
+            case Pool pool ->
+                check(
+                        pool,
+                        Pool.newBuilder()
+                                .setName("a")
+                                .setAlgorithm(HashAlgorithm.HASH_ALGORITHM_V2)
+                                // Admits every timeout, in case the pool's own interval is invalid.
+                                .setMonitor(HealthMonitor.newBuilder()
+                                        .setIntervalMillis(
+                                                pool.getMonitor().getIntervalMillis() == 0 ? 0 : INTERVAL_MAX_MILLIS))
+                                .build(),
+                        sample -> ModelCodec.fromWire(RequestDefaults.fill((Pool) sample)),
+                        List.of(
+                                "name",
+                                "slots",
+                                "monitor.type,monitor.payload,monitor.expect,monitor.silence_up",
+                                "monitor.path",
+                                "monitor.method",
+                                "monitor.headers",
+                                "monitor.expect_status",
+                                "monitor.expect_body",
+                                "monitor.service",
+                                "monitor.tls,monitor.tls_name,monitor.tls_authority",
+                                "monitor.port",
+                                "monitor.interval_millis",
+                                "monitor.timeout_millis",
+                                "monitor.fast_interval_millis",
+                                "monitor.rise",
+                                "monitor.fall",
+                                "guards",
+                                "min_eligible",
+                                "follow,port",
+                                "labels"));
+            case Member member ->
+                check(
+                        member,
+                        Member.newBuilder()
+                                .setName("a")
+                                .setAddress("192.0.2.1:80")
+                                .build(),
+                        sample -> ModelCodec.fromWire((Member) sample),
+                        List.of("name", "address", "weight", "static_mac", "labels"));
+            case Listener listener ->
+                check(
+                        listener,
+                        Listener.newBuilder()
+                                .setName("a")
+                                .setVip("192.0.2.1")
+                                .setPort(80)
+                                .build(),
+                        sample -> ModelCodec.fromWire(RequestDefaults.fill((Listener) sample)),
+                        List.of(
+                                "name",
+                                listener.getVip().isEmpty()
+                                                && !listener.getLoadBalancer().isEmpty()
+                                        ? "load_balancer"
+                                        : "vip",
+                                "port,protocol,port_last,all_ports,member_port,affinity",
+                                "when_empty,fallback_pool",
+                                "labels"));
+            default -> Map.of();
+        };
+    }
+
+    private static Map<String, String> check(
+            Message object, Message valid, Consumer<Message> conversion, List<String> groups) {
+        Map<String, String> errors = new LinkedHashMap<>();
+        Message sample = valid;
+        for (String group : groups) {
+            Message.Builder candidate = sample.toBuilder();
+            FieldMaskUtil.merge(FieldMaskUtil.fromString(group), object, candidate, REPLACE);
+            try {
+                conversion.accept(candidate.build());
+                sample = candidate.build();
+            } catch (IllegalArgumentException e) {
+                errors.put(group.split(",", 2)[0], String.valueOf(e.getMessage()));
+            }
+        }
+        return errors;
+    }
+}

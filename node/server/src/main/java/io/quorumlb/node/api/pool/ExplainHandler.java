@@ -1,0 +1,191 @@
+package io.quorumlb.node.api.pool;
+
+import io.quorumlb.consensus.model.Guard;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.EligibilityReason;
+import io.quorumlb.consensus.plan.FlapPenalty;
+import io.quorumlb.consensus.plan.Plan;
+import io.quorumlb.consensus.plan.Verdicts;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.Observation;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.wire.GuardCodec;
+import io.quorumlb.consensus.wire.ModelCodec;
+import io.quorumlb.consensus.wire.MonitorCodec;
+import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.request.Commands;
+import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.core.leader.GenerationProposer;
+import io.quorumlb.node.core.leader.HealthHistory;
+import io.quorumlb.node.core.report.Observations;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.gossip.PeerLinks;
+import io.quorumlb.node.gossip.PeerRequest;
+import io.quorumlb.node.wire.EligibilityText;
+import io.quorumlb.node.wire.ObservationCodec;
+import io.quorumlb.node.wire.ProbesCodec;
+import io.quorumlb.node.wire.ReportCodec;
+import io.quorumlb.proto.v1.ExplainMemberRequest;
+import io.quorumlb.proto.v1.ExplainMemberResponse;
+import io.quorumlb.proto.v1.MemberTurn;
+import io.quorumlb.proto.v1.NodeProbes;
+import io.quorumlb.proto.v1.ObserverView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Handles ExplainMember: reports the observations, verdict and generation behind a member's share of the traffic. */
+public final class ExplainHandler {
+    /** An operator is waiting, so a slower node is reported as unresponsive. */
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
+
+    private final NodeState state;
+    private final Pool pool;
+    private final Member member;
+    private final MonotonicTime now;
+    private final ExplainMemberResponse.Builder response = ExplainMemberResponse.newBuilder();
+
+    private ExplainHandler(NodeState state, Pool pool, Member member, MonotonicTime now) {
+        this.state = state;
+        this.pool = pool;
+        this.member = member;
+        this.now = now;
+    }
+
+    /**
+     * Returns every node's probe results for the member and the responding node's decision. A node that does not
+     * respond within 1 s is listed with the reason.
+     *
+     * @throws io.grpc.StatusRuntimeException with NOT_FOUND if there is no such pool or member
+     */
+    public static ExplainMemberResponse of(
+            NodeState state, PeerLinks links, ExplainMemberRequest request, MonotonicTime now) {
+        Pool pool = Listings.pool(state, "pool", Commands.requireName("pool", request.getPool()));
+        String name = Commands.requireName("member", request.getMember());
+        Member member = state.cluster().model().presentMembersOf(pool.id()).stream()
+                .filter(candidate -> candidate.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> ApiErrors.notFound(
+                        "member", "member '%s' in pool '%s' does not exist".formatted(name, pool.name())));
+        return new ExplainHandler(state, pool, member, now).explain(links);
+    }
+
+    private ExplainMemberResponse explain(PeerLinks links) {
+        NodeId self = state.settings().self();
+        SortedMap<NodeId, CompletableFuture<NodeProbes>> pending = new TreeMap<>();
+        for (NodeId node : state.settings().nodes()) {
+            pending.put(
+                    node,
+                    node.equals(self)
+                            ? CompletableFuture.completedFuture(ProbesCodec.toWire(state, member.id(), now))
+                            : links.call(node, PeerRequest.probes(member.id()), PEER_TIMEOUT));
+        }
+        response.setAnsweredBy(self.value())
+                .setMember(ModelCodec.toWire(member, state.cluster().model()));
+        addDecision();
+        addHistory();
+        // Each future completes by its deadline.
+        addVotes(pending);
+        return response.build();
+    }
+
+    private void addVotes(SortedMap<NodeId, CompletableFuture<NodeProbes>> pending) {
+        List<Observation> observations = new Observations(state, now).of(member.id());
+        List<Observation> fresh = Verdicts.fresh(observations, state.settings().voters(), pool.monitor());
+        int up = (int) fresh.stream().filter(vote -> vote.health() == Health.UP).count();
+        response.setVotesUp(up)
+                .setVotesDown(fresh.size() - up)
+                .setVotesStale(state.settings().voters().size() - fresh.size())
+                .setMajority(state.settings().majority())
+                .setFreshForMillis(ObservationCodec.millis(Verdicts.freshFor(pool.monitor())));
+        pending.forEach((node, probes) -> {
+            var view = ObserverView.newBuilder().setObserver(node.value()).setProbes(probes.join());
+            observations.stream()
+                    .filter(observation -> observation.observer().equals(node))
+                    .findFirst()
+                    .ifPresent(observation -> view.setHeard(WireEnums.HEALTH.toWire(observation.health()))
+                            .setHeardAgeMillis(Math.max(0, observation.age().toMillis())));
+            response.addObservers(view.setCounts(
+                    fresh.stream().anyMatch(vote -> vote.observer().equals(node))));
+        });
+    }
+
+    private void addDecision() {
+        FlapPenalty penalty = state.penalty(member, now);
+        Plan plan = GenerationProposer.plan(state, pool, now);
+        EligibilityReason ruling = HealthHistory.eligibility(state, pool, member, now);
+        response.setRuling(EligibilityText.WIRE.toWire(ruling))
+                .setRulingDetail(
+                        isHeld(ruling, plan) ? EligibilityText.held(ruling, pool) : EligibilityText.of(ruling, pool))
+                .addAllHolds(plan.holds().stream().map(ReportCodec::toWire).toList())
+                .setPenalty(penalty.points())
+                .setHeldDown(penalty.heldDown())
+                .setFlapLimit(pool.guards().flapping().limit())
+                .setFlapReuse(pool.guards().flapping().reuse())
+                .setRise(pool.monitor().rise())
+                .setFall(pool.monitor().fall())
+                .setTimers(MemberCommands.remainingTimers(state, member, now))
+                .setMonitor(MonitorCodec.toWire(pool.monitor()))
+                .setProbedAddress(pool.monitor().probeTarget(member.key()).toString());
+        if (plan instanceof Plan.Commit commit) {
+            response.setNextEffectiveWeight(commit.command().effectiveWeights().getOrDefault(member.id(), 0));
+        }
+    }
+
+    /** Returns true if the disruption guard keeps the member in although it should be out, or the reverse. */
+    private boolean isHeld(EligibilityReason ruling, Plan plan) {
+        boolean serves =
+                state.cluster().generation(pool.id()).map(this::effectiveWeight).orElse(0) > 0;
+        boolean differs = switch (ruling) {
+            case DRAINED, WEIGHT_ZERO, CEILING_ZERO, HELD_DOWN -> serves;
+            case MAJORITY_UP, HELD_UP -> !serves;
+            default -> false;
+        };
+        return differs && plan.holds().stream().anyMatch(hold -> hold.code().equals(Guard.DISRUPTION.code()));
+    }
+
+    private void addHistory() {
+        List<PoolGeneration> retained = state.cluster().history().getOrDefault(pool.id(), List.of());
+        if (retained.isEmpty()) {
+            return;
+        }
+        response.setGeneration(retained.getLast().number()).setEffectiveWeight(effectiveWeight(retained.getLast()));
+        for (int i = retained.size() - 1; i >= 0; i--) {
+            // The weight before generation 1 is 0. The weight before any other oldest retained generation is unknown.
+            boolean known = i > 0 || retained.getFirst().number() == 1;
+            int before = i > 0 ? effectiveWeight(retained.get(i - 1)) : 0;
+            if (known && before != effectiveWeight(retained.get(i))) {
+                response.setLastTurn(toTurn(retained.get(i), before));
+                return;
+            }
+        }
+    }
+
+    private MemberTurn toTurn(PoolGeneration generation, int before) {
+        var turn = MemberTurn.newBuilder()
+                .setNumber(generation.number())
+                .setRevision(generation.revision())
+                .setEffectiveBefore(before)
+                .setEffectiveAfter(effectiveWeight(generation))
+                .setCause(WireEnums.GENERATION_CAUSE.toWire(generation.cause()))
+                .setReason(generation.reason());
+        generation.evidence().stream()
+                .filter(evidence -> evidence.memberId() == member.id())
+                .forEach(evidence -> turn.addEvidence(GuardCodec.toWire(evidence)));
+        Optional<Duration> ago = state.appliedAgo(pool.id(), generation.number(), now);
+        ago.ifPresent(time -> turn.setAppliedAgeMillis(Math.max(0, time.toMillis())));
+        return turn.build();
+    }
+
+    private int effectiveWeight(PoolGeneration generation) {
+        return generation.member(member.id()).map(TableMember::effectiveWeight).orElse(0);
+    }
+}

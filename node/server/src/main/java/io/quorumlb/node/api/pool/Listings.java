@@ -1,0 +1,249 @@
+package io.quorumlb.node.api.pool;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Compaction;
+import io.quorumlb.consensus.model.GatewayId;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.FlapPenalty;
+import io.quorumlb.consensus.pool.Observation;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.wire.LoadBalancerCodec;
+import io.quorumlb.consensus.wire.ModelCodec;
+import io.quorumlb.consensus.wire.MonitorCodec;
+import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.request.ListQuery;
+import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.core.report.Observations;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.wire.ObservationCodec;
+import io.quorumlb.node.wire.SlotHistory;
+import io.quorumlb.proto.v1.CompactPoolResponse;
+import io.quorumlb.proto.v1.GetPoolSlotsResponse;
+import io.quorumlb.proto.v1.ListHealthMonitorsResponse;
+import io.quorumlb.proto.v1.ListListenersResponse;
+import io.quorumlb.proto.v1.ListLoadBalancersResponse;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.proto.v1.ListSegmentsResponse;
+import io.quorumlb.proto.v1.MemberObservation;
+import io.quorumlb.proto.v1.MemberShare;
+import io.quorumlb.proto.v1.MemberStatus;
+import io.quorumlb.proto.v1.PoolMonitor;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Builds list responses from this node's applied state. */
+public final class Listings {
+    private Listings() {}
+
+    public static ListSegmentsResponse segments(NodeState state, ListQuery query) {
+        ClusterState cluster = state.cluster();
+        var page = query.page(List.copyOf(cluster.model().segments().values()));
+        var response = ListSegmentsResponse.newBuilder()
+                .setRevision(cluster.revision())
+                .setNextPageToken(page.next());
+        page.objects()
+                .forEach(segment -> response.addSegments(ModelCodec.toWire(
+                        segment, preferredOwner -> cluster.ownerOf(new GatewayId(segment.id(), preferredOwner)))));
+        return response.build();
+    }
+
+    public static ListPoolsResponse pools(NodeState state, ListQuery query) {
+        var page = query.page(List.copyOf(state.cluster().model().pools().values()));
+        return ListPoolsResponse.newBuilder()
+                .setRevision(state.cluster().revision())
+                .setNextPageToken(page.next())
+                .addAllPools(page.objects().stream().map(ModelCodec::toWire).toList())
+                .build();
+    }
+
+    public static ListHealthMonitorsResponse monitors(NodeState state, ListQuery query) {
+        var page = query.page(List.copyOf(state.cluster().model().pools().values()));
+        return ListHealthMonitorsResponse.newBuilder()
+                .setRevision(state.cluster().revision())
+                .setNextPageToken(page.next())
+                .addAllMonitors(page.objects().stream().map(Listings::monitor).toList())
+                .build();
+    }
+
+    private static PoolMonitor monitor(Pool pool) {
+        return PoolMonitor.newBuilder()
+                .setPool(pool.name())
+                .setPoolId(pool.id())
+                .setMonitor(MonitorCodec.toWire(pool.monitor()))
+                .putAllLabels(pool.meta().labels().values())
+                .setRevision(pool.meta().revision())
+                .build();
+    }
+
+    public static ListListenersResponse listeners(NodeState state, ListQuery query) {
+        Model model = state.cluster().model();
+        var page = query.page(List.copyOf(model.listeners().values()));
+        return ListListenersResponse.newBuilder()
+                .setRevision(state.cluster().revision())
+                .setNextPageToken(page.next())
+                .addAllListeners(page.objects().stream()
+                        .map(listener -> ModelCodec.toWire(listener, model))
+                        .toList())
+                .build();
+    }
+
+    public static ListLoadBalancersResponse loadBalancers(NodeState state, ListQuery query) {
+        var page =
+                query.page(List.copyOf(state.cluster().model().loadBalancers().values()));
+        return ListLoadBalancersResponse.newBuilder()
+                .setRevision(state.cluster().revision())
+                .setNextPageToken(page.next())
+                .addAllLoadBalancers(
+                        page.objects().stream().map(LoadBalancerCodec::toWire).toList())
+                .build();
+    }
+
+    /**
+     * Lists the members of the query's pool, or of all pools.
+     *
+     * @param filter an additional filter
+     */
+    public static ListMembersResponse members(
+            NodeState state, ListQuery query, Predicate<Member> filter, MonotonicTime now) {
+        ClusterState cluster = state.cluster();
+        var page = query.page(
+                query.scope().isEmpty()
+                        ? cluster.model().members().values().stream()
+                                .filter(member -> !member.retired())
+                                .toList()
+                        : cluster.model()
+                                .presentMembersOf(
+                                        pool(state, "pool", query.scope()).id()),
+                filter);
+        Collection<Member> members = page.objects();
+        SortedMap<Integer, Integer> slots = new TreeMap<>();
+        SortedMap<Integer, Integer> weights = new TreeMap<>();
+        members.stream()
+                .map(Member::poolId)
+                .distinct()
+                .forEach(poolId -> cluster.generation(poolId).ifPresent(generation -> {
+                    slots.putAll(generation.build().slotsByMember());
+                    generation.members().forEach(member -> weights.put(member.id(), member.effectiveWeight()));
+                }));
+        var response =
+                ListMembersResponse.newBuilder().setRevision(cluster.revision()).setNextPageToken(page.next());
+        members.forEach(member -> response.addMembers(statusWithTimers(state, member, now)
+                .setMember(ModelCodec.toWire(member, cluster.model()))
+                .setEffectiveWeight(weights.getOrDefault(member.id(), 0))
+                .setSlots(slots.getOrDefault(member.id(), 0))
+                .setHeldDown(weights.getOrDefault(member.id(), 0) == 0 ? heldDown(state, member, now) : "")
+                .addAllObservations(observationsByNode(state, new Observations(state, now).of(member.id())))));
+        return response.build();
+    }
+
+    private static MemberStatus.Builder statusWithTimers(NodeState state, Member member, MonotonicTime now) {
+        var status = MemberStatus.newBuilder();
+        if (!state.cluster().timers().of(state.cluster().model(), member).isEmpty()) {
+            status.setTimers(MemberCommands.remainingTimers(state, member, now));
+        }
+        return status;
+    }
+
+    /** Returns the slot table of the pool's current generation; it has no owners before the first generation. */
+    public static GetPoolSlotsResponse slots(NodeState state, String name) {
+        Pool pool = pool(state, "pool", name);
+        var response = GetPoolSlotsResponse.newBuilder()
+                .setPoolId(pool.id())
+                .setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(pool.algorithm()));
+        state.cluster().generation(pool.id()).ifPresent(generation -> fill(response, generation, state));
+        SlotHistory.add(response, state.cluster().history().getOrDefault(pool.id(), List.of()));
+        return response.build();
+    }
+
+    /**
+     * Returns the named pool.
+     *
+     * @throws io.grpc.StatusRuntimeException with NOT_FOUND if there is none
+     */
+    public static Pool pool(NodeState state, String field, String name) {
+        Model model = state.cluster().model();
+        return model.pool(name)
+                .orElseThrow(() -> ApiErrors.notFound(field, "pool '%s' does not exist".formatted(name)));
+    }
+
+    private static void fill(GetPoolSlotsResponse.Builder response, PoolGeneration generation, NodeState state) {
+        SlotTable table = generation.build();
+        SortedMap<Integer, Integer> slots = table.slotsByMember();
+        response.setGeneration(generation.number())
+                .setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(generation.algorithm()))
+                .setExpectedDigest(generation.expected().hex())
+                .setReason(generation.reason());
+        for (int slot = 0; slot < table.slots(); slot++) {
+            response.addOwners(table.owner(slot));
+        }
+        SortedMap<Integer, Member> members = state.cluster().model().members();
+        generation
+                .members()
+                .forEach(member -> response.addMembers(MemberShare.newBuilder()
+                        .setId(member.id())
+                        .setName(Optional.ofNullable(members.get(member.id()))
+                                .map(Member::name)
+                                .orElse(""))
+                        .setAddress(member.key().toString())
+                        .setWeight(member.weight())
+                        .setEffectiveWeight(member.effectiveWeight())
+                        .setSlots(slots.getOrDefault(member.id(), 0))
+                        .setRetired(Optional.ofNullable(members.get(member.id()))
+                                .filter(Member::retired)
+                                .isPresent())));
+    }
+
+    /** Predicts the result of compacting the named pool now. */
+    public static CompactPoolResponse compaction(NodeState state, String name) {
+        return compacted(Compaction.of(state.cluster(), pool(state, "pool", name)), 0);
+    }
+
+    /** Converts an actual or predicted compaction to a response. */
+    static CompactPoolResponse compacted(Compaction compaction, long revision) {
+        return CompactPoolResponse.newBuilder()
+                .setRevision(revision)
+                .addAllRetired(compaction.retired().stream().map(Member::name).toList())
+                .setMoved(compaction.movement().moved())
+                .setCollateral(compaction.movement().collateral())
+                .build();
+    }
+
+    private static String heldDown(NodeState state, Member member, MonotonicTime now) {
+        FlapPenalty penalty = state.penalty(member, now);
+        return penalty.heldDown() ? "flapping, penalty %.0f".formatted(penalty.points()) : "";
+    }
+
+    /** Returns one entry per node, including nodes that have no observation of the member yet. */
+    private static List<MemberObservation> observationsByNode(NodeState state, List<Observation> observations) {
+        return state.settings().nodes().stream()
+                .map(node -> observations.stream()
+                        .filter(observation -> observation.observer().equals(node))
+                        .findFirst()
+                        .map(Listings::toWire)
+                        .orElseGet(() -> MemberObservation.newBuilder()
+                                .setObserver(node.value())
+                                .setDetail("not enough probes yet")
+                                .build()))
+                .toList();
+    }
+
+    private static MemberObservation toWire(Observation observation) {
+        return MemberObservation.newBuilder()
+                .setObserver(observation.observer().value())
+                .setHealth(WireEnums.HEALTH.toWire(observation.health()))
+                .setAgeMillis(ObservationCodec.millis(observation.age()))
+                .setDetail(observation.detail())
+                .setSuspicion(ObservationCodec.SUSPICION.toWire(observation.suspicion()))
+                .build();
+    }
+}

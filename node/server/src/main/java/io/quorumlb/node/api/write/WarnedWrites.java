@@ -1,0 +1,73 @@
+package io.quorumlb.node.api.write;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.node.api.request.Commands;
+import io.quorumlb.node.api.request.LoadBalancerCommands;
+import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.proto.v1.DeleteListenerRequest;
+import io.quorumlb.proto.v1.DeleteListenerResponse;
+import io.quorumlb.proto.v1.SetLoadBalancerRequest;
+import io.quorumlb.proto.v1.SetLoadBalancerResponse;
+import io.quorumlb.proto.v1.SetMemberCeilingRequest;
+import io.quorumlb.proto.v1.SetMemberCeilingResponse;
+import io.quorumlb.proto.v1.SetMemberWeightRequest;
+import io.quorumlb.proto.v1.SetMemberWeightResponse;
+
+/** Plans the single-object writes whose responses carry {@link Warnings}. */
+public final class WarnedWrites {
+    private WarnedWrites() {}
+
+    public static WritePlan of(DeleteListenerRequest request, ClusterState cluster) {
+        Command command = Commands.of(request);
+        return WritePlan.of(
+                command,
+                DeleteListenerResponse.newBuilder()
+                        .addAllWarnings(Warnings.lostServices(cluster, command))
+                        .build());
+    }
+
+    public static WritePlan of(SetLoadBalancerRequest request, ClusterState cluster) {
+        Command command = LoadBalancerCommands.set(request);
+        return WritePlan.of(
+                command,
+                SetLoadBalancerResponse.newBuilder()
+                        .addAllWarnings(Warnings.lostServices(cluster, command))
+                        .build());
+    }
+
+    public static WritePlan of(SetMemberWeightRequest request, ClusterState cluster) {
+        Command command = MemberCommands.of(request);
+        var warnings = Warnings.zeroed(
+                cluster.model(),
+                request.getPool() + "/" + request.getMember(),
+                "weight",
+                request.getWeight(),
+                Member::weight);
+        return warnings.isEmpty()
+                ? WritePlan.of(command)
+                : WritePlan.of(
+                        command,
+                        SetMemberWeightResponse.newBuilder()
+                                .addAllWarnings(warnings)
+                                .build());
+    }
+
+    public static WritePlan of(SetMemberCeilingRequest request, ClusterState cluster) {
+        Command command = Commands.of(request);
+        var warnings = Warnings.zeroed(
+                cluster.model(),
+                request.getPool() + "/" + request.getMember(),
+                "ceiling",
+                request.getCeiling(),
+                Member::ceiling);
+        return warnings.isEmpty()
+                ? WritePlan.of(command)
+                : WritePlan.of(
+                        command,
+                        SetMemberCeilingResponse.newBuilder()
+                                .addAllWarnings(warnings)
+                                .build());
+    }
+}

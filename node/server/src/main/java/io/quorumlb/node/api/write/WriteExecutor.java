@@ -1,0 +1,201 @@
+package io.quorumlb.node.api.write;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorumlb.consensus.machine.AuditChange;
+import io.quorumlb.consensus.machine.AuditInfo;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Origin;
+import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.RequestCache;
+import io.quorumlb.consensus.machine.StoredResponse;
+import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.consensus.wire.OriginCodec;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.request.Commands;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.proto.v1.ObjectChange;
+import io.quorumlb.proto.v1.WriteOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * Executes every write RPC at most once per request ID and returns the first response to retries.
+ *
+ * <p>A retry may no longer pass validation, or may yield another command, because the write itself or a later one has changed the
+ * state. So a write is identified by its request, the request ID is looked up before planning, and a rejection by this node stands only
+ * once the Raft log has confirmed that the ID is unused: this node may lag behind the first attempt.
+ */
+public final class WriteExecutor {
+    /** The feature level from which entries identify writes by their request, and carry responses and audit details. */
+    private static final int REQUESTS_SINCE = 2;
+
+    private static final Command EMPTY_BATCH = new Command.Batch(List.of());
+
+    private final StateWatch watch;
+    private final WriteProposer writes;
+
+    public WriteExecutor(StateWatch watch, WriteProposer writes) {
+        this.watch = watch;
+        this.writes = writes;
+    }
+
+    /** Plans a write from the current state, or rejects it with a {@link StatusRuntimeException}. */
+    @FunctionalInterface
+    public interface Planner<Q> {
+        WritePlan plan(Q request, Origin origin) throws InterruptedException;
+    }
+
+    /** Commits a request, unless an earlier attempt did, and returns its response. */
+    public <Q extends Message, A> A execute(WriteMethod<Q, A> method, Q request, Planner<Q> planner)
+            throws InterruptedException {
+        WriteOptions options = method.options(request);
+        Origin origin = Commands.origin(options, method.digest(request));
+        Optional<String> levelOneDigest = method.levelOneDigest(request);
+        List<String> digests = Stream.concat(Stream.of(origin.content()), levelOneDigest.stream())
+                .toList();
+        for (int attempt = 1; ; attempt++) {
+            Optional<Outcome.Done> applied = applied(origin.request(), digests);
+            if (applied.isPresent()) {
+                return response(method, origin, applied.get(), Optional.empty());
+            }
+            WritePlan plan;
+            try {
+                plan = planner.plan(request, origin);
+            } catch (StatusRuntimeException rejection) {
+                if (options.getRequestId().isEmpty()) {
+                    throw rejection;
+                }
+                return response(method, origin, committedDespite(rejection, origin, digests), Optional.empty());
+            }
+            String levelOne = levelOneDigest.orElseGet(() -> OriginCodec.content(plan.command()));
+            Command.Requested entry = entry(plan, origin, levelOne);
+            switch (writes.propose(entry)) {
+                case Outcome.Done done -> {
+                    return response(method, origin, done, Optional.of(plan));
+                }
+                case Outcome.Rejected rejection
+                when rejection.field().equals("options.request_id") && rejection.cause() == Outcome.Cause.INVALID -> {
+                    // The first attempt may have been made at another feature level.
+                    String other = entry.origin().content().equals(levelOne) ? origin.content() : levelOne;
+                    Outcome.Done done = committed(origin, other).orElseThrow(() -> ApiErrors.rejected(rejection));
+                    return response(method, origin, done, Optional.of(plan));
+                }
+                case Outcome.Rejected rejection ->
+                    writes.awaitNewerRevision(
+                            rejection, origin, plan.basis().orElseThrow(() -> ApiErrors.rejected(rejection)), attempt);
+            }
+        }
+    }
+
+    /**
+     * Commits the audit record of an operation that is not in the Raft log itself; does nothing if the caller is unknown.
+     *
+     * @throws StatusRuntimeException if the record could not be committed
+     */
+    public void audit(AuditChange change) throws InterruptedException {
+        Origin origin = Commands.origin(WriteOptions.getDefaultInstance(), OriginCodec.content(EMPTY_BATCH));
+        if (origin.author().isPresent()) {
+            List<AuditChange> changes =
+                    watch.current().cluster().featureLevel() < REQUESTS_SINCE ? List.of() : List.of(change);
+            if (writes.propose(new Command.Requested(withAuditDetails(origin, "", changes), EMPTY_BATCH))
+                    instanceof Outcome.Rejected rejection) {
+                throw ApiErrors.rejected(rejection);
+            }
+        }
+    }
+
+    private Command.Requested entry(WritePlan plan, Origin origin, String levelOneDigest) {
+        ClusterState cluster = watch.current().cluster();
+        Origin expecting = origin.expectedRevision().isPresent() ? origin : origin.withExpectedRevision(plan.basis());
+        if (cluster.featureLevel() < REQUESTS_SINCE) {
+            // A retry may reach a node of the earlier release, which must compute the same digest.
+            return new Command.Requested(
+                    withAuditDetails(expecting, plan.object(), List.of()).withContent(levelOneDigest), plan.command());
+        }
+        Optional<StoredResponse> response = plan.response()
+                .filter(message -> message.getSerializedSize() <= StoredResponse.BYTES_MAX)
+                .map(message -> new StoredResponse(message.toByteArray()));
+        return new Command.Requested(
+                withAuditDetails(expecting, plan.object(), AuditChanges.outsideConfiguration(cluster, plan.command()))
+                        .withResponse(response),
+                plan.command());
+    }
+
+    private static Origin withAuditDetails(Origin origin, String object, List<AuditChange> changes) {
+        return origin.withAuthor(origin.author()
+                .map(author -> new AuditInfo(
+                        author.caller(),
+                        author.method(),
+                        object.isEmpty() ? author.object() : object,
+                        author.node(),
+                        changes)));
+    }
+
+    private Optional<Outcome.Done> applied(RequestId request, List<String> digests) {
+        return watch.current()
+                .cluster()
+                .requests()
+                .lookup(request)
+                .filter(stored -> digests.contains(stored.content()))
+                .map(RequestCache.CachedResult::done);
+    }
+
+    /** Returns the first outcome of a write that this node rejects now, or throws the rejection if there was none. */
+    private Outcome.Done committedDespite(StatusRuntimeException rejection, Origin origin, List<String> digests)
+            throws InterruptedException {
+        // A malformed request is rejected without a leader, too.
+        boolean malformed = rejection.getStatus().getCode() == Status.Code.INVALID_ARGUMENT;
+        NodeState state = watch.current();
+        Optional<Outcome.Done> done = applied(origin.request(), digests);
+        if (done.isEmpty() && !(malformed && state.leader().isEmpty())) {
+            // From level 2 on, only a write that this node has applied can have the digest of level 1.
+            List<String> possible =
+                    state.cluster().featureLevel() < REQUESTS_SINCE ? digests : List.of(origin.content());
+            try {
+                for (int i = 0; i < possible.size() && done.isEmpty(); i++) {
+                    done = committed(origin, possible.get(i));
+                }
+            } catch (StatusRuntimeException unreachable) {
+                throw malformed ? rejection : ApiErrors.unconfirmed(rejection);
+            }
+        }
+        return done.orElseThrow(() -> rejection);
+    }
+
+    /** Looks a request up in the Raft log, by an entry that expects an impossible revision and so cannot change anything. */
+    private Optional<Outcome.Done> committed(Origin origin, String digest) throws InterruptedException {
+        var lookup = new Origin(
+                origin.request(), digest, 0, OptionalLong.of(Long.MAX_VALUE), OptionalLong.empty(), Optional.empty());
+        return writes.propose(new Command.Requested(lookup, EMPTY_BATCH)) instanceof Outcome.Done done
+                ? Optional.of(done)
+                : Optional.empty();
+    }
+
+    /** Builds the response from the stored response, or else this attempt's plan, or else the revision history. */
+    private <A> A response(WriteMethod<?, A> method, Origin origin, Outcome.Done done, Optional<WritePlan> plan) {
+        ClusterState cluster = watch.current().cluster();
+        Message body = cluster.requests()
+                .lookup(origin.request())
+                .flatMap(RequestCache.CachedResult::response)
+                .map(method::parse)
+                .or(() -> plan.flatMap(WritePlan::response))
+                .orElseGet(() -> method.withChanges(() -> changes(cluster, origin.request(), done.revision())));
+        return method.response(body, done);
+    }
+
+    private static List<ObjectChange> changes(ClusterState cluster, RequestId request, long revision) {
+        return cluster.revisions()
+                .revision(revision)
+                .flatMap(created -> cluster.requests().audit().record(created.write()))
+                .filter(record -> record.request().equals(request))
+                .map(_ -> AuditChanges.ofRevision(
+                        cluster.revisions().configurations(cluster.configuration(), revision - 1), revision))
+                .orElse(List.of());
+    }
+}

@@ -1,0 +1,113 @@
+package io.quorumlb.node.api.write;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.StoredResponse;
+import io.quorumlb.consensus.wire.OriginCodec;
+import io.quorumlb.proto.v1.ObjectChange;
+import io.quorumlb.proto.v1.WriteOptions;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * The common shape of a write RPC: a request with {@code options}, and a response with a {@code revision} and
+ * optionally an {@code id}.
+ */
+public final class WriteMethod<Q extends Message, A> {
+    /** The methods that nodes of feature level 1 identify by their request. */
+    private static final Set<String> LEVEL_ONE_BY_REQUEST = Set.of(
+            "Apply",
+            "Undo",
+            "RollbackPool",
+            "AddNode",
+            "SetNodeRole",
+            "ReplaceNode",
+            "RemoveNode",
+            "SetNodeMaintenance");
+
+    private final String name;
+    private final FieldDescriptor options;
+    private final Message responsePrototype;
+    private final FieldDescriptor revision;
+    private final Optional<FieldDescriptor> id;
+
+    public WriteMethod(MethodDescriptor<Q, A> method) {
+        this.name = String.valueOf(method.getBareMethodName());
+        this.options =
+                field(prototype(method.getRequestMarshaller()), "options").orElseThrow();
+        this.responsePrototype = prototype(method.getResponseMarshaller());
+        this.revision = field(responsePrototype, "revision").orElseThrow();
+        this.id = field(responsePrototype, "id");
+    }
+
+    private static Message prototype(MethodDescriptor.Marshaller<?> marshaller) {
+        return (Message) Objects.requireNonNull(
+                ((PrototypeMarshaller<?>) marshaller).getMessagePrototype(), "a protobuf marshaller has a prototype");
+    }
+
+    private static Optional<FieldDescriptor> field(Message message, String name) {
+        return Optional.ofNullable(message.getDescriptorForType().findFieldByName(name));
+    }
+
+    public WriteOptions options(Q request) {
+        return (WriteOptions) request.getField(options);
+    }
+
+    public boolean isDryRun(Q request) {
+        return field(request, "dry_run").filter(request::hasField).isPresent();
+    }
+
+    /** Returns the digest that identifies a request and its method, independent of caller and attempt. */
+    String digest(Q request) {
+        return OriginCodec.content(Any.newBuilder()
+                .setTypeUrl(name)
+                .setValue(ByteString.copyFromUtf8(OriginCodec.content(withoutOptions(request))))
+                .build());
+    }
+
+    /** Returns the digest of a request below feature level 2; empty if that is the digest of its command. */
+    Optional<String> levelOneDigest(Q request) {
+        return LEVEL_ONE_BY_REQUEST.contains(name)
+                ? Optional.of(OriginCodec.content(withoutOptions(request)))
+                : Optional.empty();
+    }
+
+    private Message withoutOptions(Q request) {
+        return request.toBuilder().clearField(options).build();
+    }
+
+    Message parse(StoredResponse stored) {
+        try {
+            return responsePrototype.getParserForType().parseFrom(stored.bytes());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the stored response of %s is unreadable".formatted(name), e);
+        }
+    }
+
+    /** Returns an empty response, with the changed objects if the method reports them. */
+    Message withChanges(Supplier<List<ObjectChange>> changes) {
+        return field(responsePrototype, "changes")
+                .map(field -> responsePrototype.toBuilder()
+                        .setField(field, changes.get())
+                        .build())
+                .orElse(responsePrototype);
+    }
+
+    /** Completes a response with the revision and the id. */
+    @SuppressWarnings("unchecked") // The prototype is the method's.
+    public A response(Message body, Outcome.Done done) {
+        Message.Builder message =
+                responsePrototype.newBuilderForType().mergeFrom(body).setField(revision, done.revision());
+        id.ifPresent(field -> message.setField(field, done.id()));
+        return (A) message.build();
+    }
+}

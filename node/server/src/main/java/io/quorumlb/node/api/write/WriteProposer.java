@@ -1,0 +1,147 @@
+package io.quorumlb.node.api.write;
+
+import io.grpc.Context;
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Origin;
+import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.api.call.ReadConsistency;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.gossip.LeaderRoutes;
+import io.quorumlb.node.state.StateWatch;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Proposes commands to the current leader, retrying across elections. */
+public final class WriteProposer {
+    /** Maximum wait to apply a newer revision. Short enough to leave the caller time to try another node. */
+    private static final Duration CATCH_UP_MAX = Duration.ofSeconds(2);
+
+    /** Maximum number of plans per request, when concurrent writes or this node's lag invalidate them. */
+    private static final int ATTEMPTS = 5;
+
+    /** An election takes a second or two. */
+    private static final Duration RETRY_MAX = Duration.ofSeconds(5);
+
+    /** No attempt starts with less time than this, because its response would be too late. */
+    private static final Duration ATTEMPT_MIN = Duration.ofMillis(200);
+
+    private static final Duration RETRY_PAUSE_MAX = Duration.ofMillis(50);
+
+    /** Time reserved for the response to reach the caller. */
+    private static final Duration RESPONSE_MARGIN = Duration.ofMillis(200);
+
+    private final StateWatch watch;
+    private final LeaderRoutes routes;
+    private final LongSupplier nanoTime;
+    private final ReadConsistency reads;
+
+    public WriteProposer(StateWatch watch, LeaderRoutes routes, ReadConsistency reads, LongSupplier nanoTime) {
+        this.watch = watch;
+        this.routes = routes;
+        this.reads = reads;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Returns the outcome of a write once it is committed and, within a second, visible on this node.
+     *
+     * <p>While there is no leader or it does not respond, the proposal is repeated for at most 5 s; the request ID prevents a second
+     * execution.
+     *
+     * @throws io.grpc.StatusRuntimeException if there is no outcome
+     */
+    Outcome propose(Command.Requested write) throws InterruptedException {
+        long end = retryDeadline();
+        Optional<String> unknownReason = Optional.empty();
+        while (true) {
+            Leadership before = watch.current().leadership();
+            switch (routes.propose(write, end)) {
+                case ProposeOutcome.Committed(Outcome.Done done) -> {
+                    reads.acknowledge(write.origin().request(), done.revision());
+                    return done;
+                }
+                case ProposeOutcome.Committed(Outcome.Rejected rejection) -> {
+                    return rejection;
+                }
+                case ProposeOutcome.TooNew tooNew
+                when tooNew.needed() <= watch.current().cluster().featureLevel() -> {
+                    // The level is committed, and the leader is about to apply it.
+                }
+                case ProposeOutcome.TooNew tooNew ->
+                    throw ApiErrors.tooNew(
+                            tooNew,
+                            FeatureLevelUpgrade.blockers(
+                                    watch.current(), tooNew.needed(), new MonotonicTime(nanoTime.getAsLong())));
+                case ProposeOutcome.Unknown(String reason) -> unknownReason = Optional.of(reason);
+                case ProposeOutcome.NotLeader _ -> {
+                    // A proposal to an earlier leader may still commit.
+                }
+            }
+            if (end - nanoTime.getAsLong() < ATTEMPT_MIN.toNanos()) {
+                throw unknownReason
+                        .map(reason -> ApiErrors.unknown(reason, write.origin().request()))
+                        .orElseGet(() -> ApiErrors.noLeader(noLeaderMessage()));
+            }
+            pause(before);
+        }
+    }
+
+    /**
+     * Waits until this node has applied a newer revision than the one a rejected write was planned from, so that the
+     * write can be planned again.
+     *
+     * @param revision the revision that the write was planned from
+     * @param attempt the attempt number, starting at 1
+     * @throws io.grpc.StatusRuntimeException with the rejection if planning again cannot help or the attempts are used
+     *     up
+     */
+    void awaitNewerRevision(Outcome.Rejected rejection, Origin origin, long revision, int attempt)
+            throws InterruptedException {
+        if (rejection.cause() != Outcome.Cause.CHANGED
+                || origin.expectedRevision().isPresent()
+                || attempt == ATTEMPTS) {
+            throw ApiErrors.rejected(rejection);
+        }
+        if (!watch.await(state -> state.cluster().revision() != revision, CATCH_UP_MAX)) {
+            throw ApiErrors.logNotApplied(revision);
+        }
+    }
+
+    /**
+     * Returns the time at which to give up: early enough that a caller with a deadline under 5 s still receives the
+     * error.
+     */
+    private long retryDeadline() {
+        long budget = Optional.ofNullable(Context.current().getDeadline())
+                .map(deadline -> deadline.timeRemaining(TimeUnit.NANOSECONDS))
+                .map(remaining ->
+                        Math.min(remaining - Math.min(remaining / 4, RESPONSE_MARGIN.toNanos()), RETRY_MAX.toNanos()))
+                .orElse(RETRY_MAX.toNanos());
+        return nanoTime.getAsLong() + budget;
+    }
+
+    /** Waits briefly, or until the leadership changes. */
+    private void pause(Leadership before) throws InterruptedException {
+        if (Context.current().isCancelled()) {
+            throw ApiErrors.cancelled();
+        }
+        boolean _ = watch.await(state -> !state.leadership().equals(before), RETRY_PAUSE_MAX);
+    }
+
+    private String noLeaderMessage() {
+        NodeState state = watch.current();
+        return state.leadership() instanceof Leadership.Following(long _, NodeId leader)
+                ? "leader %s did not respond, directly or through another node; nothing was written: try again"
+                        .formatted(leader)
+                : "no leader was found, nothing was written: a quorum of the nodes %s must be able to reach each other; try again"
+                        .formatted(state.settings().voters());
+    }
+}
