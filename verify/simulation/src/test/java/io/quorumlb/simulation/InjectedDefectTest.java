@@ -17,7 +17,7 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
-import io.quorumlb.node.core.state.record.Defect;
+import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.pipeline.Cookie;
 import java.time.Duration;

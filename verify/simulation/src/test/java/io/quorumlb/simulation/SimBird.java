@@ -1,10 +1,10 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.forwarding.state.RouteExports;
+import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
-import io.quorumlb.node.core.state.network.RouteExports;
-import io.quorumlb.node.core.state.record.BgpSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;

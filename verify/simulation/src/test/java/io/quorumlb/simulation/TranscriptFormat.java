@@ -1,11 +1,11 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.node.core.gossip.state.EntryContent;
+import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.RecordDelta;
+import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
-import io.quorumlb.node.core.state.record.EntryContent;
-import io.quorumlb.node.core.state.record.GossipMessage;
-import io.quorumlb.node.core.state.record.RecordDelta;
-import io.quorumlb.node.core.state.record.RecordVersion;
 import io.quorumlb.ovs.flow.FlowDelta;
 import java.time.Duration;
 import java.util.ArrayList;

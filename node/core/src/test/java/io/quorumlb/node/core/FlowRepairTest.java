@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.node.core.install.state.RepairState;
+import io.quorumlb.node.core.report.state.InstallState;
+import io.quorumlb.node.core.report.state.RepairCounts;
+import io.quorumlb.node.core.report.state.SwitchReport;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
-import io.quorumlb.node.core.state.dataplane.RepairState;
-import io.quorumlb.node.core.state.record.InstallState;
-import io.quorumlb.node.core.state.record.RepairCounts;
-import io.quorumlb.node.core.state.record.SwitchReport;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
-import io.quorumlb.node.core.state.record.InstallState;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

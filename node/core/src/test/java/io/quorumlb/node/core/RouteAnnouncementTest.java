@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.report.state.InstallState;
+import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
-import io.quorumlb.node.core.state.network.NetworkView;
-import io.quorumlb.node.core.state.record.InstallState;
-import io.quorumlb.node.core.state.record.PoolReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;

@@ -2,8 +2,8 @@ package io.quorumlb.node.announce;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.node.core.state.network.RouteExports;
-import io.quorumlb.node.core.state.record.BgpSession;
+import io.quorumlb.node.core.forwarding.state.RouteExports;
+import io.quorumlb.node.core.report.state.BgpSession;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.node.core.state.network.RouteExports;
-import io.quorumlb.node.core.state.record.BgpSession;
+import io.quorumlb.node.core.forwarding.state.RouteExports;
+import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.quorumlb.node.doctor;
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.Offload;
 import io.quorumlb.node.core.query.Symptom;
-import io.quorumlb.node.core.state.record.CertificateReport;
+import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.proto.v1.AuditRecord;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.node.core.state.record.RouteReport;
+import io.quorumlb.node.core.report.state.RouteReport;
 import java.util.ArrayList;
 import java.util.List;
 

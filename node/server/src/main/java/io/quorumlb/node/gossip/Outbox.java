@@ -1,7 +1,7 @@
 package io.quorumlb.node.gossip;
 
 import io.grpc.stub.ClientCallStreamObserver;
-import io.quorumlb.node.core.state.record.GossipMessage;
+import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.wire.GossipParts;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.GossipRequest;

@@ -15,7 +15,7 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.net.PlainText;
-import io.quorumlb.node.core.state.record.GossipMessage;
+import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.PeerServiceGrpc;
 import io.quorumlb.proto.v1.ProposeRequest;

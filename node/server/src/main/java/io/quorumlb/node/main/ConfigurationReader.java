@@ -8,7 +8,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.access.PeerSettings;
-import io.quorumlb.node.core.state.network.Attachment;
+import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.setup.NetworkLink;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;

@@ -4,7 +4,7 @@ import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.node.core.state.network.Attachment;
+import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.setup.NetworkLink;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.probe;
 
 import io.quorumlb.net.PlainText;
-import io.quorumlb.node.core.state.probe.ProbeResult;
+import io.quorumlb.node.core.health.state.ProbeResult;
 import java.nio.charset.StandardCharsets;
 
 /** Searches an HTTP response body for a text, buffering no more than the text's length. Not thread-safe. */

@@ -2,8 +2,8 @@ package io.quorumlb.node.probe;
 
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.state.NodeEffect;
-import io.quorumlb.node.core.state.ProbeAttempt;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;

@@ -4,8 +4,8 @@ import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.MonitorCheck;
-import io.quorumlb.node.core.state.probe.ProbeResult;
-import io.quorumlb.node.core.state.probe.ProbeTarget;
+import io.quorumlb.node.core.health.state.ProbeResult;
+import io.quorumlb.node.core.health.state.ProbeTarget;
 import java.io.IOException;
 import java.util.Locale;
 

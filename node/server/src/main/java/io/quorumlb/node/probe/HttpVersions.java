@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.MemberKey;
-import io.quorumlb.node.core.state.probe.ProbeTarget;
+import io.quorumlb.node.core.health.state.ProbeTarget;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

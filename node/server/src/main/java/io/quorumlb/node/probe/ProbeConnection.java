@@ -1,6 +1,6 @@
 package io.quorumlb.node.probe;
 
-import io.quorumlb.node.core.state.probe.ProbeTarget;
+import io.quorumlb.node.core.health.state.ProbeTarget;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.quorumlb.node.telemetry;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorumlb.node.core.state.network.NeighbourView;
+import io.quorumlb.node.core.network.state.NeighbourView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

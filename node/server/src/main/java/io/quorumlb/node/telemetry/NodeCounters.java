@@ -1,12 +1,12 @@
 package io.quorumlb.node.telemetry;
 
 import io.quorumlb.consensus.log.LogStats;
+import io.quorumlb.node.core.install.state.TrafficView;
+import io.quorumlb.node.core.network.state.NeighbourView;
 import io.quorumlb.node.core.report.NodeHealth;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.node.core.report.ServiceHealth;
-import io.quorumlb.node.core.state.dataplane.TrafficView;
-import io.quorumlb.node.core.state.network.NeighbourView;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package io.quorumlb.node.telemetry;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.report.NodeHealth;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolHealth.MemberHealth;
-import io.quorumlb.node.core.state.dataplane.TrafficView;
 import io.quorumlb.ovs.pipeline.DropCause;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.net.Traffic;
-import io.quorumlb.node.core.state.dataplane.TrafficView;
+import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.ovs.pipeline.PacketCount;
 import java.util.Locale;
 

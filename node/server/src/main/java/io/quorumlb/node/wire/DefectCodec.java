@@ -1,6 +1,6 @@
 package io.quorumlb.node.wire;
 
-import io.quorumlb.node.core.state.record.Defect;
+import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.proto.v1.ContainedDefect;
 import java.util.TreeSet;
 

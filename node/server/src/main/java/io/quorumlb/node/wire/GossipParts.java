@@ -1,10 +1,10 @@
 package io.quorumlb.node.wire;
 
 import com.google.protobuf.CodedOutputStream;
-import io.quorumlb.node.core.state.record.GossipMessage;
-import io.quorumlb.node.core.state.record.Heartbeat;
-import io.quorumlb.node.core.state.record.RecordDelta;
-import io.quorumlb.node.core.state.record.RecordEntry;
+import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.Heartbeat;
+import io.quorumlb.node.core.gossip.state.RecordDelta;
+import io.quorumlb.node.core.gossip.state.RecordEntry;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.GossipDelta;
 import io.quorumlb.proto.v1.GossipEntry;

@@ -6,7 +6,7 @@ import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.node.core.state.record.EntryContent;
+import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.proto.v1.ObservationRecord;
 import java.time.Duration;
 

@@ -1,8 +1,8 @@
 package io.quorumlb.node.wire;
 
 import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.node.core.health.state.ProbeView;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.probe.ProbeView;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.ProbeOutcome;

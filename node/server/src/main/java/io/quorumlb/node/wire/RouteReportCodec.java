@@ -2,9 +2,9 @@ package io.quorumlb.node.wire;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.node.core.state.record.BgpSession;
-import io.quorumlb.node.core.state.record.RouteGap;
-import io.quorumlb.node.core.state.record.RouteReport;
+import io.quorumlb.node.core.report.state.BgpSession;
+import io.quorumlb.node.core.report.state.RouteGap;
+import io.quorumlb.node.core.report.state.RouteReport;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 

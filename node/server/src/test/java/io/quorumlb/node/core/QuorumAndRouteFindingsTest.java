@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.network.RouteExports;
-import io.quorumlb.node.core.state.record.BgpSession;
 import io.quorumlb.node.doctor.Diagnosis;
 import io.quorumlb.node.doctor.Doctor;
 import io.quorumlb.proto.v1.Finding;

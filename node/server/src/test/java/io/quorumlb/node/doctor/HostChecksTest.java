@@ -7,7 +7,7 @@ import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.Offload;
 import io.quorumlb.node.core.query.Symptom;
-import io.quorumlb.node.core.state.record.CertificateReport;
+import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.doctor.HostEnvironment.ClockStep;
 import io.quorumlb.node.doctor.HostEnvironment.DiskSpace;
 import io.quorumlb.proto.v1.AuditRecord;

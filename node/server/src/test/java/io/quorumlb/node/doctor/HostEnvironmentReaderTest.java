@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.linux.ConntrackSysctl;
-import io.quorumlb.node.core.state.record.CertificateReport;
+import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.doctor.HostEnvironment.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.node.core.state.network.Attachment;
+import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.setup.NetworkLink;
 import java.util.List;
 import java.util.Map;

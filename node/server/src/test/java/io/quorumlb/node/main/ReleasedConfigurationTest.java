@@ -9,7 +9,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.access.PeerSettings;
-import io.quorumlb.node.core.state.network.Attachment;
+import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import java.nio.file.Path;

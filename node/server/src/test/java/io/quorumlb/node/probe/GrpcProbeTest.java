@@ -19,7 +19,7 @@ import io.quorumlb.consensus.monitor.CaCertificates;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
-import io.quorumlb.node.core.state.probe.ProbeResult;
+import io.quorumlb.node.core.health.state.ProbeResult;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;

@@ -14,7 +14,7 @@ import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
 import io.quorumlb.consensus.monitor.StatusCodes;
-import io.quorumlb.node.core.state.probe.ProbeResult;
+import io.quorumlb.node.core.health.state.ProbeResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import io.quorumlb.consensus.monitor.HttpMethod;
 import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.StatusCodes;
-import io.quorumlb.node.core.state.probe.ProbeResult;
+import io.quorumlb.node.core.health.state.ProbeResult;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

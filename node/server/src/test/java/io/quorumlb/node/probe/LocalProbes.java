@@ -4,9 +4,9 @@ import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.core.state.ProbeAttempt;
-import io.quorumlb.node.core.state.probe.ProbeResult;
-import io.quorumlb.node.core.state.probe.ProbeTarget;
+import io.quorumlb.node.core.health.state.ProbeAttempt;
+import io.quorumlb.node.core.health.state.ProbeResult;
+import io.quorumlb.node.core.health.state.ProbeTarget;
 import java.time.Duration;
 
 /** Runs probes against ports on this host. */

@@ -3,8 +3,8 @@ package io.quorumlb.node.shell;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.state.NodeEvent;
-import io.quorumlb.node.core.state.record.GossipMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorumlb.node.core.state.record.NodeReport;
+import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.proto.v1.PeerAge;
 import io.quorumlb.proto.v1.PoolReport;
 import io.quorumlb.proto.v1.RaftRole;

@@ -10,7 +10,7 @@ import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.node.access.PeerAccess;
 import io.quorumlb.node.access.PeerSettings;
 import io.quorumlb.node.access.TestCa;
-import io.quorumlb.node.core.state.record.GossipMessage;
+import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.wire.Durations;
 import io.quorumlb.node.wire.GossipMessages;
 import java.lang.management.ManagementFactory;

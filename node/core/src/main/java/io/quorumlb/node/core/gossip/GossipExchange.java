@@ -1,17 +1,17 @@
 package io.quorumlb.node.core.gossip;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.GossipState;
+import io.quorumlb.node.core.gossip.state.Heartbeat;
+import io.quorumlb.node.core.gossip.state.OwnRecord;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.gossip.state.ReceivedHeartbeat;
+import io.quorumlb.node.core.gossip.state.RecordDelta;
+import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.health.SuspicionHandler;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.record.GossipMessage;
-import io.quorumlb.node.core.state.record.GossipState;
-import io.quorumlb.node.core.state.record.Heartbeat;
-import io.quorumlb.node.core.state.record.OwnRecord;
-import io.quorumlb.node.core.state.record.PeerRecord;
-import io.quorumlb.node.core.state.record.ReceivedHeartbeat;
-import io.quorumlb.node.core.state.record.RecordDelta;
-import io.quorumlb.node.core.state.record.RecordVersion;
 import io.quorumlb.node.core.time.EvenChoice;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package io.quorumlb.node.core.gossip;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.Heartbeat;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.gossip.state.ReceivedHeartbeat;
+import io.quorumlb.node.core.gossip.state.RecordDelta;
+import io.quorumlb.node.core.gossip.state.RecordVersion;
+import io.quorumlb.node.core.gossip.state.VersionedRecord;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.record.GossipMessage;
-import io.quorumlb.node.core.state.record.Heartbeat;
-import io.quorumlb.node.core.state.record.PeerRecord;
-import io.quorumlb.node.core.state.record.ReceivedHeartbeat;
-import io.quorumlb.node.core.state.record.RecordDelta;
-import io.quorumlb.node.core.state.record.RecordVersion;
-import io.quorumlb.node.core.state.record.VersionedRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

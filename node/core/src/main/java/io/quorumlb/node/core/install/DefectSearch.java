@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.install;
 
-import io.quorumlb.node.core.state.record.Defect;
+import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.SlotFunctions;

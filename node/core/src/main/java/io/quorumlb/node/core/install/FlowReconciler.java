@@ -1,12 +1,12 @@
 package io.quorumlb.node.core.install;
 
 import io.quorumlb.node.core.forwarding.SwitchIntents;
+import io.quorumlb.node.core.install.state.SwitchComparison;
+import io.quorumlb.node.core.install.state.SwitchState;
+import io.quorumlb.node.core.install.state.SwitchState.Phase;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.dataplane.SwitchComparison;
-import io.quorumlb.node.core.state.dataplane.SwitchState;
-import io.quorumlb.node.core.state.dataplane.SwitchState.Phase;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowMap;

@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.node.core.install.state.RepairState;
+import io.quorumlb.node.core.install.state.SwitchState.Phase;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.dataplane.RepairState;
-import io.quorumlb.node.core.state.dataplane.SwitchState.Phase;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowDifference;

@@ -2,12 +2,12 @@ package io.quorumlb.node.core.install;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.install.state.Quarantine;
+import io.quorumlb.node.core.report.state.Defect;
+import io.quorumlb.node.core.report.state.Defect.Scope;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.dataplane.Quarantine;
-import io.quorumlb.node.core.state.record.Defect;
-import io.quorumlb.node.core.state.record.Defect.Scope;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.RetainedFlows;

@@ -1,10 +1,10 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.node.core.install.state.IncrementalAudit;
+import io.quorumlb.node.core.install.state.SwitchComparison;
+import io.quorumlb.node.core.install.state.SwitchState.Phase;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.dataplane.IncrementalAudit;
-import io.quorumlb.node.core.state.dataplane.SwitchComparison;
-import io.quorumlb.node.core.state.dataplane.SwitchState.Phase;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.ReadBack;

@@ -1,10 +1,10 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.node.core.install.state.SwitchProblem;
+import io.quorumlb.node.core.install.state.SwitchSetup;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.dataplane.SwitchProblem;
-import io.quorumlb.node.core.state.dataplane.SwitchSetup;
 import io.quorumlb.ovs.flow.SwitchDatabase;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.node.core.install.state.SwitchOutage;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.dataplane.SwitchOutage;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 

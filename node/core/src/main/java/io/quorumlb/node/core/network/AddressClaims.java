@@ -1,16 +1,16 @@
 package io.quorumlb.node.core.network;
 
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.network.state.Neighbour;
+import io.quorumlb.node.core.network.state.Neighbour.Claim;
+import io.quorumlb.node.core.network.state.Neighbour.Polling;
+import io.quorumlb.node.core.network.state.Neighbour.Problem;
+import io.quorumlb.node.core.network.state.Neighbour.Source;
+import io.quorumlb.node.core.network.state.NeighbourKey;
+import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.network.Neighbour;
-import io.quorumlb.node.core.state.network.Neighbour.Claim;
-import io.quorumlb.node.core.state.network.Neighbour.Polling;
-import io.quorumlb.node.core.state.network.Neighbour.Problem;
-import io.quorumlb.node.core.state.network.Neighbour.Source;
-import io.quorumlb.node.core.state.network.NeighbourKey;
-import io.quorumlb.node.core.state.network.NetworkView;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.packet.NeighbourEntry;
 import io.quorumlb.ovs.packet.NeighbourEntry.Lifetime;

@@ -2,10 +2,10 @@ package io.quorumlb.node.core.network;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.network.Attachment;
-import io.quorumlb.node.core.state.network.InterfaceAddress;
 import io.quorumlb.ovs.packet.NeighbourFrame;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
@@ -20,11 +20,11 @@ import java.util.stream.Stream;
  * on their segments and VIPs on the uplink. A network switch with MLD snooping delivers solicitations only to group
  * members.
  */
-final class MulticastGroups {
+public final class MulticastGroups {
     private MulticastGroups() {}
 
     /** Reconciles the kernel's group memberships. Changes nothing while the flows are unverified. */
-    static void reconcile(StepContext step) {
+    public static void reconcile(StepContext step) {
         step.datapath.verified().ifPresent(verified -> join(step, verified));
     }
 

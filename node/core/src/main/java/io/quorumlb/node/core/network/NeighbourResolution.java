@@ -5,12 +5,12 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.network.state.Neighbour;
+import io.quorumlb.node.core.network.state.Neighbour.Polling;
+import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.dataplane.BuiltTable;
-import io.quorumlb.node.core.state.network.Neighbour;
-import io.quorumlb.node.core.state.network.Neighbour.Polling;
-import io.quorumlb.node.core.state.network.NeighbourKey;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.time.PhasedSchedule;
 import io.quorumlb.ovs.packet.NeighbourRequest;
@@ -181,7 +181,7 @@ public final class NeighbourResolution {
     }
 
     /** Returns the request for an address; empty while the node has no address of that family on the interface. */
-    static Optional<NeighbourRequest> request(StepContext step, NeighbourKey key) {
+    public static Optional<NeighbourRequest> request(StepContext step, NeighbourKey key) {
         return step.network
                 .view()
                 .flatMap(view -> Optional.ofNullable(view.interfaces().get(key.interfaceName())))

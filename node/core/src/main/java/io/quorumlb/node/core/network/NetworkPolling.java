@@ -1,11 +1,11 @@
 package io.quorumlb.node.core.network;
 
+import io.quorumlb.node.core.network.state.NetworkState.SendFailure;
+import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.state.network.NetworkState.SendFailure;
-import io.quorumlb.node.core.state.network.NetworkView;
 import java.time.Duration;
 import java.util.Optional;
 

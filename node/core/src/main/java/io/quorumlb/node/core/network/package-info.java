@@ -1,4 +1,4 @@
-/** Resolves neighbours, assigns gateway addresses, and probes the datapath of silent nodes. */
+/** Polls the kernel's network state and resolves neighbours. */
 @NullMarked
 package io.quorumlb.node.core.network;
 

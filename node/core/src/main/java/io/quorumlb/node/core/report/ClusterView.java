@@ -1,8 +1,8 @@
 package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.node.core.state.record.NodeRecord;
-import io.quorumlb.node.core.state.record.NodeReport;
+import io.quorumlb.node.core.report.state.NodeRecord;
+import io.quorumlb.node.core.report.state.NodeReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

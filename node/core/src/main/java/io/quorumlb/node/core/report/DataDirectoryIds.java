@@ -2,8 +2,8 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.record.NodeReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.List;
 

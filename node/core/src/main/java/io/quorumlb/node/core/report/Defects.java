@@ -3,8 +3,8 @@ package io.quorumlb.node.core.report;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.record.Defect;
 import java.util.List;
 
 /** Describes contained defects to operators. */

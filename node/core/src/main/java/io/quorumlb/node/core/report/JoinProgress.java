@@ -4,9 +4,9 @@ import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
+import io.quorumlb.node.core.report.state.InstallState;
+import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.record.InstallState;
-import io.quorumlb.node.core.state.record.NodeReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.Optional;
 

@@ -4,12 +4,12 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
+import io.quorumlb.node.core.report.state.InstallState;
+import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.RouteState;
-import io.quorumlb.node.core.state.record.InstallState;
-import io.quorumlb.node.core.state.record.NodeReport;
-import io.quorumlb.node.core.state.record.PoolReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.List;
 

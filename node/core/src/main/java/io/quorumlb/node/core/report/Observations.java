@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.pool.Observation;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.probe.MemberProbe;
-import io.quorumlb.node.core.state.record.PeerRecord;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
 import java.util.Collections;

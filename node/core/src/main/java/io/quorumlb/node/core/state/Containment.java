@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.state;
 
+import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
-import io.quorumlb.node.core.state.record.Defect;
 import java.util.Locale;
 import java.util.TreeSet;
 import java.util.function.Consumer;

@@ -5,7 +5,7 @@ import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.node.core.state.network.Attachment;
+import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.soabase.recordbuilder.core.RecordBuilder;

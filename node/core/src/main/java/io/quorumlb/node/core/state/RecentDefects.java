@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.state;
 
-import io.quorumlb.node.core.state.record.Defect;
+import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Collections;

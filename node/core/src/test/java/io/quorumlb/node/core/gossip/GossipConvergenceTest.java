@@ -3,7 +3,7 @@ package io.quorumlb.node.core.gossip;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.node.core.state.record.GossipState;
+import io.quorumlb.node.core.gossip.state.GossipState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

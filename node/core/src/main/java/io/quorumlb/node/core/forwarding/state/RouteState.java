@@ -1,0 +1,135 @@
+package io.quorumlb.node.core.forwarding.state;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.report.state.RouteReport;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The desired and observed state of this node's routes.
+ *
+ * @param desired the desired state
+ * @param vips the VIPs to announce
+ * @param reason the reason for withdrawing; empty while announcing
+ * @param accepted true if the announcer last reported that BIRD has the routes
+ * @param exports BIRD's exports at the last poll; empty without BIRD
+ * @param report the exports compared with the committed configuration
+ * @param problem the announcer's last error; empty if there is none
+ * @param nextRenewal the time of the next request to the announcer
+ * @param maintenanceWithdrawAt the time at which to withdraw for maintenance; empty if the node is not in maintenance
+ * @param decisionInputs the inputs of the last decision
+ */
+@RecordBuilder
+public record RouteState(
+        Desired desired,
+        SortedSet<IpAddress> vips,
+        String reason,
+        boolean accepted,
+        Optional<RouteExports> exports,
+        RouteReport report,
+        String problem,
+        MonotonicTime nextRenewal,
+        Optional<MonotonicTime> maintenanceWithdrawAt,
+        DecisionInputs decisionInputs)
+        implements RouteStateBuilder.With {
+    public RouteState {
+        vips = Collections.unmodifiableSortedSet(new TreeSet<>(vips));
+    }
+
+    /** The desired state of the routes. */
+    public enum Desired {
+        /** Not decided yet after a start. The routes of the previous controller process stay. */
+        UNDECIDED,
+        ANNOUNCE,
+        WITHDRAW
+    }
+
+    public static RouteState initial(MonotonicTime now) {
+        return new RouteState(
+                Desired.UNDECIDED,
+                new TreeSet<>(),
+                "starting: flows are not verified yet",
+                false,
+                Optional.empty(),
+                RouteReport.NONE,
+                "",
+                now,
+                Optional.empty(),
+                DecisionInputs.NOTHING);
+    }
+
+    /** Returns true if at least one VIP is exported over an Established session. */
+    public boolean announced() {
+        // A failed call leaves the earlier routes in place. A successful withdrawal is newer than the polled exports.
+        return exports.map(seen -> seen.announced() && (accepted || !problem.isEmpty()))
+                .orElse(accepted);
+    }
+
+    /** Returns the reason why the node announces nothing or is withdrawing; meaningless in any other state. */
+    public String notAnnouncedReason() {
+        if (!reason.isEmpty()) {
+            return reason;
+        }
+        if (!problem.isEmpty()) {
+            return problem;
+        }
+        return report.exportProblems().isEmpty()
+                ? "BIRD has no routes yet"
+                : String.join("; ", report.exportProblems());
+    }
+
+    public RouteState withDesiredRoutes(
+            Desired other, SortedSet<IpAddress> desiredVips, String why, MonotonicTime renewAt) {
+        return with().desired(other)
+                .vips(desiredVips)
+                .reason(why)
+                .nextRenewal(renewAt)
+                .build();
+    }
+
+    public RouteState renewed(MonotonicTime next) {
+        return withNextRenewal(next);
+    }
+
+    public RouteState withAnnouncerResult(boolean hasRoutes, String error) {
+        return with().accepted(hasRoutes).problem(error).build();
+    }
+
+    public RouteState withdrawingAt(Optional<MonotonicTime> at) {
+        return withMaintenanceWithdrawAt(at);
+    }
+
+    /** Returns the VIPs that a node in service should announce: those with a listener that has a table and does not withdraw. */
+    public static SortedSet<IpAddress> requiredVips(ClusterState cluster) {
+        SortedSet<IpAddress> vips = new TreeSet<>();
+        cluster.model().listeners().values().stream()
+                .filter(listener -> cluster.generation(listener.poolId()).isPresent() && !withdraws(cluster, listener))
+                .forEach(listener -> vips.add(listener.vip()));
+        vips.removeAll(cluster.model().disabledVips());
+        return vips;
+    }
+
+    private static boolean withdraws(ClusterState cluster, Listener listener) {
+        return listener.whenEmpty() instanceof EmptyPolicy.Withdraw && cluster.empty(listener.poolId());
+    }
+
+    /**
+     * Returns true if every listener is withdrawn because its pool is empty or its load balancer is disabled. A node
+     * that announces nothing is then healthy.
+     */
+    public static boolean allWithdrawn(ClusterState cluster) {
+        var listeners = cluster.model().listeners().values();
+        SortedSet<IpAddress> disabled = cluster.model().disabledVips();
+        return !listeners.isEmpty()
+                && listeners.stream()
+                        .allMatch(listener -> disabled.contains(listener.vip()) || withdraws(cluster, listener));
+    }
+}

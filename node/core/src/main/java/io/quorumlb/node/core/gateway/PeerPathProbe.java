@@ -1,0 +1,171 @@
+package io.quorumlb.node.core.gateway;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.gateway.state.PeerPathState;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.network.NeighbourResolution;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.NeighbourKey;
+import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Distinguishes a dead controller from a dead node. When a node's gossip stops, this node probes that node's local
+ * address in a shared segment. A response shows that its switch forwards and its kernel runs, whatever the state of its
+ * controller.
+ */
+public final class PeerPathProbe {
+    /** Heartbeats arrive every 500 ms. */
+    private static final Duration SILENT = Duration.ofMillis(600);
+
+    /** Probes overlap: an unanswered one times out after a few periods. */
+    private static final Duration PERIOD = Duration.ofMillis(100);
+
+    private PeerPathProbe() {}
+
+    /** The source and target of a probe. */
+    private record ProbePath(IpAddress source, NeighbourKey target) {}
+
+    public static void onProbeResult(StepContext step, NodeId node, boolean responded) {
+        PeerPathState pathState = step.gateways.paths().get(node);
+        if (pathState != null) {
+            put(step, node, pathState.withResult(responded, step.now));
+        }
+    }
+
+    public static void tick(StepContext step) {
+        for (NodeId node : step.settings.nodes()) {
+            if (node.equals(step.settings.self())) {
+                continue;
+            }
+            if (silence(step, node).compareTo(SILENT) < 0) {
+                forget(step, node);
+            } else {
+                probe(step, node);
+            }
+        }
+    }
+
+    /**
+     * Returns the time since the node's last heartbeat, direct or relayed, capped at the time since this node started
+     * or resumed.
+     */
+    static Duration silence(StepContext step, NodeId node) {
+        Duration observedFor = step.now.since(step.gateways.observingSince());
+        return Optional.ofNullable(step.gossip.peers().get(node))
+                .flatMap(held -> held.age(step.now))
+                .filter(age -> age.compareTo(observedFor) < 0)
+                .orElse(observedFor);
+    }
+
+    /** Returns true if the node's heartbeat is overdue. */
+    static boolean silent(StepContext step, NodeId node) {
+        return step.gateways.paths().containsKey(node);
+    }
+
+    /** Returns the combined result of all nodes' probes. A response to any node outweighs a timeout here. */
+    static PeerPathState.Result finding(StepContext step, NodeId node) {
+        boolean respondedElsewhere = step.settings.nodes().stream()
+                .filter(other -> !silent(step, other))
+                .flatMap(other -> Optional.ofNullable(step.gossip.peers().get(other)).stream())
+                .flatMap(held -> held.report().stream())
+                .anyMatch(report -> report.gateways().responding().contains(node));
+        if (respondedElsewhere) {
+            return PeerPathState.Result.ANSWERS;
+        }
+        return Optional.ofNullable(step.gateways.paths().get(node))
+                .map(PeerPathState::result)
+                .orElse(PeerPathState.Result.UNDECIDED);
+    }
+
+    /** Returns the silent nodes whose datapath responds to this node. */
+    public static SortedSet<NodeId> answering(NodeState state) {
+        SortedSet<NodeId> answering = new TreeSet<>();
+        state.gateways().paths().forEach((node, pathState) -> {
+            if (pathState.result() == PeerPathState.Result.ANSWERS) {
+                answering.add(node);
+            }
+        });
+        return answering;
+    }
+
+    /** Returns this node's local addresses by segment name. */
+    public static SortedMap<String, IpAddress> localAddresses(NodeSettings settings, Optional<NetworkView> network) {
+        SortedMap<String, IpAddress> addresses = new TreeMap<>();
+        settings.segments()
+                .forEach((segment, attachment) -> network.map(
+                                view -> view.interfaces().get(attachment.interfaceName()))
+                        .ifPresent(own -> addresses.put(segment, own.primary())));
+        return addresses;
+    }
+
+    private static void probe(StepContext step, NodeId node) {
+        PeerPathState pathState = step.gateways.paths().getOrDefault(node, PeerPathState.first(step.now));
+        List<ProbePath> paths = probePaths(step, node);
+        if (step.now.reached(pathState.nextProbe()) && !paths.isEmpty()) {
+            if (pathState.probesSent() == 0) {
+                refreshMacs(step, paths);
+            }
+            // Rotates through the segments, so that one broken link is not mistaken for a dead node.
+            ProbePath path = paths.get(pathState.probesSent() % paths.size());
+            pathState = pathState.probeSent(step.now.plus(PERIOD));
+            step.emit(new NodeEffect.ProbePeerPath(
+                    node, path.source(), path.target().address()));
+        }
+        put(step, node, pathState);
+    }
+
+    /**
+     * The kernel may have cached the peer's MAC address from before its switch took over the interface, and would need
+     * seconds to notice. The ARP or ND response corrects it.
+     */
+    private static void refreshMacs(StepContext step, List<ProbePath> paths) {
+        step.emit(new NodeEffect.ResolveNeighbours(paths.stream()
+                .flatMap(path -> NeighbourResolution.request(step, path.target()).stream())
+                .toList()));
+    }
+
+    private static List<ProbePath> probePaths(StepContext step, NodeId node) {
+        SortedMap<String, IpAddress> own = localAddresses(step.settings, step.network.view());
+        List<ProbePath> paths = new ArrayList<>();
+        Optional.ofNullable(step.gossip.peers().get(node))
+                .flatMap(PeerRecord::report)
+                .ifPresent(report -> report.gateways().addresses().forEach((segment, target) -> {
+                    IpAddress source = own.get(segment);
+                    Attachment attachment = step.settings.segments().get(segment);
+                    if (source != null && attachment != null) {
+                        paths.add(new ProbePath(source, new NeighbourKey(attachment.interfaceName(), target)));
+                    }
+                }));
+        return paths;
+    }
+
+    private static void forget(StepContext step, NodeId node) {
+        PeerPathState pathState = step.gateways.paths().get(node);
+        if (pathState != null) {
+            SortedMap<NodeId, PeerPathState> paths = new TreeMap<>(step.gateways.paths());
+            paths.remove(node);
+            step.gateways = step.gateways.withPaths(paths);
+            step.dirty |= pathState.result() == PeerPathState.Result.ANSWERS;
+        }
+    }
+
+    private static void put(StepContext step, NodeId node, PeerPathState pathState) {
+        SortedMap<NodeId, PeerPathState> paths = new TreeMap<>(step.gateways.paths());
+        PeerPathState before = paths.put(node, pathState);
+        step.gateways = step.gateways.withPaths(paths);
+        step.dirty |= before != null && before.result() != pathState.result();
+    }
+}

@@ -1,0 +1,79 @@
+package io.quorumlb.node.core.gateway.state;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.GatewayId;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The state of gateway failover. Every node keeps it, so that a new leader has it at once.
+ *
+ * @param observingSince the process start or the end of its last pause; no peer counts as silent for longer
+ * @param paths the datapath probe results for silent nodes
+ * @param stability the recent stability of each node
+ * @param advertisements the gateways that this node advertises
+ * @param advertisedInputs the inputs of the advertisements, once all were sent
+ * @param nextCheck the time of the next stability check and plan
+ * @param proposed the assignment in flight
+ * @param blockedUntil the time after which another may be proposed even if that one was not applied
+ */
+@RecordBuilder
+public record GatewayState(
+        MonotonicTime observingSince,
+        SortedMap<NodeId, PeerPathState> paths,
+        SortedMap<NodeId, NodeStability> stability,
+        SortedMap<GatewayId, GatewayArpState> advertisements,
+        DecisionInputs advertisedInputs,
+        MonotonicTime nextCheck,
+        Optional<Command.AssignGateways> proposed,
+        MonotonicTime blockedUntil)
+        implements GatewayStateBuilder.With {
+    public GatewayState {
+        paths = Collections.unmodifiableSortedMap(new TreeMap<>(paths));
+        // An unmodifiable map keeps its identity, which makes comparisons cheap.
+        stability = Collections.unmodifiableSortedMap(stability);
+        advertisements = Collections.unmodifiableSortedMap(new TreeMap<>(advertisements));
+    }
+
+    public static GatewayState initial(MonotonicTime now) {
+        return new GatewayState(
+                now,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                DecisionInputs.NOTHING,
+                now,
+                Optional.empty(),
+                now);
+    }
+
+    /** Resets the state after a pause, which invalidates all silence and stability timers and all advertisements. */
+    public GatewayState afterPause(MonotonicTime now) {
+        return initial(now);
+    }
+
+    public GatewayState withStability(SortedMap<NodeId, NodeStability> other, MonotonicTime next) {
+        return with().stability(other.equals(stability) ? stability : other)
+                .nextCheck(next)
+                .build();
+    }
+
+    /** Clears the advertisements, because this node's gateways are unknown. */
+    public GatewayState withoutAdvertisements() {
+        return advertisements.isEmpty() && advertisedInputs.equals(DecisionInputs.NOTHING)
+                ? this
+                : with().advertisements(new TreeMap<>())
+                        .advertisedInputs(DecisionInputs.NOTHING)
+                        .build();
+    }
+
+    public GatewayState proposing(Command.AssignGateways command, MonotonicTime until) {
+        return with().proposed(Optional.of(command)).blockedUntil(until).build();
+    }
+}

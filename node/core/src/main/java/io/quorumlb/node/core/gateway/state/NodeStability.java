@@ -1,0 +1,22 @@
+package io.quorumlb.node.core.gateway.state;
+
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.Optional;
+
+/**
+ * The recent stability of a node, according to its reports.
+ *
+ * @param switchDownSince the time since which it reports its switch as down; empty otherwise
+ * @param steadySince the time since which it has been continuously reachable, in service and forwarding as committed;
+ *     empty otherwise
+ */
+public record NodeStability(Optional<MonotonicTime> switchDownSince, Optional<MonotonicTime> steadySince) {
+    public static final NodeStability NONE = new NodeStability(Optional.empty(), Optional.empty());
+
+    /** Returns the stability after a check. A condition that continues keeps its start time. */
+    public NodeStability next(boolean switchDown, boolean steady, MonotonicTime now) {
+        return new NodeStability(
+                switchDown ? switchDownSince.or(() -> Optional.of(now)) : Optional.empty(),
+                steady ? steadySince.or(() -> Optional.of(now)) : Optional.empty());
+    }
+}

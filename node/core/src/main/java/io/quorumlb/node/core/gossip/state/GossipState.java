@@ -1,0 +1,100 @@
+package io.quorumlb.node.core.gossip.state;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/**
+ * The gossip records that a node holds.
+ *
+ * @param own this node's record as last published
+ * @param nextHeartbeat the time of the next periodic heartbeat
+ * @param sent the version of the local record sent to each peer; the message may have been lost
+ * @param peers the other nodes' records
+ * @param exchanges the number of anti-entropy exchanges that this node has started
+ * @param stall the duration of the last process stall
+ * @param stallAppliesUntil the time until which incoming messages may have been delayed by that stall
+ */
+public record GossipState(
+        OwnRecord own,
+        MonotonicTime nextHeartbeat,
+        SortedMap<NodeId, RecordVersion> sent,
+        SortedMap<NodeId, PeerRecord> peers,
+        long exchanges,
+        Duration stall,
+        MonotonicTime stallAppliesUntil) {
+    public GossipState {
+        sent = Collections.unmodifiableSortedMap(sent);
+        peers = Collections.unmodifiableSortedMap(peers);
+    }
+
+    /** The longest interval between heartbeats. */
+    public static final Duration PERIOD = Duration.ofMillis(500);
+
+    public static GossipState initial(long incarnation, MonotonicTime now) {
+        return new GossipState(
+                OwnRecord.empty(incarnation, now), now, new TreeMap<>(), new TreeMap<>(), 0, Duration.ZERO, now);
+    }
+
+    public long incarnation() {
+        return own.content().incarnation();
+    }
+
+    /** Returns the version held of the owner's record. For the local record this is the last published version. */
+    public RecordVersion versionOf(NodeId self, NodeId owner) {
+        return recordOf(self, owner).recordVersion(owner);
+    }
+
+    public VersionedRecord recordOf(NodeId self, NodeId owner) {
+        if (owner.equals(self)) {
+            return own.content();
+        }
+        PeerRecord record = peers.get(owner);
+        return record == null ? VersionedRecord.EMPTY : record.content();
+    }
+
+    public GossipState with(PeerRecord record, NodeId owner) {
+        SortedMap<NodeId, PeerRecord> next = new TreeMap<>(peers);
+        next.put(owner, record);
+        return new GossipState(own, nextHeartbeat, sent, next, exchanges, stall, stallAppliesUntil);
+    }
+
+    /** Returns a copy without the records of other nodes than these. */
+    public GossipState retainNodes(SortedSet<NodeId> nodes) {
+        SortedMap<NodeId, PeerRecord> kept = new TreeMap<>(peers);
+        kept.keySet().retainAll(nodes);
+        return new GossipState(own, nextHeartbeat, sent, kept, exchanges, stall, stallAppliesUntil);
+    }
+
+    /** Starts a new incarnation, of which no peer holds anything yet. */
+    public GossipState withIncarnation(long incarnation) {
+        return new GossipState(
+                own.withIncarnation(incarnation),
+                nextHeartbeat,
+                new TreeMap<>(),
+                peers,
+                exchanges,
+                stall,
+                stallAppliesUntil);
+    }
+
+    public GossipState published(OwnRecord next, MonotonicTime heartbeatAt) {
+        return new GossipState(next, heartbeatAt, sent, peers, exchanges, stall, stallAppliesUntil);
+    }
+
+    public GossipState sent(SortedMap<NodeId, RecordVersion> next) {
+        return new GossipState(own, nextHeartbeat, next, peers, exchanges, stall, stallAppliesUntil);
+    }
+
+    public GossipState exchanged() {
+        return new GossipState(own, nextHeartbeat, sent, peers, exchanges + 1, stall, stallAppliesUntil);
+    }
+
+    public GossipState stalled(Duration time, MonotonicTime until) {
+        return new GossipState(own, nextHeartbeat, sent, peers, exchanges, time, until);
+    }
+}

@@ -1,0 +1,97 @@
+package io.quorumlb.node.core.health.state;
+
+import io.quorumlb.consensus.monitor.HealthMonitor;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.Suspicion;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * This node's probe state for one member.
+ *
+ * @param riseFall the health derived from the results
+ * @param next the start of the next regular probe
+ * @param queue the probes that have started and are not counted yet
+ * @param recheck the state of the fast probes
+ * @param lastResult the end of the last counted probe
+ * @param detail the response to the last counted probe
+ * @param history the latest results, for display
+ */
+@RecordBuilder
+public record MemberProbe(
+        RiseFall riseFall,
+        MonotonicTime next,
+        ProbeQueue queue,
+        MemberRecheck recheck,
+        Optional<MonotonicTime> lastResult,
+        String detail,
+        ProbeHistory history)
+        implements MemberProbeBuilder.With {
+    public static MemberProbe first(MonotonicTime now) {
+        return new MemberProbe(
+                RiseFall.UNKNOWN,
+                now,
+                ProbeQueue.EMPTY,
+                MemberRecheck.none(now),
+                Optional.empty(),
+                "",
+                ProbeHistory.NONE);
+    }
+
+    public Optional<Health> health() {
+        return riseFall.health();
+    }
+
+    public boolean up() {
+        return riseFall.health().equals(Optional.of(Health.UP));
+    }
+
+    public boolean failing() {
+        return suspicion() == Suspicion.SUSPECT;
+    }
+
+    public Suspicion suspicion() {
+        return riseFall.suspicion();
+    }
+
+    /** Returns true if the last result is fresh enough to count. */
+    public boolean fresh(MonotonicTime now, Duration limit) {
+        return lastResult.filter(at -> now.since(at).compareTo(limit) <= 0).isPresent();
+    }
+
+    /**
+     * Returns true if a regular probe is due. Only one is in flight at a time unless the member is suspected.
+     *
+     * @param inFlightMax the limit on probes in flight
+     */
+    public boolean isDue(MonotonicTime now, int inFlightMax) {
+        return queue.pending().size() < inFlightMax && now.reached(next);
+    }
+
+    /** Records the start of a regular probe and schedules the next. */
+    public MemberProbe started(MonotonicTime now, MonotonicTime nextStart, HealthMonitor monitor) {
+        return with().next(nextStart)
+                .queue(queue.started(now))
+                .recheck(recheck.after(now, monitor.fastInterval()))
+                .build();
+    }
+
+    /** Records the start of a fast probe. */
+    public MemberProbe rechecked(MonotonicTime now, HealthMonitor monitor) {
+        return with().queue(queue.started(now))
+                .recheck(recheck.spent(now, monitor.interval()).after(now, monitor.fastInterval()))
+                .build();
+    }
+
+    /** Counts one result. */
+    public MemberProbe counted(ProbeQueue.Completed end, HealthMonitor monitor) {
+        RiseFall after = riseFall.after(end.result().success(), monitor.rise(), monitor.fall());
+        return with().riseFall(after)
+                .lastResult(Optional.of(end.at()))
+                .detail(end.result().detailWithoutLatency())
+                .history(history.with(end, !after.health().equals(riseFall.health())))
+                .build();
+    }
+}

@@ -1,0 +1,22 @@
+package io.quorumlb.node.core.health.state;
+
+import io.quorumlb.consensus.pool.Observation;
+
+/**
+ * The result of one probe.
+ *
+ * @param success true if the member responded in time as its monitor requires
+ * @param detail a human-readable result, for example {@code 200 in 2 ms}
+ */
+public record ProbeResult(boolean success, String detail) {
+    /** Returns the detail without the latency, which differs for every probe. */
+    String detailWithoutLatency() {
+        int time = detail.lastIndexOf(" in ");
+        return time > 0 && detail.endsWith(" ms") ? detail.substring(0, time) : detail;
+    }
+
+    /** Returns true if the probe succeeded only because the monitor counts silence as success. */
+    boolean weak() {
+        return detail.startsWith(Observation.WEAK);
+    }
+}

@@ -1,0 +1,55 @@
+package io.quorumlb.node.core.health.state;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Whether this node is fit to receive traffic.
+ *
+ * @param nextCheck the time of the next check
+ * @param faultySince the time since which it has continuously been unable to forward as committed; empty
+ *     otherwise
+ * @param healthySince the time since which its checks have continuously matched the committed state; empty otherwise
+ * @param wantsOut the reason why it asks to leave service; empty if it does not
+ * @param returning true from the end of its recovery period until it is back in service
+ * @param blind the nodes that cannot reach any member of a pool that the others see up
+ */
+public record ServiceState(
+        MonotonicTime nextCheck,
+        Optional<MonotonicTime> faultySince,
+        Optional<MonotonicTime> healthySince,
+        String wantsOut,
+        boolean returning,
+        SortedMap<NodeId, BlindObserver> blind) {
+    public ServiceState {
+        blind = Collections.unmodifiableSortedMap(new TreeMap<>(blind));
+    }
+
+    public static ServiceState initial(MonotonicTime now) {
+        return new ServiceState(now, Optional.empty(), Optional.empty(), "", false, new TreeMap<>());
+    }
+
+    public ServiceState withNextCheck(MonotonicTime next) {
+        return new ServiceState(next, faultySince, healthySince, wantsOut, returning, blind);
+    }
+
+    public ServiceState since(Optional<MonotonicTime> faulty, Optional<MonotonicTime> healthy) {
+        return new ServiceState(nextCheck, faulty, healthy, wantsOut, returning, blind);
+    }
+
+    public ServiceState leaving(String reason) {
+        return new ServiceState(nextCheck, faultySince, healthySince, reason, false, blind);
+    }
+
+    public ServiceState returned(boolean waiting) {
+        return new ServiceState(nextCheck, faultySince, healthySince, "", waiting, blind);
+    }
+
+    public ServiceState with(SortedMap<NodeId, BlindObserver> nodes) {
+        return new ServiceState(nextCheck, faultySince, healthySince, wantsOut, returning, nodes);
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorumlb.node.core.install.state;
+
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.pipeline.FlowCounterKey;
+import io.quorumlb.ovs.pipeline.FlowCounters;
+import io.quorumlb.ovs.pipeline.PacketCount;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The switch's traffic counters.
+ *
+ * @param counters the totals at the last successful flow dump
+ * @param readAt the time of that dump; empty before the first
+ * @param later the newest sample used for rates
+ * @param earlier the previous sample, at least one second older
+ * @param olderActiveAt by pool, the last time at which a connection that predates a handover was active
+ */
+public record CounterState(
+        FlowCounters counters,
+        Optional<MonotonicTime> readAt,
+        Optional<Sample> later,
+        Optional<Sample> earlier,
+        SortedMap<Integer, MonotonicTime> olderActiveAt) {
+    public CounterState {
+        olderActiveAt = Collections.unmodifiableSortedMap(olderActiveAt);
+    }
+
+    /** Dumps follow each other quickly after a change, and rates between them would be noisy. */
+    private static final Duration RATE_MIN = Duration.ofSeconds(1);
+
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    /** The totals at one instant. */
+    record Sample(SortedMap<FlowCounterKey, PacketCount> totals, MonotonicTime at) {}
+
+    public static CounterState none() {
+        return new CounterState(
+                FlowCounters.none(), Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>());
+    }
+
+    public CounterState read(FlowCounters next, MonotonicTime now) {
+        boolean due = later.filter(sample -> now.since(sample.at).compareTo(RATE_MIN) < 0)
+                .isEmpty();
+        return due
+                ? new CounterState(
+                        next,
+                        Optional.of(now),
+                        Optional.of(new Sample(next.totals(), now)),
+                        later,
+                        olderActivity(next, now))
+                : new CounterState(next, Optional.of(now), later, earlier, olderActivity(next, now));
+    }
+
+    /** A new handover counts as active until a later dump shows otherwise. */
+    private SortedMap<Integer, MonotonicTime> olderActivity(FlowCounters next, MonotonicTime now) {
+        SortedMap<Integer, MonotonicTime> olderActivity = new TreeMap<>();
+        next.totals().forEach((counted, total) -> {
+            if (counted instanceof FlowCounterKey.Older(int pool)) {
+                MonotonicTime before = olderActiveAt.get(pool);
+                boolean silent =
+                        before != null && total.equals(counters.totals().get(counted));
+                olderActivity.put(pool, silent ? before : now);
+            }
+        });
+        return olderActivity;
+    }
+
+    /** Returns a counter's total and rate. A new counter has no rate yet. */
+    public RatedCount rated(FlowCounterKey counted) {
+        PacketCount total = counters.totals().getOrDefault(counted, PacketCount.ZERO);
+        Optional<PacketCount> before = earlier.map(sample -> sample.totals.get(counted));
+        Optional<PacketCount> after = later.map(sample -> sample.totals.get(counted));
+        if (before.isEmpty() || after.isEmpty()) {
+            return new RatedCount(total, 0, 0);
+        }
+        double seconds = later.get().at.since(earlier.get().at).toNanos() / NANOS_PER_SECOND;
+        PacketCount grown = after.get().since(before.get());
+        return new RatedCount(total, rate(grown.packets(), seconds), rate(grown.bytes(), seconds));
+    }
+
+    /** A counter that was dropped between the samples restarts at zero. */
+    private static double rate(long grown, double seconds) {
+        return Math.max(0, grown) / seconds;
+    }
+}

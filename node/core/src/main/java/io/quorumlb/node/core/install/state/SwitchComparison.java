@@ -1,0 +1,185 @@
+package io.quorumlb.node.core.install.state;
+
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.pipeline.Pipeline;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The result of comparing the switch's flows with the desired state.
+ *
+ * @param compared the intent with which the last dump was compared
+ * @param verified the intent that the last dump matched
+ * @param lastMatched the intent that the switch matched most recently, even if it no longer does; any difference from it is an
+ *     external change
+ * @param attempt the last change, until a dump confirms it
+ * @param basis the part that needs no new comparison, if any
+ */
+public record SwitchComparison(
+        Optional<SwitchIntent> compared,
+        Optional<SwitchIntent> verified,
+        Optional<SwitchIntent> lastMatched,
+        Optional<Attempt> attempt,
+        Optional<Basis> basis) {
+    /**
+     * The known contents of the switch. With hundreds of pools, a change to one must not require comparing all.
+     *
+     * @param intent the intent whose flows the switch holds
+     * @param suspects the pools whose flows may differ from it
+     * @param after the ID of the last pool compared; the next batch follows it, so that no pool starves
+     * @param current true if a full dump was taken since the last process pause
+     */
+    public record Basis(SwitchIntent intent, SortedSet<Integer> suspects, int after, boolean current) {
+        /** Returns the basis for a switch that matches the intent exactly. */
+        static Basis of(SwitchIntent intent) {
+            return new Basis(intent, new TreeSet<>(), 0, true);
+        }
+
+        /**
+         * Marks pools whose flows changed.
+         *
+         * @param fullDump true if a full dump found the change
+         */
+        Basis suspecting(SortedSet<Integer> pools, boolean fullDump) {
+            SortedSet<Integer> more = new TreeSet<>(suspects);
+            more.addAll(pools);
+            return new Basis(intent, more, after, current || fullDump);
+        }
+
+        /** Invalidates the basis until the next full dump, because flows may have changed during a pause. */
+        Basis afterPause() {
+            return new Basis(intent, suspects, after, false);
+        }
+
+        /** Returns the pools that must be compared with an intent; empty if all flows must be. */
+        public Optional<SortedSet<Integer>> scope(SwitchIntent other) {
+            return Pipeline.changedPools(intent, other).map(changed -> {
+                SortedSet<Integer> scope = new TreeSet<>(suspects);
+                scope.addAll(changed);
+                return scope;
+            });
+        }
+
+        private Basis compared(SwitchIntent other, SortedSet<Integer> part, SortedSet<Integer> remaining) {
+            SortedSet<Integer> wrapped = part.headSet(after + 1);
+            return new Basis(other, remaining, wrapped.isEmpty() ? part.last() : wrapped.last(), current);
+        }
+
+        /** Returns the next batch of the remaining pools. */
+        public SortedSet<Integer> next(SortedSet<Integer> remaining, int limit) {
+            return Stream.concat(remaining.tailSet(after + 1).stream(), remaining.headSet(after + 1).stream())
+                    .limit(limit)
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+    }
+
+    /**
+     * A change that was sent to the switch.
+     *
+     * @param intent the desired state
+     * @param count the number of consecutive attempts for this intent
+     * @param retryAt the earliest retry if a dump shows that the change is missing
+     * @param pools the affected pools; empty if any flow may be affected
+     */
+    public record Attempt(SwitchIntent intent, int count, MonotonicTime retryAt, Optional<SortedSet<Integer>> pools) {}
+
+    static SwitchComparison none() {
+        return new SwitchComparison(
+                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** Requires a full comparison after a new dump. The last verification is kept. */
+    SwitchComparison outdated() {
+        return new SwitchComparison(Optional.empty(), verified, lastMatched, attempt, Optional.empty());
+    }
+
+    /** Requires a new comparison after a dump of only the changed pools. */
+    SwitchComparison partlyOutdated() {
+        return new SwitchComparison(Optional.empty(), verified, lastMatched, attempt, basis);
+    }
+
+    /** Marks the pools that differ in a new full dump. */
+    SwitchComparison suspecting(SortedSet<Integer> pools) {
+        return new SwitchComparison(
+                Optional.empty(), verified, lastMatched, attempt, basis.map(known -> known.suspecting(pools, true)));
+    }
+
+    /** Marks the pools that differ in a partial dump. */
+    SwitchComparison suspectingPart(SortedSet<Integer> pools) {
+        return new SwitchComparison(
+                Optional.empty(), verified, lastMatched, attempt, basis.map(known -> known.suspecting(pools, false)));
+    }
+
+    /**
+     * Discards the verification after a pause. Only the pools that differ in the next dump are compared, because
+     * comparing all flows of a large switch would cause the next pause.
+     */
+    SwitchComparison unverified() {
+        return new SwitchComparison(
+                Optional.empty(), Optional.empty(), Optional.empty(), attempt, basis.map(Basis::afterPause));
+    }
+
+    /** Records that one batch of pools matches the intent while others remain to be compared. */
+    SwitchComparison matched(SwitchIntent intent, SortedSet<Integer> part, SortedSet<Integer> remaining) {
+        return new SwitchComparison(
+                Optional.empty(),
+                verified,
+                lastMatched,
+                Optional.empty(),
+                basis.map(known -> known.compared(intent, part, remaining)));
+    }
+
+    /** Returns the pools whose flows are verified, by ID. */
+    public SortedMap<Integer, ServedPool> verifiedPools() {
+        SortedMap<Integer, ServedPool> pools = new TreeMap<>();
+        Optional<Basis> known = basis.filter(Basis::current);
+        known.map(Basis::intent)
+                .or(() -> verified)
+                .ifPresent(intent -> intent.pools().forEach(pool -> pools.put(pool.id(), pool)));
+        known.ifPresent(lastMatched -> pools.keySet().removeAll(lastMatched.suspects()));
+        return pools;
+    }
+
+    SwitchComparison matched(SwitchIntent intent) {
+        return new SwitchComparison(
+                Optional.of(intent),
+                Optional.of(intent),
+                Optional.of(intent),
+                Optional.empty(),
+                Optional.of(Basis.of(intent)));
+    }
+
+    /** Records a difference that is not repaired yet. A later dump checks it again. */
+    SwitchComparison waiting(SwitchIntent intent) {
+        return new SwitchComparison(Optional.of(intent), Optional.empty(), lastMatched, attempt, Optional.empty());
+    }
+
+    /**
+     * Records a difference for which a change is in flight.
+     *
+     * @param remaining the pools that may differ from the intent, including those of the change
+     */
+    SwitchComparison changing(Attempt change, Optional<SortedSet<Integer>> remaining) {
+        return new SwitchComparison(
+                Optional.of(change.intent()),
+                Optional.empty(),
+                lastMatched.filter(change.intent()::equals),
+                Optional.of(change),
+                change.pools().map(pools -> {
+                    SortedSet<Integer> suspects = new TreeSet<>(pools);
+                    remaining.ifPresent(suspects::addAll);
+                    return new Basis(
+                            change.intent(),
+                            suspects,
+                            basis.map(Basis::after).orElse(0),
+                            basis.map(Basis::current).orElse(true));
+                }));
+    }
+}

@@ -1,0 +1,221 @@
+package io.quorumlb.node.core.install.state;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.maglev.Digest;
+import io.quorumlb.node.core.install.state.SwitchComparison.Attempt;
+import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.flow.FlowDifference;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/**
+ * This node's knowledge of its switch.
+ *
+ * @param phase the call in flight
+ * @param dump the last flow dump
+ * @param readAgainAt the time of an extra dump ahead of the next audit, if one is needed
+ * @param built the slot tables by pool
+ * @param serving the newest installable generation of each pool
+ * @param comparison the installed flows compared with the desired ones
+ * @param repairs the repairs of external changes
+ * @param outage the outage history
+ * @param setup the OVSDB configuration
+ * @param reconciledInputs the inputs of the last comparison, which stays valid while they are unchanged
+ * @param quarantine the pools and listeners that a defect keeps from being installed
+ */
+@RecordBuilder
+public record SwitchState(
+        Phase phase,
+        FlowDumpState dump,
+        Optional<MonotonicTime> readAgainAt,
+        SortedMap<Integer, BuiltTable> built,
+        SortedMap<Integer, ServedPool> serving,
+        SwitchComparison comparison,
+        RepairState repairs,
+        SwitchOutage outage,
+        SwitchSetup setup,
+        Optional<ReconcileInputs> reconciledInputs,
+        Quarantine quarantine)
+        implements SwitchStateBuilder.With {
+    /**
+     * All inputs of the desired and the observed switch state.
+     *
+     * @param cluster the committed state
+     * @param neighbours the version of the neighbour table
+     * @param network the kernel's interfaces
+     * @param dump the version of the flow dump
+     */
+    public record ReconcileInputs(ClusterState cluster, long neighbours, Optional<NetworkView> network, long dump) {
+        /** Returns the pools that may be served differently than with the earlier inputs; empty if any pool may be. */
+        public Optional<SortedSet<Integer>> changedPools(ReconcileInputs earlier) {
+            if (neighbours != earlier.neighbours
+                    || !cluster.model()
+                            .segments()
+                            .equals(earlier.cluster.model().segments())) {
+                return Optional.empty();
+            }
+            return Optional.of(cluster.poolsChangedSince(earlier.cluster));
+        }
+    }
+
+    public SwitchState {
+        // An unmodifiable map keeps its identity, which makes comparisons cheap.
+        built = Collections.unmodifiableSortedMap(built);
+        serving = Collections.unmodifiableSortedMap(serving);
+    }
+
+    /** At most one call to the switch is in flight. */
+    public enum Phase {
+        IDLE,
+        READING,
+        /**
+         * The connection was lost during a dump, so the result may come from a switch process that no longer exists.
+         */
+        READING_IN_DOUBT,
+        CHANGING
+    }
+
+    public static SwitchState initial(MonotonicTime now) {
+        return new SwitchState(
+                Phase.IDLE,
+                FlowDumpState.untried(now),
+                Optional.empty(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                SwitchComparison.none(),
+                RepairState.none(now),
+                SwitchOutage.none(),
+                SwitchSetup.unknown(),
+                Optional.empty(),
+                Quarantine.NONE);
+    }
+
+    public Optional<SwitchSnapshot> snapshot() {
+        return dump.snapshot();
+    }
+
+    public Optional<SwitchIntent> compared() {
+        return comparison.compared();
+    }
+
+    public Optional<SwitchIntent> verified() {
+        return comparison.verified();
+    }
+
+    /** Records the request of a full dump, which also satisfies any scheduled extra dump. */
+    public SwitchState dumpRequested(MonotonicTime now) {
+        return with().phase(Phase.READING)
+                .dump(dump.requested(now))
+                .readAgainAt(Optional.empty())
+                .build();
+    }
+
+    /** Schedules a full dump no later than the given time. */
+    public SwitchState readAgain(MonotonicTime at) {
+        return withReadAgainAt(readAgainAt.filter(before -> at.reached(before)).or(() -> Optional.of(at)));
+    }
+
+    /** Records a full dump with unchanged flows. */
+    public SwitchState readUnchanged(SwitchSnapshot now, MonotonicTime at, long flowModsSent) {
+        return read(dump.unchanged(now, at, flowModsSent), comparison);
+    }
+
+    public SwitchState read(
+            SwitchSnapshot now, SortedMap<Integer, Digest> digests, MonotonicTime at, long flowModsSent) {
+        return read(dump.changed(now, digests, at, flowModsSent), comparison.outdated());
+    }
+
+    /** Records a full dump in which only the given pools changed. */
+    public SwitchState readSuspecting(
+            SwitchSnapshot now,
+            SortedMap<Integer, Digest> digests,
+            SortedSet<Integer> pools,
+            MonotonicTime at,
+            long flowModsSent) {
+        return read(dump.changed(now, digests, at, flowModsSent), comparison.suspecting(pools));
+    }
+
+    public SwitchState auditing(IncrementalAudit progress) {
+        return withDump(dump.auditing(progress));
+    }
+
+    /** Records one part of an incremental audit, in which the given pools changed. */
+    public SwitchState auditPartRead(
+            SwitchSnapshot now,
+            SortedMap<Integer, Digest> digests,
+            SortedSet<Integer> pools,
+            MonotonicTime at,
+            long flowModsSent) {
+        return read(
+                dump.partRead(now, digests, !pools.isEmpty(), at, flowModsSent),
+                pools.isEmpty() ? comparison : comparison.suspectingPart(pools));
+    }
+
+    /** Records a pool dump. The time of the last full dump stays. */
+    public SwitchState readPools(SwitchSnapshot now, SortedMap<Integer, Digest> digests, long flowModsSent) {
+        return read(dump.changed(now, digests, flowModsSent), comparison.partlyOutdated());
+    }
+
+    public SwitchState failed(String reason, MonotonicTime retryAt) {
+        return read(dump.failed(reason, retryAt), SwitchComparison.none()).withReadAgainAt(Optional.empty());
+    }
+
+    public SwitchState withInstalled(SortedMap<Integer, Digest> digests) {
+        return withDump(dump.withInstalled(digests));
+    }
+
+    /** Takes ownership of the maps, which the caller must not modify afterwards. */
+    public SwitchState withTables(SortedMap<Integer, BuiltTable> tables, SortedMap<Integer, ServedPool> pools) {
+        if (tables.equals(built) && pools.equals(serving)) {
+            return this;
+        }
+        return with().built(tables).serving(pools).build();
+    }
+
+    public SwitchState changing(Attempt change, Optional<SortedSet<Integer>> left) {
+        return with().phase(Phase.CHANGING)
+                .comparison(comparison.changing(change, left))
+                .build();
+    }
+
+    public SwitchState repaired(List<FlowDifference> found, MonotonicTime now) {
+        return withRepairs(repairs.afterRepair(found, now));
+    }
+
+    public SwitchState matched(SwitchIntent intent, SortedSet<Integer> part, SortedSet<Integer> left) {
+        return withComparison(comparison.matched(intent, part, left));
+    }
+
+    public SwitchState matched(SwitchIntent intent) {
+        return withComparison(comparison.matched(intent));
+    }
+
+    /** Discards the comparison. A call in flight continues. */
+    public SwitchState invalidated() {
+        return withComparison(SwitchComparison.none());
+    }
+
+    public SwitchState unverified() {
+        return withComparison(comparison.unverified());
+    }
+
+    public SwitchState waiting(SwitchIntent intent) {
+        return withComparison(comparison.waiting(intent));
+    }
+
+    private SwitchState read(FlowDumpState nextDump, SwitchComparison nextComparison) {
+        return with().phase(Phase.IDLE)
+                .dump(nextDump)
+                .comparison(nextComparison)
+                .build();
+    }
+}

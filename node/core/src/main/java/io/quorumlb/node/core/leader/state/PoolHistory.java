@@ -1,0 +1,117 @@
+package io.quorumlb.node.core.leader.state;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.plan.Hold;
+import io.quorumlb.consensus.plan.Plan;
+import io.quorumlb.consensus.plan.PoolView;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The planning history of one pool.
+ *
+ * @param freshSince the time since which this node has continuously had fresh observations from a majority of the
+ *     voters
+ * @param generationAt the time at which it applied the last generation that was not just a handover phase
+ * @param recentFailures the members that a generation removed for health
+ * @param massFailureAt the last time at which this node, as leader, held a mass failure
+ * @param holds the changes that this node holds as leader
+ * @param planned the last plan and its inputs
+ * @param monitorKnownAt the time by which every voter has probed with the last changed monitor; empty if none has
+ *     changed
+ * @param appliedAt the time at which this process applied each retained generation
+ * @param staleProposals the number of this node's proposals since the last generation that concurrent writes
+ *     invalidated
+ */
+@RecordBuilder
+public record PoolHistory(
+        Optional<MonotonicTime> freshSince,
+        Optional<MonotonicTime> generationAt,
+        SortedMap<Integer, RecentFailure> recentFailures,
+        Optional<MonotonicTime> massFailureAt,
+        List<Hold> holds,
+        Optional<Planned> planned,
+        Optional<MonotonicTime> monitorKnownAt,
+        SortedMap<Long, MonotonicTime> appliedAt,
+        int staleProposals)
+        implements PoolHistoryBuilder.With {
+    /** The empty history. */
+    static final PoolHistory NONE = new PoolHistory(
+            Optional.empty(),
+            Optional.empty(),
+            new TreeMap<>(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            new TreeMap<>(),
+            0);
+
+    /**
+     * A member that went down.
+     *
+     * @param weight its previous effective weight
+     * @param at the time at which this node applied the change
+     */
+    public record RecentFailure(int weight, MonotonicTime at) {}
+
+    /**
+     * A plan and its inputs.
+     *
+     * @param revision the configuration revision
+     * @param generation the number of the current generation
+     * @param view the health input
+     * @param plan the result
+     */
+    public record Planned(long revision, long generation, PoolView view, Plan plan) {
+        private boolean isTimeDependent() {
+            return view.phase() != PoolView.Phase.FREE
+                    || !view.disputed().isEmpty()
+                    || !view.newlyDisputed().isEmpty()
+                    || !view.flapping().isEmpty()
+                    || !plan.holds().isEmpty()
+                    || plan instanceof Plan.Commit;
+        }
+    }
+
+    public PoolHistory {
+        recentFailures = Collections.unmodifiableSortedMap(new TreeMap<>(recentFailures));
+        holds = List.copyOf(holds);
+        appliedAt = Collections.unmodifiableSortedMap(appliedAt);
+    }
+
+    /** Returns true if the pool's plan may change with time alone. */
+    public boolean isTimeDependent(boolean leads) {
+        return !recentFailures.isEmpty()
+                || !holds.isEmpty()
+                || (leads && planned.map(Planned::isTimeDependent).orElse(true));
+    }
+
+    /** Drops the failures that are older than the window. Returns the same instance if there are none. */
+    public PoolHistory withoutExpiredFailures(MonotonicTime now, Duration window) {
+        SortedMap<Integer, RecentFailure> kept = new TreeMap<>(recentFailures);
+        kept.values().removeIf(fall -> now.since(fall.at()).compareTo(window) > 0);
+        return kept.size() == recentFailures.size() ? this : withRecentFailures(kept);
+    }
+
+    /** Returns the history after a generation with a new table or cause. */
+    public PoolHistory withGeneration(MonotonicTime at, SortedMap<Integer, RecentFailure> failures) {
+        return with().generationAt(Optional.of(at)).recentFailures(failures).build();
+    }
+
+    /** Returns the history after this process applied a generation. */
+    public PoolHistory withApplied(long number, MonotonicTime at) {
+        SortedMap<Long, MonotonicTime> applied = new TreeMap<>(appliedAt);
+        applied.put(number, at);
+        if (applied.size() > ClusterState.HISTORY_MAX) {
+            applied.remove(applied.firstKey());
+        }
+        return with().appliedAt(applied).staleProposals(0).build();
+    }
+}

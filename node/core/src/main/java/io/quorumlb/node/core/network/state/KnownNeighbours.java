@@ -1,0 +1,103 @@
+package io.quorumlb.node.core.network.state;
+
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.core.time.TokenBucket;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The neighbours to which this node sends directly: the members in its segments and its next hops. Packets from other
+ * hosts never add an entry.
+ *
+ * @param model the configuration from which the addresses were taken; empty before the first
+ * @param deleted the addresses of deleted members that still have connections
+ * @param byKey the state of each neighbour
+ * @param requestBudget the rate limit for ARP and ND requests
+ * @param nextScan the time of the next scan
+ * @param changes the number of MAC address changes since the process started
+ * @param version changes whenever a MAC address is added, changed or removed
+ */
+@RecordBuilder
+public record KnownNeighbours(
+        Optional<Model> model,
+        SortedSet<NeighbourKey> deleted,
+        SortedMap<NeighbourKey, Neighbour> byKey,
+        TokenBucket requestBudget,
+        MonotonicTime nextScan,
+        long changes,
+        long version)
+        implements KnownNeighboursBuilder.With {
+    public KnownNeighbours {
+        deleted = Collections.unmodifiableSortedSet(deleted);
+        byKey = Collections.unmodifiableSortedMap(byKey);
+    }
+
+    public static KnownNeighbours none(MonotonicTime now) {
+        return new KnownNeighbours(Optional.empty(), new TreeSet<>(), new TreeMap<>(), new TokenBucket(now), now, 0, 0);
+    }
+
+    /** Returns the MAC address to use for an address. */
+    public Optional<MacAddress> mac(String interfaceName, IpAddress address) {
+        return Optional.ofNullable(byKey.get(new NeighbourKey(interfaceName, address)))
+                .flatMap(Neighbour::mac);
+    }
+
+    /** Returns a table with exactly these neighbours, taken from a configuration and its deleted members. */
+    public KnownNeighbours at(
+            Model other, SortedSet<NeighbourKey> nowDeleted, SortedMap<NeighbourKey, Neighbour> others) {
+        return with().model(Optional.of(other))
+                .deleted(nowDeleted)
+                .byKey(others)
+                .version(version + 1)
+                .build();
+    }
+
+    /** Returns this table for a configuration that needs the same neighbours. */
+    public KnownNeighbours at(Model other) {
+        return withModel(Optional.of(other));
+    }
+
+    /** Returns true if the configuration needs exactly the neighbours in this table. */
+    public boolean coversModel(Model other) {
+        return model.filter(known -> known.segments().equals(other.segments())
+                        && other.members().changedSince(known.members()).stream()
+                                .allMatch(id -> location(known, id).equals(location(other, id))))
+                .isPresent();
+    }
+
+    /** The fields that determine a member's neighbour entry. A retired member has none. */
+    private record Location(int segment, IpAddress address, Optional<MacAddress> mac) {}
+
+    private static Optional<Location> location(Model model, int member) {
+        return model.members()
+                .find(member)
+                .filter(it -> !it.retired())
+                .map(it -> new Location(it.segmentId(), it.key().address(), it.staticMac()));
+    }
+
+    /** Returns a copy in which the given entries replace those with the same key. */
+    public KnownNeighbours with(SortedMap<NeighbourKey, Neighbour> others) {
+        if (others.isEmpty()) {
+            return this;
+        }
+        SortedMap<NeighbourKey, Neighbour> all = new TreeMap<>(byKey);
+        all.putAll(others);
+        boolean same = others.entrySet().stream()
+                .allMatch(entry -> Optional.ofNullable(byKey.get(entry.getKey()))
+                        .flatMap(Neighbour::mac)
+                        .equals(entry.getValue().mac()));
+        return with().byKey(all).version(same ? version : version + 1).build();
+    }
+
+    public KnownNeighbours changed() {
+        return withChanges(changes + 1);
+    }
+}

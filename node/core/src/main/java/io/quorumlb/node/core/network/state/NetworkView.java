@@ -1,0 +1,40 @@
+package io.quorumlb.node.core.network.state;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.forwarding.state.RouteExports;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * One poll of the kernel's interfaces and neighbours and of BIRD's exports.
+ *
+ * @param interfaces by name; an interface that is absent or has no routable address is omitted
+ * @param neighbours the usable neighbours by interface name
+ * @param routes BIRD's exports; empty on a node without BIRD, as in the development cluster
+ */
+public record NetworkView(
+        SortedMap<String, InterfaceAddress> interfaces,
+        SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours,
+        Optional<RouteExports> routes) {
+    public NetworkView {
+        interfaces = Collections.unmodifiableSortedMap(new TreeMap<>(interfaces));
+        SortedMap<String, SortedMap<IpAddress, MacAddress>> copy = new TreeMap<>();
+        neighbours.forEach((name, macs) -> copy.put(name, Collections.unmodifiableSortedMap(new TreeMap<>(macs))));
+        neighbours = Collections.unmodifiableSortedMap(copy);
+    }
+
+    /** Creates a view of the kernel alone. */
+    public NetworkView(
+            SortedMap<String, InterfaceAddress> interfaces,
+            SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours) {
+        this(interfaces, neighbours, Optional.empty());
+    }
+
+    /** Returns this view with BIRD's exports. */
+    public NetworkView withRoutes(RouteExports exports) {
+        return new NetworkView(interfaces, neighbours, Optional.of(exports));
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorumlb.node.core.raft;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.revision.MemberTimers;
+import io.quorumlb.node.core.raft.state.ReplicatedClock;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEffect.Severity;
+import io.quorumlb.node.core.state.StepContext;
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/**
+ * Advances the replicated clock, on the leader, while member timers are pending. It proposes the time when the first
+ * timer is due, once per term, and periodically, so that a restarted node extrapolates from a recent value.
+ */
+public final class ReplicatedClockDriver {
+    /** A proposal that is not applied within this time is repeated. */
+    private static final Duration RETRY = Duration.ofMillis(500);
+
+    private static final Duration REFRESH = Duration.ofMinutes(1);
+
+    private ReplicatedClockDriver() {}
+
+    public static void onLogAdvanced(StepContext step, ClusterState old, ClusterState cluster) {
+        step.log = step.log.with(step.log.clock().advanced(old, cluster, step.now));
+        if (step.log.caughtUp()) {
+            old.timers().members().forEach((id, timers) -> logExpiredTimers(step, cluster, id, timers));
+        }
+    }
+
+    private static void logExpiredTimers(StepContext step, ClusterState cluster, int memberId, MemberTimers before) {
+        MemberTimers after = cluster.timers().of(memberId);
+        cluster.model().members().find(memberId).ifPresent(member -> {
+            if (before.hold().isPresent() && after.hold().isEmpty()) {
+                step.logEvent(Severity.INFO, "hold-over", "member hold expired member=%s", member.name());
+            }
+            long clock = cluster.requests().clockMillis();
+            boolean due =
+                    before.drain().filter(end -> end.untilMillis() <= clock).isPresent();
+            if (due && !after.drain().equals(before.drain()) && !member.retired() && !member.acceptsTraffic()) {
+                step.logEvent(
+                        Severity.WARNING,
+                        "drain-not-ended",
+                        "could not delete the drained member at its deadline, so it stays drained; make other members eligible first member=%s",
+                        member.name());
+            }
+        });
+    }
+
+    public static void tick(StepContext step) {
+        ClusterState cluster = step.log.cluster();
+        OptionalLong next = cluster.timers().nextMillis();
+        if (next.isEmpty()
+                || !(step.log.leadership() instanceof Leadership.Leading(long term))
+                || !step.log.caughtUp()
+                || !step.now.reached(step.log.clock().retryAt())) {
+            return;
+        }
+        ReplicatedClock clock = step.log.clock();
+        long millis = clock.estimate(cluster, step.now);
+        boolean old = step.now.since(clock.at()).compareTo(REFRESH) >= 0;
+        if (millis >= next.getAsLong() || clock.term() != term || old) {
+            step.log = step.log.with(clock.proposed(term, step.now.plus(RETRY)));
+            step.emit(new NodeEffect.Propose(new Command.AdvanceClock(millis)));
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.quorumlb.node.core.raft.state;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+
+/**
+ * This node's view of the Raft log.
+ *
+ * @param leadership the current leadership
+ * @param leadershipSince the time of the last leadership change; failed elections do not reset it
+ * @param appliedIndex the last applied index
+ * @param cluster the state at that index
+ * @param barrier whether that state is known to be current
+ * @param barrierRequestedAt the time of the last read barrier request, or the earliest time of the next
+ * @param clock the replicated clock
+ * @param health the health of the local log
+ */
+public record LogState(
+        Leadership leadership,
+        MonotonicTime leadershipSince,
+        long appliedIndex,
+        ClusterState cluster,
+        Barrier barrier,
+        MonotonicTime barrierRequestedAt,
+        ReplicatedClock clock,
+        LogHealth health) {
+    private static final Duration FROZEN_AFTER = Duration.ofSeconds(3);
+
+    /** Whether the node has caught up since its start or its last pause. */
+    public enum Barrier {
+        NEEDED,
+        PENDING,
+        /** Requested before the last pause, so the response does not cover the time after it. */
+        OUTDATED,
+        PASSED
+    }
+
+    public static LogState initial(MonotonicTime now) {
+        return new LogState(
+                new Leadership.Searching(0),
+                now,
+                0,
+                ClusterState.empty(),
+                Barrier.NEEDED,
+                now,
+                ReplicatedClock.initial(now),
+                LogHealth.GOOD);
+    }
+
+    public LogState with(Leadership other, MonotonicTime now) {
+        MonotonicTime since = isLeaderless() && other instanceof Leadership.Searching ? leadershipSince : now;
+        return new LogState(other, since, appliedIndex, cluster, barrier, barrierRequestedAt, clock, health);
+    }
+
+    public LogState with(long index, ClusterState state) {
+        return new LogState(leadership, leadershipSince, index, state, barrier, barrierRequestedAt, clock, health);
+    }
+
+    public LogState with(Barrier other, MonotonicTime at) {
+        return new LogState(leadership, leadershipSince, appliedIndex, cluster, other, at, clock, health);
+    }
+
+    public LogState with(ReplicatedClock other) {
+        return new LogState(
+                leadership, leadershipSince, appliedIndex, cluster, barrier, barrierRequestedAt, other, health);
+    }
+
+    public LogState with(LogHealth other) {
+        return new LogState(
+                leadership, leadershipSince, appliedIndex, cluster, barrier, barrierRequestedAt, clock, other);
+    }
+
+    /** Returns true if no leader is known. */
+    public boolean isLeaderless() {
+        return leadership instanceof Leadership.Searching;
+    }
+
+    /** Returns true if there has been no leader for longer than an election takes. */
+    public boolean frozen(MonotonicTime now) {
+        return isLeaderless() && now.since(leadershipSince).compareTo(FROZEN_AFTER) > 0;
+    }
+
+    public boolean caughtUp() {
+        return barrier == Barrier.PASSED;
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorumlb.node.core.raft.state;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.node.core.time.MonotonicTime;
+
+/**
+ * Extrapolates the replicated clock between the Raft entries that carry it.
+ *
+ * @param at the local time at which this node first saw the current value
+ * @param term the term in which this node last advanced the clock as leader; -1 if never
+ * @param retryAt the earliest time at which it may advance the clock again
+ */
+public record ReplicatedClock(MonotonicTime at, long term, MonotonicTime retryAt) {
+    public static ReplicatedClock initial(MonotonicTime now) {
+        return new ReplicatedClock(now, -1, now);
+    }
+
+    /** Returns the clock after new entries were applied. */
+    public ReplicatedClock advanced(ClusterState old, ClusterState next, MonotonicTime now) {
+        return next.requests().clockMillis() == old.requests().clockMillis()
+                ? this
+                : new ReplicatedClock(now, term, retryAt);
+    }
+
+    public ReplicatedClock proposed(long inTerm, MonotonicTime next) {
+        return new ReplicatedClock(at, inTerm, next);
+    }
+
+    /** Returns the replicated clock plus the local time elapsed since it was seen, in milliseconds since the epoch. */
+    public long estimate(ClusterState cluster, MonotonicTime now) {
+        long clock = cluster.requests().clockMillis();
+        long passed = Math.max(0, now.since(at).toMillis());
+        return clock > Long.MAX_VALUE - passed ? Long.MAX_VALUE : clock + passed;
+    }
+}

@@ -1,0 +1,34 @@
+package io.quorumlb.node.core.report.state;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * A node's report on gateways and its local addresses.
+ *
+ * @param addresses its local address by segment name, at which other nodes probe its datapath
+ * @param responding the nodes that are silent on gossip but whose datapath responded to this node
+ * @param servedGateways the gateway addresses for which its switch is verified to respond
+ * @param uplinkAddresses its local addresses on the uplink
+ */
+public record GatewayReport(
+        SortedMap<String, IpAddress> addresses,
+        SortedSet<NodeId> responding,
+        SortedSet<IpAddress> servedGateways,
+        SortedSet<IpAddress> uplinkAddresses) {
+    /** The empty report. */
+    public static final GatewayReport NONE =
+            new GatewayReport(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+
+    public GatewayReport {
+        addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
+        responding = Collections.unmodifiableSortedSet(new TreeSet<>(responding));
+        servedGateways = Collections.unmodifiableSortedSet(new TreeSet<>(servedGateways));
+        uplinkAddresses = Collections.unmodifiableSortedSet(new TreeSet<>(uplinkAddresses));
+    }
+}

@@ -1,0 +1,34 @@
+package io.quorumlb.node.core.report.state;
+
+import io.quorumlb.ovs.flow.FlowDifference;
+import java.util.List;
+
+/**
+ * The flows repaired after external changes, since the process started.
+ *
+ * @param deleted flows that were missing
+ * @param added unexpected flows with quorumlb's cookie
+ * @param altered flows with changed instructions
+ */
+public record RepairCounts(long deleted, long added, long altered) {
+    public static final RepairCounts NONE = new RepairCounts(0, 0, 0);
+
+    /** Returns the sum. */
+    public long total() {
+        return deleted + added + altered;
+    }
+
+    public RepairCounts plus(List<FlowDifference> found) {
+        long nowDeleted = deleted;
+        long nowAdded = added;
+        long nowAltered = altered;
+        for (FlowDifference difference : found) {
+            switch (difference) {
+                case FlowDifference.Deleted _ -> nowDeleted++;
+                case FlowDifference.Added _ -> nowAdded++;
+                case FlowDifference.Altered _ -> nowAltered++;
+            }
+        }
+        return new RepairCounts(nowDeleted, nowAdded, nowAltered);
+    }
+}

@@ -1,9 +1,0 @@
-package io.quorumlb.node.core.state;
-
-/**
- * A node that cannot reach any member of a pool.
- *
- * @param poolId the pool
- * @param message a human-readable description from the time of detection
- */
-public record BlindObserver(int poolId, String message) {}
