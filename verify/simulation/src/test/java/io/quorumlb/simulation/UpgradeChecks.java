@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Records the upgrade tables that each node built, and checks the leader's pool upgrades against them. */
+/** Records the upgrade tables that each node built, and checks each pool upgrade against them. */
 final class UpgradeChecks {
     private final SortedMap<NodeId, TreeSet<String>> built = new TreeMap<>();
 
