@@ -5,7 +5,7 @@
     <resetJUL>true</resetJUL>
   </contextListener>
 
-  <turboFilter class="io.quorumlb.node.main.LogQuota"/>
+  <turboFilter class="io.quorumlb.node.runtime.LogQuota"/>
 
   <!-- One line per event, including its exception. Messages are truncated, because remote input may be long.
        Control and bidi characters become question marks. -->

@@ -11,7 +11,7 @@ import io.quorumlb.lbctl.file.InputFile;
 import io.quorumlb.lbctl.file.PemFile;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.access.ReplacedHosts;
+import io.quorumlb.node.peer.ReplacedHosts;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Map;

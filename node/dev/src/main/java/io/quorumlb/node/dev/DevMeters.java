@@ -9,7 +9,7 @@ import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.node.gossip.PeerStatistics;
+import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.shell.Inbox;
 import io.quorumlb.node.state.StateWatch;

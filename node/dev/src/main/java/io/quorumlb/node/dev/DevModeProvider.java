@@ -1,6 +1,6 @@
 package io.quorumlb.node.dev;
 
-import io.quorumlb.node.main.DevMode;
+import io.quorumlb.node.cli.DevMode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;

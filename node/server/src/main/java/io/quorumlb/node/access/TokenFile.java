@@ -15,7 +15,7 @@ import java.util.Optional;
  * The token file: lines of {@code NAME ROLE SHA256}, where the last field is the token's digest in 64 hexadecimal
  * digits. The file never contains a token. Empty lines and lines that start with # are ignored.
  */
-final class TokenFile {
+public final class TokenFile {
     /** The most tokens in a file. */
     static final int COUNT_MAX = 1_000;
 
@@ -51,7 +51,7 @@ final class TokenFile {
      * @throws IllegalArgumentException naming the line and the problem, but never the digest field, which may hold a
      *     token by mistake
      */
-    static TokenFile parse(String text) {
+    public static TokenFile parse(String text) {
         List<Token> tokens = new ArrayList<>();
         int number = 0;
         for (String line : text.lines().toList()) {

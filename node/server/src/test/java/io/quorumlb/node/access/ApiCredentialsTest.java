@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Metadata;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.node.access.CallerAuthenticator.Result;
+import io.quorumlb.node.tls.Pem;
+import io.quorumlb.node.tls.ReloadingKeyManager;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

@@ -2,6 +2,9 @@ package io.quorumlb.node.access;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorumlb.node.tls.Pem;
+import io.quorumlb.node.tls.ReloadingKeyManager;
+import io.quorumlb.node.tls.ServerIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -21,14 +24,14 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** A TLS client that trusts any server. */
-final class TlsCaller {
+public final class TlsCaller {
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private TlsCaller() {}
 
     /** Begins to speak HTTP/2 in plain text and waits until the node hangs up. */
-    static void plainText(InetSocketAddress port) throws IOException {
+    public static void plainText(InetSocketAddress port) throws IOException {
         try (var socket = new Socket(port.getAddress(), port.getPort())) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             exhaust(socket);
@@ -36,7 +39,7 @@ final class TlsCaller {
     }
 
     /** Shows a certificate, or none, and waits until the node hangs up. */
-    static void refused(InetSocketAddress port, TestCa ca, Optional<String> alias) throws Exception {
+    public static void refused(InetSocketAddress port, TestCa ca, Optional<String> alias) throws Exception {
         try (SSLSocket socket = socket(port, ca, alias)) {
             socket.startHandshake();
             exhaust(socket);
@@ -46,14 +49,14 @@ final class TlsCaller {
     }
 
     /** Shows a good certificate and refuses that of the node. */
-    static void distrusting(InetSocketAddress port, TestCa ca, String alias) throws Exception {
+    public static void distrusting(InetSocketAddress port, TestCa ca, String alias) throws Exception {
         try (SSLSocket socket = socket(port, new KeyManager[] {key(ca, alias)}, new TrustManager[0])) {
             assertThrows(SSLException.class, socket::startHandshake);
         }
     }
 
     /** Returns the certificate that a node shows to one with a good certificate. */
-    static X509Certificate shown(InetSocketAddress port, TestCa ca, String alias) throws Exception {
+    public static X509Certificate shown(InetSocketAddress port, TestCa ca, String alias) throws Exception {
         try (SSLSocket socket = socket(port, ca, Optional.of(alias))) {
             socket.startHandshake();
             return (X509Certificate) socket.getSession().getPeerCertificates()[0];

@@ -15,7 +15,7 @@ import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.node.api.request.Commands;
-import io.quorumlb.node.gossip.ScriptedLog;
+import io.quorumlb.node.peer.ScriptedLog;
 import io.quorumlb.proto.v1.DeletePoolRequest;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;

@@ -61,7 +61,7 @@ class ArchitectureTest {
 
     /** Found by their name in META-INF/services and in logback.xml. */
     private static final SortedSet<String> PROVIDERS =
-            new TreeSet<>(List.of("io.quorumlb.consensus.raft.RaftMetrics", "io.quorumlb.node.main.LogQuota"));
+            new TreeSet<>(List.of("io.quorumlb.consensus.raft.RaftMetrics", "io.quorumlb.node.runtime.LogQuota"));
 
     private static final Pattern NAMES_THAT_SAY_NOTHING =
             Pattern.compile(".*(Impl|Manager|Helper|Utils?|Base)|Abstract.*");

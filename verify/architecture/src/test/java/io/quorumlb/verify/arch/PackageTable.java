@@ -148,23 +148,27 @@ final class PackageTable {
                 .with(PROTOBUF);
         shell("node.probe", "node.core", "consensus.monitor", "consensus.model", "consensus.pool", "maglev", "net")
                 .with(PROTOBUF, GRPC, NETTY, "com.github.benmanes.caffeine.cache");
+        shell("node.tls", "text", "consensus.machine", "consensus.model").with(SLF4J);
         shell(
-                        "node.gossip",
-                        "node.access",
+                        "node.peer",
+                        "text",
+                        "node.tls",
                         "node.core",
                         "node.wire",
                         "consensus.log",
                         "consensus.machine",
                         "consensus.model",
+                        "consensus.raft",
                         "consensus.wire",
                         "net",
                         "proto.v1")
-                .with(PROTOBUF, GRPC, SLF4J);
+                .with(PROTOBUF, GRPC, NETTY, SLF4J);
         // Of the JDK beyond java.*: who is at the other end of a unix socket.
         shell("node.connection", "consensus.model", "linux").with(PROTOBUF, GRPC, NETTY, SLF4J, "jdk.net");
         shell(
                         "node.access",
                         "text",
+                        "node.tls",
                         "node.connection",
                         "consensus.machine",
                         "consensus.model",
@@ -203,7 +207,7 @@ final class PackageTable {
                         "node.core",
                         "node.doctor",
                         "node.state",
-                        "node.gossip",
+                        "node.peer",
                         "node.wire",
                         "consensus.log",
                         "consensus.machine",
@@ -254,7 +258,22 @@ final class PackageTable {
                         "net")
                 .with(SLF4J);
         wiring("node.dev");
-        wiring("node.main");
+        shell(
+                        "node.config",
+                        "text",
+                        "node.access",
+                        "node.core",
+                        "node.peer",
+                        "node.setup",
+                        "node.tls",
+                        "consensus.model",
+                        "consensus.raft",
+                        "ovs.flow",
+                        "ovs.install",
+                        "net")
+                .with(JACKSON);
+        wiring("node.runtime");
+        wiring("node.cli");
         lbctl("run");
         lbctl("file", "run");
         lbctl("output", "file", "run");

@@ -6,7 +6,7 @@ import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.gossip.LeaderRoutes;
+import io.quorumlb.node.peer.LeaderRoutes;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import io.quorumlb.proto.v1.TransferLeadershipResponse;

@@ -12,7 +12,7 @@ import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.node.gossip.LeaderRoutes;
+import io.quorumlb.node.peer.LeaderRoutes;
 import io.quorumlb.node.state.StateWatch;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,0 +1,177 @@
+package io.quorumlb.node.cli;
+
+import io.quorumlb.backup.BackupFile;
+import io.quorumlb.backup.BackupHeader;
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.consensus.raft.ClusterBootstrap;
+import io.quorumlb.consensus.raft.RaftSettings;
+import io.quorumlb.consensus.raft.StoppedLog;
+import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.config.ConfigurationException;
+import io.quorumlb.node.config.ConfigurationFile;
+import io.quorumlb.node.config.NodeConfiguration;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Implements {@code lbnode recover}, which turns one survivor into a new single-node cluster after a permanent loss of
+ * quorum.
+ */
+final class RecoverCommand {
+    static final String USAGE = """
+        usage: lbnode recover [FILE]
+        For a cluster that has lost its majority for good: has this node go on alone, as a new cluster with the old state. Stop the node
+        first; its switch goes on forwarding. The old log is kept beside the folder. The other nodes join anew afterwards.
+        Where several nodes are left, take the one with the highest term, and among equals the highest entry: '--show' says them.
+          FILE              the node's configuration; /etc/quorumlb/node.yaml if it is not named
+          --show            only say what this node has
+          --cluster ID      the cluster's id, and
+          --lost NODE,...   all the other nodes: for scripts; at a terminal both are asked for\
+        """;
+
+    private static final String SHOW = "--show";
+    private static final String CLUSTER = "--cluster";
+    private static final String LOST = "--lost";
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+    private final PrintStream out;
+    private final Confirmation confirmation;
+
+    RecoverCommand(PrintStream out, Confirmation confirmation) {
+        this.out = out;
+        this.confirmation = confirmation;
+    }
+
+    /**
+     * Runs the command.
+     *
+     * @throws IllegalArgumentException if the arguments are invalid
+     * @throws ConfigurationException if the node's configuration is invalid
+     * @throws IOException if the recovery fails or is not confirmed; the node is unchanged
+     */
+    void run(List<String> arguments) throws IOException, ConfigurationException {
+        CommandOptions options = CommandOptions.parse(arguments, List.of(SHOW + "!", CLUSTER, LOST));
+        NodeConfiguration written = ConfigurationFile.load(options.configuration(0));
+        ClusterBootstrap bootstrap = ClusterBootstrap.read(written.log());
+        NodeConfiguration configuration = written.withBootstrapNodes(bootstrap);
+        RaftSettings settings = configuration.raft(bootstrap);
+        StoppedLog.Contents last = StoppedLog.read(settings)
+                .orElseThrow(() -> new IOException(
+                        "node %s has no Raft log of cluster '%s' in %s: recover on another surviving node, or restore a backup"
+                                .formatted(configuration.self(), configuration.clusterId(), configuration.log())));
+        show(configuration, last);
+        if (options.value(SHOW).isPresent()) {
+            return;
+        }
+        SortedMap<NodeId, IpAddress> others = new TreeMap<>(configuration.nodes());
+        if (!last.last().nodes().members().isEmpty()) {
+            others.clear();
+            last.last().nodes().members().forEach((node, member) -> others.put(node, member.address()));
+        }
+        others.remove(configuration.self());
+        requireLost(configuration, others);
+        out.printf(
+                "%nThis node will form a new cluster with this state. Changes that %s committed and this node has not"
+                        + " received are lost.%nThose nodes cannot return with their Raft logs; they must join again.%n%n",
+                names(others.keySet()));
+        confirmation.require(
+                "This replaces cluster '%s' with a new one.".formatted(configuration.clusterId()),
+                new TreeSet<>(List.of(configuration.clusterId())),
+                CLUSTER,
+                options.value(CLUSTER));
+        confirmation.require("These nodes are permanently lost.", names(others.keySet()), LOST, options.value(LOST));
+        ClusterBootstrap.recover(
+                configuration.log(),
+                backup(configuration, last),
+                new ClusterNode(configuration.self(), configuration.address(), VotingRole.VOTER, ""),
+                settings.groupId());
+        out.printf(
+                "%nNode %s will start as a single-node cluster; its old Raft log is kept next to %s."
+                        + "%nnext: start it, for example with 'systemctl start quorumlb-node', and check 'lbctl status'"
+                        + "%nthen for each other node: run 'lbctl node add NODE --address ADDRESS' here, run 'lbnode reset' there, and start it%n",
+                configuration.self(), configuration.log());
+    }
+
+    private void show(NodeConfiguration configuration, StoppedLog.Contents last) {
+        out.printf(
+                "Node %s of cluster %s: its Raft log ends with entry %d of term %d.%n  %s%n",
+                configuration.self(),
+                configuration.clusterId(),
+                last.index(),
+                last.term(),
+                StateSummary.of(last.last()));
+        if (last.unconfirmed() > 0) {
+            out.printf(
+                    "  the last %d changes are not known to be committed; they are kept, because clients may have"
+                            + " received an acknowledgement%n",
+                    last.unconfirmed());
+        }
+    }
+
+    /** Requires the other nodes to be down: a quorum needs no recovery, and two clusters would serve the same VIPs. */
+    private static void requireLost(NodeConfiguration configuration, SortedMap<NodeId, IpAddress> others)
+            throws IOException {
+        if (others.isEmpty()) {
+            throw new IOException("node %s is already a single-node cluster: start it".formatted(configuration.self()));
+        }
+        SortedSet<NodeId> alive = others.entrySet().stream()
+                .filter(node ->
+                        isListening(node.getValue(), configuration.ports().raft()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
+        if ((alive.size() + 1) * 2 > others.size() + 1) {
+            throw new IOException(
+                    "nothing was changed: these nodes are still running: %s. Together with node %s they are a majority of %d: start this node, and no data is lost"
+                            .formatted(String.join(", ", names(alive)), configuration.self(), others.size() + 1));
+        }
+        if (!alive.isEmpty()) {
+            throw new IOException(
+                    "nothing was changed: these nodes are still running and would serve the same VIPs as the new cluster: %s. Stop them, and compare their Raft logs with 'lbnode recover --show'"
+                            .formatted(String.join(", ", names(alive))));
+        }
+    }
+
+    private static boolean isListening(IpAddress address, int port) {
+        try (var socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(InetAddress.ofLiteral(address.toString()), port),
+                    Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static SortedSet<String> names(Collection<NodeId> nodes) {
+        return nodes.stream().map(NodeId::value).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static BackupFile backup(NodeConfiguration configuration, StoppedLog.Contents last) {
+        return BackupFile.of(
+                new BackupHeader(
+                        configuration.clusterId(),
+                        configuration.self().value(),
+                        Instant.now(),
+                        last.index(),
+                        last.last().revision(),
+                        last.last().featureLevel(),
+                        List.of()),
+                SnapshotCodec.toWire(last.last()).toByteArray());
+    }
+}

@@ -1,0 +1,144 @@
+package io.quorumlb.node.config;
+
+import static io.quorumlb.node.config.ConfigurationField.Presence.REQUIRED;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Ipv4Address;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
+
+/**
+ * Renders a new node.yaml with a comment on each field. Optional fields appear commented out.
+ *
+ * @param nodes the control address of every node
+ * @param links the networks by name, including {@code uplink}
+ * @param nextHops the routers towards clients, one or two
+ * @param access the directory of the node's certificate
+ */
+public record ConfigurationTemplate(
+        NodeId self,
+        String cluster,
+        SortedMap<NodeId, Ipv4Address> nodes,
+        SortedMap<String, Link> links,
+        SortedMap<IpFamily, IpAddress> nextHops,
+        Path access) {
+    private static final int COMMENT_COLUMN = 52;
+    private static final String DEFAULT_ACCESS = "/etc/quorumlb/access";
+
+    /** Fields that are omitted because {@code links} implies them. */
+    private static final Set<ConfigurationField> IMPLIED_BY_LINKS = EnumSet.of(
+            ConfigurationField.UPLINK_PORT,
+            ConfigurationField.UPLINK_INTERFACE,
+            ConfigurationField.SEGMENTS_PORT,
+            ConfigurationField.SEGMENTS_INTERFACE);
+
+    /** A network that the node is attached to. */
+    public record Link(String physical, SortedSet<InterfacePrefix> addresses) {
+        public String text() {
+            return addresses.stream().map(InterfacePrefix::toString).collect(Collectors.joining(" "));
+        }
+    }
+
+    /** Returns the file's content. */
+    public String text() {
+        Map<ConfigurationField, String> values = values();
+        var text = new StringBuilder(
+                "# Node configuration. Validate it with 'lbnode --check FILE' and restart the node after a change.\n# Commented-out fields show their default, or an example.\n");
+        String section = "";
+        for (ConfigurationField field : ConfigurationField.values()) {
+            if (IMPLIED_BY_LINKS.contains(field)) {
+                continue;
+            }
+            if (!field.section().equals(section)) {
+                section = field.section();
+                text.append(sectionHeader(section, values));
+            }
+            if (!section.contains("[") && !section.contains("*")) {
+                text.append(line(field, values));
+            }
+        }
+        return text.toString();
+    }
+
+    private Map<ConfigurationField, String> values() {
+        Map<ConfigurationField, String> values = new EnumMap<>(ConfigurationField.class);
+        for (ConfigurationField field : ConfigurationField.values()) {
+            if (field.presence() == REQUIRED) {
+                values.put(field, field.example().replace(DEFAULT_ACCESS, access.toString()));
+            }
+        }
+        values.put(ConfigurationField.NODE, self.value());
+        values.put(ConfigurationField.CLUSTER_ID, cluster);
+        // Written out, because a file without the field keeps the zones that earlier releases used.
+        values.put(ConfigurationField.CONNTRACK_ZONES, ConfigurationField.CONNTRACK_ZONES.example());
+        nextHops.forEach((family, router) -> {
+            boolean ipv4 = family == IpFamily.IPV4;
+            values.put(
+                    ipv4 ? ConfigurationField.NEXT_HOP : ConfigurationField.NEXT_HOP_6,
+                    ipv4 ? router.toString() : "\"%s\"".formatted(router));
+            ConfigurationField routes = ipv4 ? ConfigurationField.VIPS : ConfigurationField.VIPS_6;
+            values.put(routes, routes.example());
+        });
+        return values;
+    }
+
+    /** Returns true if the section has a value. Other sections are commented out entirely. */
+    private static boolean hasValues(String section, Map<ConfigurationField, String> values) {
+        return values.keySet().stream().anyMatch(field -> field.section().equals(section));
+    }
+
+    private String sectionHeader(String section, Map<ConfigurationField, String> values) {
+        return switch (section) {
+            case "" -> "";
+            case "cluster.nodes[]" -> nodesText();
+            case "links.*" -> linksText();
+            default -> (hasValues(section, values) ? "" : "#") + section + ":\n";
+        };
+    }
+
+    private static String line(ConfigurationField field, Map<ConfigurationField, String> values) {
+        String indent = field.section().isEmpty() ? "" : "  ";
+        String value = values.get(field);
+        String mark = value != null ? "" : "#";
+        String written = "%s: %s".formatted(field.field(), value != null ? value : field.example());
+        return hasValues(field.section(), values) || indent.isEmpty()
+                ? withComment(indent + mark + written, field.description())
+                : withComment(mark + indent + written, field.description());
+    }
+
+    private String nodesText() {
+        return withComment("  nodes:", "ID and %s".formatted(ConfigurationField.NODES_ADDRESS.description()))
+                + nodes.entrySet().stream()
+                        .map(node -> "    - {id: %s, address: %s}\n".formatted(node.getKey(), node.getValue()))
+                        .collect(Collectors.joining());
+    }
+
+    private static String withComment(String written, String comment) {
+        return written + " ".repeat(Math.max(0, COMMENT_COLUMN - written.length())) + " # " + comment + "\n";
+    }
+
+    private String linksText() {
+        var text = new StringBuilder(withComment(
+                "links:", "networks that 'lbnode setup' creates: uplink leads to clients, the others to members"));
+        links.entrySet().stream()
+                .sorted(Comparator.comparing(link -> !link.getKey().equals(LinksReader.UPLINK)))
+                .forEach(link -> text.append("  %s:\n".formatted(link.getKey()))
+                        .append(withComment(
+                                "    physical: " + link.getValue().physical(),
+                                ConfigurationField.LINKS_PHYSICAL.description()))
+                        .append(withComment(
+                                "    addresses: " + link.getValue().text(),
+                                ConfigurationField.LINKS_ADDRESSES.description())));
+        return text.toString();
+    }
+}

@@ -1,0 +1,30 @@
+package io.quorumlb.node.peer;
+
+import java.time.Duration;
+
+/**
+ * The timeouts of a peer link.
+ *
+ * @param connect the connect timeout; shorter than the 1 s SYN retransmission, because a new attempt is faster
+ * @param pingInterval the interval between pings
+ * @param response the time without a response after which the peer counts as lost
+ * @param backoff the delay before reconnecting
+ * @param propose the time after which a forwarded proposal has an unknown outcome
+ * @param relay the same for a relayed proposal; shorter, because the sender cannot see whether the leader still leads
+ */
+record LinkTimeouts(
+        Duration connect,
+        Duration pingInterval,
+        Duration response,
+        Duration backoff,
+        Duration propose,
+        Duration relay) {
+    /** Detects a returning peer within 1 s and a dead peer within 2 s. */
+    static final LinkTimeouts DEFAULT = new LinkTimeouts(
+            Duration.ofMillis(750),
+            Duration.ofMillis(500),
+            Duration.ofMillis(1500),
+            Duration.ofMillis(200),
+            Duration.ofSeconds(4),
+            Duration.ofSeconds(2));
+}

@@ -1,0 +1,241 @@
+package io.quorumlb.node.peer;
+
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.wire.EntryCodec;
+import io.quorumlb.net.PlainText;
+import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.proto.v1.Caller;
+import io.quorumlb.proto.v1.PeerServiceGrpc;
+import io.quorumlb.proto.v1.ProposeRequest;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The link to one peer: one connection with one outgoing gossip stream, re-established after every failure.
+ *
+ * <p>gRPC's keepalive pings at most every 10 s and its reconnect waits for the kernel's retransmissions; both are too
+ * slow here. The link therefore pings the peer's health service itself and discards a silent connection. That also
+ * prevents a peer that resumes from a pause from receiving the backlog as if it were fresh.
+ */
+final class PeerLink implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
+
+    /** The reason comes from the peer, so its length is limited. */
+    private static final int REASON_MAX = 500;
+
+    /** Two ping intervals. */
+    private static final Duration SILENCE_THRESHOLD = Duration.ofSeconds(1);
+
+    private final NodeId peer;
+    private final InetSocketAddress address;
+    private final ChannelCredentials credentials;
+    private final Caller caller;
+    private final Executor executor;
+    private final LinkTimeouts timeouts;
+    private final Outbox outbox;
+    private final LongSupplier nanoTime;
+    private volatile long lastResponseNanos;
+    private volatile Optional<ManagedChannel> open = Optional.empty();
+    private volatile LinkState state = new LinkState.Unknown();
+
+    PeerLink(
+            NodeId peer,
+            InetSocketAddress address,
+            ChannelCredentials credentials,
+            Caller caller,
+            Executor executor,
+            LinkTimeouts timeouts,
+            PeerStatistics statistics,
+            LongSupplier nanoTime) {
+        this.peer = peer;
+        this.address = address;
+        this.credentials = credentials;
+        this.caller = caller;
+        this.executor = executor;
+        this.timeouts = timeouts;
+        this.outbox = new Outbox(caller, statistics, nanoTime);
+        this.nanoTime = nanoTime;
+    }
+
+    /** Queues a message without blocking; see {@link Outbox}. */
+    void send(GossipMessage message) {
+        outbox.put(message);
+    }
+
+    boolean connected() {
+        return state instanceof LinkState.Connected;
+    }
+
+    /** Returns true if the peer has not responded for 1 s, even if the link is not yet considered lost. */
+    boolean isSilent() {
+        return nanoTime.getAsLong() - lastResponseNanos > SILENCE_THRESHOLD.toNanos();
+    }
+
+    CompletableFuture<ProposeOutcome> propose(Command command) {
+        return propose(ProposeRequest.newBuilder().setEntry(EntryCodec.toWire(command)), timeouts.propose());
+    }
+
+    /** Proposes at the peer, which relays to the leader if it is not the leader itself. */
+    CompletableFuture<ProposeOutcome> proposeViaRelay(Command command) {
+        return propose(
+                ProposeRequest.newBuilder().setEntry(EntryCodec.toWire(command)).setPassOn(true), timeouts.relay());
+    }
+
+    private CompletableFuture<ProposeOutcome> propose(ProposeRequest.Builder request, Duration limit) {
+        Optional<ManagedChannel> channel = open.filter(c -> c.getState(false) == ConnectivityState.READY);
+        if (channel.isEmpty()) {
+            return CompletableFuture.completedFuture(new ProposeOutcome.NotLeader(Optional.empty()));
+        }
+        ProposeCall call = new ProposeCall(peer);
+        PeerServiceGrpc.newStub(channel.get())
+                .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
+                .propose(request.setCaller(caller).build(), call);
+        return call.outcome();
+    }
+
+    <R, T> CompletableFuture<T> ask(PeerRequest<R, T> request, Duration limit) {
+        PeerResponseObserver<R, T> observer = request.observerFor(peer);
+        Optional<ManagedChannel> channel = open.filter(c -> c.getState(false) == ConnectivityState.READY);
+        if (channel.isEmpty()) {
+            return observer.completeWithout("not connected");
+        }
+        request.call()
+                .send(
+                        PeerServiceGrpc.newStub(channel.get())
+                                .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS),
+                        caller,
+                        observer);
+        return observer.result();
+    }
+
+    /** Maintains the link until the thread is interrupted. */
+    @Override
+    public void run() {
+        try {
+            while (true) {
+                transitionTo(runSession());
+                TimeUnit.MILLISECONDS.sleep(timeouts.backoff().toMillis());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Connects and runs until the link fails. Returns the resulting state. */
+    private LinkState runSession() throws InterruptedException {
+        ManagedChannel channel = NettyChannelBuilder.forAddress(address, credentials)
+                .executor(executor)
+                .disableRetry()
+                .maxInboundMessageSize(PeerEndpoint.MESSAGE_BYTES_MAX)
+                .build();
+        try {
+            Optional<LinkState> failure = ask(channel, timeouts.connect());
+            return failure.isPresent() ? failure.get() : gossip(channel);
+        } finally {
+            open = Optional.empty();
+            outbox.detach();
+            channel.shutdownNow();
+        }
+    }
+
+    private LinkState gossip(ManagedChannel channel) throws InterruptedException {
+        GossipCall call = new GossipCall(outbox::flush);
+        // The generated stub returns the observer that it passed to beforeStart.
+        outbox.attach((ClientCallStreamObserver<io.quorumlb.proto.v1.GossipRequest>)
+                PeerServiceGrpc.newStub(channel).gossip(call));
+        lastResponseNanos = nanoTime.getAsLong();
+        open = Optional.of(channel);
+        while (true) {
+            Optional<Status> end = call.awaitEnd(timeouts.pingInterval());
+            if (end.isPresent()) {
+                return stateFor(end.get());
+            }
+            // A peer that rejects this node would have ended the stream by now.
+            transitionTo(new LinkState.Connected());
+            Optional<LinkState> failure = ask(channel, timeouts.response());
+            if (failure.isPresent()) {
+                return failure.get();
+            }
+            lastResponseNanos = nanoTime.getAsLong();
+        }
+    }
+
+    /** Pings the peer. Returns empty if it sent any response, otherwise the new link state. */
+    private static Optional<LinkState> ask(Channel channel, Duration limit) throws InterruptedException {
+        try {
+            var _ = HealthGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
+                    .check(HealthCheckRequest.getDefaultInstance());
+            return Optional.empty();
+        } catch (StatusRuntimeException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException("interrupted while pinging a peer");
+            }
+            return switch (e.getStatus().getCode()) {
+                case DEADLINE_EXCEEDED ->
+                    Optional.of(new LinkState.Lost("no response within %d ms".formatted(limit.toMillis())));
+                case UNAVAILABLE, CANCELLED, INTERNAL, UNKNOWN -> Optional.of(stateFor(e.getStatus()));
+                default -> Optional.empty();
+            };
+        }
+    }
+
+    private static LinkState stateFor(Status status) {
+        String reason = Optional.ofNullable(status.getDescription())
+                .map(text -> text.contains("GOAWAY") ? "the peer closed the connection" : text)
+                .orElse(status.getCode().name());
+        return switch (status.getCode()) {
+            case PERMISSION_DENIED, INVALID_ARGUMENT, RESOURCE_EXHAUSTED, UNIMPLEMENTED ->
+                new LinkState.Rejected(PlainText.of(reason, REASON_MAX));
+            default -> new LinkState.Lost(PlainText.of(rootCauseMessage(status).orElse(reason), REASON_MAX));
+        };
+    }
+
+    /**
+     * Returns the message of the root cause: gRPC reports "io exception" where the kernel reports "Connection refused".
+     */
+    private static Optional<String> rootCauseMessage(Status status) {
+        Optional<String> message = Optional.empty();
+        for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+            message = Optional.ofNullable(cause.getMessage()).or(() -> Optional.of("connection failed"));
+        }
+        return message;
+    }
+
+    private void transitionTo(LinkState next) {
+        LinkState before = state;
+        state = next;
+        if (next.sameAs(before)) {
+            return;
+        }
+        switch (next) {
+            case LinkState.Connected _ -> LOG.info("peer connected peer={} address={}", peer, address);
+            case LinkState.Lost(String reason) ->
+                LOG.warn("peer lost peer={} address={} reason={}", peer, address, reason);
+            case LinkState.Rejected(String reason) ->
+                LOG.warn("peer rejects this node peer={} address={} reason={}", peer, address, reason);
+            case LinkState.Unknown _ -> {
+                // Only the initial state.
+            }
+        }
+    }
+}

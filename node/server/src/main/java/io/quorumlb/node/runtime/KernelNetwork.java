@@ -1,0 +1,211 @@
+package io.quorumlb.node.runtime;
+
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.MulticastGroups;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.Ipv6Address;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.network.state.InterfaceAddress;
+import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.ovs.neighbour.Neighbours;
+import io.quorumlb.ovs.packet.NeighbourEntry;
+import io.quorumlb.ovs.packet.NeighbourFrame;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and updates the kernel's state for the node's internal ports: addresses, neighbours and multicast groups.
+ * Thread-safe.
+ */
+final class KernelNetwork implements Supplier<Optional<NetworkView>> {
+    private static final Logger LOG = LoggerFactory.getLogger(KernelNetwork.class);
+    private static final int MAC_BYTES = 6;
+    /** One line per address, ending with the interface name. Absent if the kernel has no IPv6. */
+    private static final Path IPV6_ADDRESSES = Path.of("/proc/net/if_inet6");
+
+    private final SortedSet<String> interfaces;
+    private final AtomicReference<String> lastReadError = new AtomicReference<>("");
+    private final AtomicReference<String> lastWriteError = new AtomicReference<>("");
+    private final AtomicReference<String> lastWatchError = new AtomicReference<>("");
+    private final AtomicReference<String> lastJoinError = new AtomicReference<>("");
+
+    /**
+     * Creates a reader.
+     *
+     * @param interfaces the node's interface names; the interfaces need not exist yet
+     */
+    KernelNetwork(Collection<String> interfaces) {
+        this.interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
+    }
+
+    /** Returns the kernel's current state; empty if it cannot be read. Each distinct error is logged once. */
+    @Override
+    public Optional<NetworkView> get() {
+        try {
+            NetworkView view = read();
+            logReadState("");
+            return Optional.of(view);
+        } catch (IOException | LinuxException e) {
+            logReadState(String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private void logReadState(String problem) {
+        logIfChanged(
+                lastReadError,
+                "reading interfaces and neighbours works again",
+                "cannot read interfaces and neighbours",
+                problem);
+    }
+
+    private NetworkView read() throws IOException, LinuxException {
+        var found = new TreeMap<String, InterfaceAddress>();
+        var neighbours = new TreeMap<String, SortedMap<IpAddress, MacAddress>>();
+        for (String name : interfaces) {
+            Optional<NetworkInterface> link = link(name);
+            if (link.isEmpty()) {
+                continue;
+            }
+            address(link.get()).ifPresent(address -> found.put(name, address));
+            neighbours.put(name, Neighbours.read(name));
+        }
+        return new NetworkView(found, neighbours);
+    }
+
+    /**
+     * Returns an interface with all its addresses; empty if it does not exist.
+     *
+     * <p>The JDK reads IPv6 addresses from procfs and silently omits them if it cannot open the file. Without the
+     * check, a process that is out of file descriptors would conclude that the addresses are gone.
+     */
+    private static Optional<NetworkInterface> link(String name) throws IOException {
+        Optional<NetworkInterface> link = Optional.ofNullable(NetworkInterface.getByName(name));
+        if (link.isPresent()) {
+            requireIpv6(link.get());
+        }
+        return link;
+    }
+
+    private static void requireIpv6(NetworkInterface link) throws IOException {
+        if (link.inetAddresses().noneMatch(Inet6Address.class::isInstance) && Files.exists(IPV6_ADDRESSES)) {
+            for (String line : Files.readAllLines(IPV6_ADDRESSES, StandardCharsets.US_ASCII)) {
+                if (line.endsWith(" " + link.getName())) {
+                    throw new IOException("cannot read the IPv6 addresses of %s".formatted(link.getName()));
+                }
+            }
+        }
+    }
+
+    /**
+     * Writes a neighbour entry so that the kernel uses the same MAC address as the switch. Each distinct error is
+     * logged once.
+     */
+    void updateNeighbour(NeighbourEntry entry) {
+        try {
+            Neighbours.write(entry);
+            logIfChanged(
+                    lastWriteError, "updating neighbour entries works again", "cannot update neighbour entries", "");
+        } catch (LinuxException e) {
+            logIfChanged(
+                    lastWriteError,
+                    "updating neighbour entries works again",
+                    "cannot update neighbour entries",
+                    String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Optional<InterfaceAddress> address(NetworkInterface link) throws SocketException {
+        byte[] mac = link.getHardwareAddress();
+        if (mac == null || mac.length != MAC_BYTES) {
+            return Optional.empty();
+        }
+        var macAddress = new MacAddress(
+                ByteBuffer.allocate(Long.BYTES).putShort((short) 0).put(mac).getLong(0));
+        SortedSet<IpAddress> addresses = link.inetAddresses()
+                .filter(address -> !address.isMulticastAddress())
+                .map(KernelNetwork::address)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return addresses.stream().anyMatch(IpAddress::routable)
+                ? Optional.of(new InterfaceAddress(addresses, macAddress, groups(link)))
+                : Optional.empty();
+    }
+
+    /** Returns the interface's solicited-node multicast groups. Other groups belong to other programs. */
+    private static SortedSet<Ipv6Address> groups(NetworkInterface link) {
+        return link.inetAddresses()
+                .filter(InetAddress::isMulticastAddress)
+                .map(KernelNetwork::address)
+                .filter(Ipv6Address.class::isInstance)
+                .map(Ipv6Address.class::cast)
+                .filter(group -> group.equals(NeighbourFrame.solicitedNode(group)))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Joins exactly the given solicited-node groups and leaves the others. Each distinct error is logged once. */
+    void join(NodeEffect.JoinGroups desired) {
+        String name = desired.interfaceName();
+        String problem = "";
+        try {
+            SortedSet<Ipv6Address> present =
+                    link(name).map(KernelNetwork::groups).orElseGet(TreeSet::new);
+            for (Ipv6Address group : desired.groups()) {
+                if (!present.remove(group)) {
+                    MulticastGroups.join(name, group);
+                }
+            }
+            for (Ipv6Address group : present) {
+                MulticastGroups.leave(name, group);
+            }
+        } catch (IOException | LinuxException e) {
+            problem = name + ": " + e.getMessage();
+        }
+        logIfChanged(lastJoinError, "joining multicast groups works again", "cannot join multicast groups", problem);
+    }
+
+    private static IpAddress address(InetAddress address) {
+        ByteBuffer bytes = ByteBuffer.wrap(address.getAddress());
+        return address instanceof Inet4Address
+                ? new Ipv4Address(bytes.getInt())
+                : new Ipv6Address(bytes.getLong(), bytes.getLong());
+    }
+
+    /** Logs a change in the error that prevents ARP/ND requests; empty means no error. */
+    void logWatchState(String problem) {
+        logIfChanged(lastWatchError, "sending ARP/ND requests works again", "cannot send ARP/ND requests", problem);
+    }
+
+    private static void logIfChanged(AtomicReference<String> last, String recovered, String failed, String problem) {
+        String before = last.getAndSet(problem);
+        if (problem.equals(before)) {
+            return;
+        }
+        if (problem.isEmpty()) {
+            LOG.info(recovered);
+        } else {
+            LOG.warn("{} problem=\"{}\"", failed, problem);
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package io.quorumlb.node.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.backup.BackupFile;
+import io.quorumlb.backup.BackupHeader;
+import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.RandomCommands;
+import io.quorumlb.consensus.model.FeatureLevel;
+import io.quorumlb.consensus.model.IpPrefix;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.raft.ClusterBootstrap;
+import io.quorumlb.consensus.raft.RatisLog;
+import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.node.config.ConfigurationFile;
+import io.quorumlb.node.config.ConfigurationFileTest;
+import io.quorumlb.node.config.NodeConfiguration;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests restore, recover and reset on real Raft logs, with nodes on loopback addresses. */
+@Tag("slow")
+class DataDirCommandsTest {
+    @TempDir
+    private Path directory;
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    @BeforeEach
+    void configure() throws IOException {
+        int port;
+        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = socket.getLocalPort();
+        }
+        for (int node = 1; node <= 3; node++) {
+            Files.writeString(
+                    file("n" + node),
+                    ConfigurationFileTest.GOOD
+                            .replace("node: n1", "node: n" + node)
+                            .replace("172.30.0.1", "127.0.0.1")
+                            .replace("raft: 7501", "raft: " + port)
+                            .replace(
+                                    "/var/lib/quorumlb",
+                                    directory.resolve("data" + node).toString()));
+        }
+    }
+
+    private Path file(String node) {
+        return directory.resolve(node + ".yaml");
+    }
+
+    private String run(int exit, String... arguments) {
+        out.reset();
+        err.reset();
+        int ended = Main.run(
+                List.of(arguments),
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                _ -> {});
+        String said = out.toString(StandardCharsets.UTF_8) + err.toString(StandardCharsets.UTF_8);
+        assertEquals(exit, ended, said);
+        return said;
+    }
+
+    private static void assertSays(String said, String... parts) {
+        for (String part : parts) {
+            assertTrue(said.contains(part), () -> "'%s' is not in: %s".formatted(part, said));
+        }
+    }
+
+    /** A node's log as the node itself opens it. */
+    private final class Log implements AutoCloseable {
+        private final AtomicReference<ClusterState> state = new AtomicReference<>(ClusterState.empty());
+        private final RatisLog log;
+
+        Log(String node) throws Exception {
+            NodeConfiguration written = ConfigurationFile.load(file(node));
+            ClusterBootstrap founding = ClusterBootstrap.read(written.log());
+            log = RatisLog.open(
+                    written.withBootstrapNodes(founding).raft(founding), Optional.empty(), _ -> {}, event -> {
+                        if (event instanceof LogEvent.Advanced(long _, var now)) {
+                            state.set(now);
+                        }
+                    });
+        }
+
+        boolean commits(Command command) throws Exception {
+            return log.propose(command).get(20, TimeUnit.SECONDS) instanceof ProposeOutcome.Committed;
+        }
+
+        @Override
+        public void close() {
+            log.close();
+        }
+    }
+
+    private static void commit(List<Log> logs, Command command) throws Exception {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (System.nanoTime() < deadline) {
+            for (Log log : logs) {
+                if (log.commits(command)) {
+                    return;
+                }
+            }
+        }
+        throw new AssertionError("nobody leads");
+    }
+
+    private static Command segment(int number) {
+        return new Command.CreateSegment(
+                new Segment(0, "s" + number, IpPrefix.parse("10.0.%d.0/24".formatted(number)), new TreeMap<>()));
+    }
+
+    @Test
+    void aSurvivorGoesOnAloneOnlyIfTheOthersAreGoneAndSomebodyMeansIt() throws Exception {
+        List<Log> logs = new ArrayList<>();
+        for (String node : List.of("n1", "n2", "n3")) {
+            logs.add(new Log(node));
+        }
+        commit(logs, new Command.SetFeatureLevel(FeatureLevel.known()));
+        commit(logs, segment(1));
+        assertTrue(logs.getFirst().log.readBarrier().get(20, TimeUnit.SECONDS));
+        assertSays(run(1, "recover", file("n1").toString()), "the node runs", "systemctl stop quorumlb-node");
+        logs.getFirst().close();
+        assertSays(
+                run(1, "recover", file("n1").toString(), "--cluster", "quorumlb-site", "--lost", "n2,n3"),
+                "these nodes run still: n2, n3. With node n1 that is a majority of 3",
+                "nothing is lost");
+        logs.forEach(Log::close);
+
+        assertSays(
+                run(0, "recover", file("n1").toString(), "--show"),
+                "Node n1 of cluster quorumlb-site: its log ends with entry");
+        assertSays(run(1, "recover", file("n1").toString()), "nothing was changed", "--cluster quorumlb-site");
+        assertSays(
+                run(1, "recover", file("n1").toString(), "--cluster", "quorumlb-site", "--lost", "n2"),
+                "nothing was changed: --lost says 'n2', expected is 'n2,n3'");
+        assertEquals(ClusterBootstrap.INITIAL, ClusterBootstrap.read(directory.resolve("data1/raft")));
+        assertSays(
+                run(0, "recover", file("n1").toString(), "--cluster=Quorumlb-Site", "--lost", "n3, n2"),
+                "Node n1 is a cluster of its own");
+
+        try (var alone = new Log("n1")) {
+            assertEquals(1, alone.state.get().model().segments().size());
+            commit(List.of(alone), segment(2));
+            assertEquals(2, alone.state.get().model().segments().size());
+        }
+        assertSays(run(1, "recover", file("n1").toString()), "is its whole cluster already");
+
+        assertSays(run(0, "reset", file("n2").toString(), "--node", "N2"), "begins anew", "data2/raft.before-");
+        assertSays(run(0, "reset", file("n2").toString()), "has no log");
+    }
+
+    @Test
+    void aBackupIsForNodesWithoutALogAndOfTheClusterThatIsMeant() throws Exception {
+        ClusterState state = RandomCommands.state(4, 200);
+        BackupFile backup = BackupFile.of(
+                new BackupHeader(
+                        "quorumlb-site",
+                        "n2",
+                        Instant.EPOCH,
+                        900,
+                        state.revision(),
+                        state.featureLevel(),
+                        List.of("pool web: header Authorization of its monitor")),
+                SnapshotCodec.toWire(state).toByteArray());
+        Path file = Files.write(directory.resolve("site.backup"), backup.write(Optional.empty()));
+
+        Path other = Files.writeString(
+                directory.resolve("lab.yaml"), Files.readString(file("n1")).replace("id: quorumlb-site", "id: lab"));
+        assertSays(
+                run(1, "restore", file.toString(), other.toString()),
+                "the backup is of cluster 'quorumlb-site', this node belongs to 'lab'",
+                "--identity lab");
+        assertSays(run(64, "restore"), "which backup?");
+        assertSays(run(64, "restore", "--pasphrase-file", "x"), "did you mean '--passphrase-file'?");
+        assertSays(run(1, "restore", file("n1").toString(), file("n1").toString()), "is no backup of quorumlb");
+
+        for (String node : List.of("n1", "n2", "n3")) {
+            assertSays(
+                    run(0, "restore", file.toString(), file(node).toString()),
+                    "begins with the state of cluster quorumlb-site of 1970-01-01T00:00:00Z, entry 900",
+                    "to be set again once the cluster runs: pool web: header Authorization of its monitor");
+        }
+        List<Log> logs = new ArrayList<>();
+        for (String node : List.of("n1", "n2", "n3")) {
+            logs.add(new Log(node));
+        }
+        ClusterState restored = logs.getFirst().state.get();
+        assertEquals(state.model(), restored.model());
+        assertEquals(state.history(), restored.history());
+        assertEquals(state.requests(), restored.requests());
+        assertTrue(
+                restored.nodes().members().isEmpty(),
+                "who belongs to the new cluster is not who belonged to the old one");
+        commit(logs, segment(99));
+        logs.forEach(Log::close);
+        assertSays(run(1, "restore", file.toString(), file("n1").toString()), "has a log already", "'lbnode reset'");
+        try (Stream<Path> rest = Files.list(directory.resolve("data1"))) {
+            assertFalse(rest.anyMatch(path -> path.toString().contains(".before-")));
+        }
+    }
+}

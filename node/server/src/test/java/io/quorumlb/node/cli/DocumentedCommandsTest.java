@@ -1,0 +1,91 @@
+package io.quorumlb.node.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.node.config.ConfigurationException;
+import io.quorumlb.node.config.ConfigurationFile;
+import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Repository;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks that the lbnode commands in the docs parse, and that the package's example configuration is valid. */
+class DocumentedCommandsTest {
+    private static final Path MANUALS = Repository.path("docs");
+    private static final List<String> PAGES =
+            List.of("install.md", "runbook.md", "network.md", "configuration.md", "dev.md");
+    private static final Path EXAMPLE = Repository.path("packaging/quorumlb-node/share/quorumlb-node/node.yaml");
+    /** At the start of a line, or between backquotes. */
+    private static final Pattern COMMAND = Pattern.compile("(?m)(?:^ *|`)lbnode ([^`\n#]+)");
+
+    private static final Pattern SWITCH_COMMAND = Pattern.compile("(?m)(?:^ *|`)(ovs-(?:ofctl|vsctl) [^`\n#]+)");
+
+    private static List<String> commands(Pattern pattern) throws IOException {
+        List<String> commands = new ArrayList<>();
+        for (String page : PAGES) {
+            pattern.matcher(Files.readString(MANUALS.resolve(page))
+                            .replace("\\\n", "")
+                            .replace("$N", "1"))
+                    .results()
+                    .map(result -> result.group(1).strip())
+                    .forEach(commands::add);
+        }
+        return commands.stream().distinct().toList();
+    }
+
+    private static List<String> commands() throws IOException {
+        return commands(COMMAND);
+    }
+
+    private static List<String> switchCommands() throws IOException {
+        return commands(SWITCH_COMMAND);
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void aCommandOfTheManualsParses(String command) {
+        CommandLine parsed = CommandLine.parse(List.of(command.split(" +")));
+        assertFalse(parsed instanceof CommandLine.Wrong, parsed::toString);
+        if (parsed instanceof CommandLine.Folder(DataDirCommand order, List<String> arguments)) {
+            arguments.stream()
+                    .filter(argument -> argument.startsWith("-"))
+                    .forEach(option -> assertTrue(order.usage().contains(option + " "), option));
+        }
+    }
+
+    /** The programs themselves read it, and then find no switch. */
+    @ParameterizedTest
+    @MethodSource("switchCommands")
+    void aCommandForTheSwitchIsUnderstood(String command, @TempDir Path nowhere) throws Exception {
+        List<String> words = List.of(command.split(" +"));
+        OvsTools.require(words.getFirst());
+        var builder = new ProcessBuilder(words).redirectErrorStream(true);
+        builder.environment().put("OVS_RUNDIR", nowhere.toString());
+        Process process = builder.start();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(1, process.waitFor(), said);
+        assertTrue(said.contains("is not a bridge or a socket") || said.contains("database connection failed"), said);
+    }
+
+    @Test
+    void theExampleLacksNothingButTheNodesId() throws Exception {
+        String example = Files.readString(EXAMPLE);
+        assertThrows(ConfigurationException.class, () -> ConfigurationFile.parse("node.yaml", example));
+        NodeConfiguration configuration =
+                ConfigurationFile.parse("node.yaml", example.replace("\nnode:\n", "\nnode: n1\n"));
+        assertEquals("n1", configuration.self().toString());
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorumlb.node.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.setup.NetworkLink;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that the {@code links} section implies the uplink and segment attachments. */
+class LinksReaderTest {
+    private static final String GOOD = """
+            node: n1
+            cluster: {id: site, nodes: [{id: n1, address: 172.30.0.11}, {id: n2, address: 172.30.0.12}]}
+            data: /var/lib/quorumlb
+            ovs: {bridge: br-lb, rundir: /run/openvswitch}
+            uplink: {nextHop: 10.10.0.1}
+            links:
+              uplink:
+                physical: eno2
+                addresses: 10.10.0.11/24 fd00:10::11/64
+              p2:
+                physical: eno3
+                interface: members
+                addresses: [10.20.0.11/24, "fd00:20::11/64"]
+                mac: 02:51:55:01:02:01
+            announce: {birdSocket: /run/bird/bird.ctl, vips: /run/quorumlb/vips.conf, lease: /run/quorumlb/lease}
+            """;
+
+    private static NodeConfiguration parse(String text) throws ConfigurationException {
+        return ConfigurationFile.parse("node.yaml", text);
+    }
+
+    @Test
+    void whatALinkSaysNeedNotBeSaidAgain() throws Exception {
+        NodeConfiguration configuration = parse(GOOD);
+        assertEquals(
+                List.of("uplink", "p2"),
+                configuration.links().stream().map(NetworkLink::name).toList());
+        assertEquals(new Attachment("eno2", "uplink"), configuration.uplink().attachment());
+        assertEquals(Map.of("p2", new Attachment("eno3", "members")), configuration.segments());
+        assertEquals(2, configuration.links().getLast().addresses().size());
+        assertEquals(
+                MacAddress.parse("02:51:55:01:02:01"),
+                configuration.links().getLast().mac());
+    }
+
+    @Test
+    void aMacAddressIsMadeOfTheNamesOfClusterNodeAndNetwork() throws Exception {
+        MacAddress made = parse(GOOD).links().getFirst().mac();
+        assertEquals(made, parse(GOOD).links().getFirst().mac());
+        assertNotEquals(
+                made,
+                parse(GOOD.replace("node: n1", "node: n2")).links().getFirst().mac());
+        assertTrue(made.isUnicast() && made.toString().startsWith("02:"), made.toString());
+    }
+
+    @Test
+    void aSegmentWithoutALinkIsTheOperators() throws Exception {
+        NodeConfiguration configuration =
+                parse(GOOD + "segments: {p3: {port: x-p3, interface: p3}, p2: {interface: members}}\n");
+        assertEquals(
+                Map.of("p2", new Attachment("eno3", "members"), "p3", new Attachment("x-p3", "p3")),
+                configuration.segments());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "nextHop: 10.10.0.1 | nextHop: 10.11.0.1 | uplink.nextHop: 10.11.0.1 is in no network of links.uplink.addresses",
+                "nextHop: 10.10.0.1 | nextHop: 10.10.0.1, port: eth7 | uplink.port: 'eth7' is not 'eno2', which links.uplink.physical says",
+                "addresses: 10.10.0.11/24 | addresses: 10.10.0.11 | links.uplink.addresses: '10.10.0.11' is not an address with its prefix length",
+                "physical: eno3 | physical: eno2 | segments.p2.port: 'eno2' is uplink.port already",
+                "physical: eno3 | phisical: eno3 | links.p2.phisical: is not a known field; did you mean 'physical'?"
+            })
+    void eachMistakeIsNamed(String good, String bad, String expected) {
+        String message = String.valueOf(assertThrows(ConfigurationException.class, () -> parse(GOOD.replace(good, bad)))
+                .getMessage());
+        assertTrue(message.contains(expected), message);
+    }
+}

@@ -1,0 +1,166 @@
+package io.quorumlb.node.peer;
+
+import static io.quorumlb.node.peer.LoopbackPeer.N1;
+import static io.quorumlb.node.peer.LoopbackPeer.N2;
+import static io.quorumlb.node.peer.LoopbackPeer.N3;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.PeerRejectionReason;
+import io.quorumlb.consensus.model.PeerTls;
+import io.quorumlb.consensus.model.RejectedPeer;
+import io.quorumlb.node.access.TestCa;
+import io.quorumlb.node.wire.GossipMessages;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Gossip between nodes that use TLS or are rolling it out. */
+class GossipOverTlsTest {
+    @TempDir
+    private static Path made;
+
+    private static TestCa ca;
+
+    private final List<RejectedPeer> refusedByN1 = new CopyOnWriteArrayList<>();
+    private final List<RejectedPeer> refusedByN2 = new CopyOnWriteArrayList<>();
+
+    @BeforeAll
+    static void authority() throws IOException {
+        ca = TestCa.ofNodes(made, List.of("n1", "n2", "n3"));
+    }
+
+    private static PeerAccess access(NodeId node, PeerTls tls, List<RejectedPeer> refused) throws IOException {
+        Optional<PeerSettings> settings = tls.acceptsTls()
+                ? Optional.of(
+                        new PeerSettings(ca.certificate(node.value()), ca.key(node.value()), ca.certificate("ca"), tls))
+                : Optional.empty();
+        return PeerAccess.open(settings, node, new TreeSet<>(List.of(N1, N2, N3)), _ -> {}, refused::add);
+    }
+
+    private static PeerLinks links(PeerAccess access, InetSocketAddress n2) {
+        SortedMap<NodeId, InetSocketAddress> addresses = new TreeMap<>();
+        addresses.put(N2, n2);
+        return new PeerLinks(
+                LoopbackPeer.settings(N1),
+                addresses,
+                access::channelCredentials,
+                new PeerStatistics(_ -> {}),
+                System::nanoTime);
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() < end, "not within 20 s");
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OFF, ACCEPT",
+        "ACCEPT, OFF",
+        "ACCEPT, SPEAK",
+        "SPEAK, ACCEPT",
+        "SPEAK, REQUIRE",
+        "REQUIRE, SPEAK",
+        "REQUIRE, REQUIRE"
+    })
+    void nodesThatAreAtMostOneStepApartHearEachOther(PeerTls first, PeerTls second) throws Exception {
+        try (PeerAccess n1 = access(N1, first, refusedByN1);
+                PeerAccess n2 = access(N2, second, refusedByN2);
+                LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
+                PeerLinks links = links(n1, peer.address())) {
+            links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 1)));
+            assertEquals(1, peer.hearsBeat().sequence());
+        }
+        assertEquals(List.of(), refusedByN1);
+        assertEquals(List.of(), refusedByN2);
+    }
+
+    @Test
+    void plainTextIsRefusedWhereTlsIsRequired() throws Exception {
+        try (PeerAccess n1 = access(N1, PeerTls.OFF, refusedByN1);
+                PeerAccess n2 = access(N2, PeerTls.REQUIRE, refusedByN2);
+                LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
+                PeerLinks links = links(n1, peer.address())) {
+            await(() -> !refusedByN2.isEmpty());
+            assertEquals(PeerRejectionReason.PLAIN_TEXT, refusedByN2.getFirst().reason());
+            assertTrue(links.connected().isEmpty());
+        }
+    }
+
+    @Test
+    void anotherNodeAtTheAddressOfOneIsNotTakenForIt() throws Exception {
+        try (PeerAccess n1 = access(N1, PeerTls.REQUIRE, refusedByN1);
+                PeerAccess n3 = access(N3, PeerTls.REQUIRE, refusedByN2);
+                LoopbackPeer peer = LoopbackPeer.n2(n3.serverCredentials());
+                PeerLinks links = links(n1, peer.address())) {
+            await(() -> !refusedByN1.isEmpty());
+            assertEquals(
+                    "its certificate is that of node 'n3', node 'n2' was called",
+                    refusedByN1.getFirst().message());
+            assertTrue(links.connected().isEmpty());
+        }
+    }
+
+    @Test
+    void whoSaysItIsAnotherNodeThanItsCertificateIsRefused() throws Exception {
+        try (PeerAccess n3 = access(N3, PeerTls.REQUIRE, refusedByN1);
+                PeerAccess n2 = access(N2, PeerTls.REQUIRE, refusedByN2);
+                LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
+                PeerLinks links = links(n3, peer.address())) {
+            await(() -> !peer.refused.isEmpty());
+            RejectedPeer told = peer.refused.getFirst();
+            assertEquals(PeerRejectionReason.IMPOSTOR, told.reason());
+            assertEquals("the caller says it is node 'n1', its certificate is that of node 'n3'", told.message());
+            assertTrue(told.address().startsWith("127.0.0.1:"), told::toString);
+            assertTrue(peer.tally.counters().rejected().getOrDefault(PeerRejectionReason.IMPOSTOR, 0L) > 0);
+            assertTrue(links.connected().isEmpty());
+            assertTrue(peer.heardNothing());
+        }
+    }
+
+    @Test
+    void aConnectionEndsWhenItsAuthorityIsTrustedNoMore(@TempDir Path own) throws Exception {
+        Path certificate = Files.copy(ca.certificate("n1"), own.resolve("node.crt"));
+        Path key = Files.copy(ca.key("n1"), own.resolve("node.key"));
+        Path trusted = Files.copy(ca.certificate("ca"), own.resolve("trusted.crt"));
+        var settings = new PeerSettings(certificate, key, trusted, PeerTls.REQUIRE);
+        try (PeerAccess n1 = PeerAccess.open(
+                        Optional.of(settings), N1, new TreeSet<>(List.of(N1, N2, N3)), _ -> {}, refusedByN1::add);
+                PeerAccess n2 = access(N2, PeerTls.REQUIRE, refusedByN2);
+                LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
+                PeerLinks links = links(n1, peer.address())) {
+            await(() -> !links.connected().isEmpty());
+            TestCa next = TestCa.ofNodes(own, List.of("n1"));
+            Files.copy(next.certificate("n1"), certificate, StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(next.key("n1"), key, StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(next.certificate("ca"), trusted, StandardCopyOption.REPLACE_EXISTING);
+            await(() -> {
+                links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 1)));
+                return !refusedByN1.isEmpty();
+            });
+            assertTrue(refusedByN1.getFirst().message().contains("is not trusted"), refusedByN1::toString);
+            assertTrue(links.connected().isEmpty());
+        }
+    }
+}

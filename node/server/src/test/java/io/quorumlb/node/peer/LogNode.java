@@ -1,0 +1,148 @@
+package io.quorumlb.node.peer;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.IpPrefix;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.RejectedPeer;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.raft.FreePorts;
+import io.quorumlb.consensus.raft.LogStart;
+import io.quorumlb.consensus.raft.RaftSettings;
+import io.quorumlb.consensus.raft.RatisLog;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** The real Raft log of one node of a loopback cluster, with its certificate. */
+final class LogNode implements AutoCloseable {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    final List<RejectedPeer> refused = new CopyOnWriteArrayList<>();
+    private final AtomicInteger looks = new AtomicInteger();
+    private final PeerAccess peers;
+    private final RatisLog log;
+    private volatile long revision;
+    private volatile Leadership leadership = new Leadership.Searching(0);
+
+    /**
+     * Starts the log.
+     *
+     * @param self who it says it is
+     * @param certified whose certificate it has
+     */
+    LogNode(
+            NodeId self,
+            NodeId certified,
+            SortedMap<NodeId, String> addresses,
+            Path directory,
+            Optional<PeerSettings> settings)
+            throws Exception {
+        peers = PeerAccess.open(
+                settings, certified, new TreeSet<>(addresses.keySet()), _ -> looks.incrementAndGet(), refused::add);
+        log = RatisLog.open(
+                new RaftSettings(
+                        self,
+                        addresses,
+                        "test",
+                        directory.resolve(self.value()),
+                        "",
+                        Duration.ofMillis(300),
+                        Duration.ofMillis(600),
+                        LogStart.FOUND),
+                peers.raftTls(addresses),
+                refused::add,
+                this::heard);
+    }
+
+    /** Returns n1 to n3 with ports that nobody listens at. */
+    static SortedMap<NodeId, String> addresses() {
+        SortedMap<NodeId, String> addresses = new TreeMap<>();
+        for (int i = 1; i <= 3; i++) {
+            addresses.put(new NodeId("n" + i), "127.0.0.1:" + FreePorts.next());
+        }
+        return addresses;
+    }
+
+    private void heard(LogEvent event) {
+        switch (event) {
+            case LogEvent.Advanced(long _, var state) -> revision = state.revision();
+            case LogEvent.LeadershipChanged(var now) -> leadership = now;
+            case LogEvent.DiskLatencyChanged _ -> {
+                // A busy machine.
+            }
+            case LogEvent.Failed failed -> throw new IllegalStateException(failed.toString());
+        }
+    }
+
+    /** Waits until each of the nodes has looked at its files once more from beginning to end. */
+    static void awaitLook(Collection<LogNode> nodes) {
+        // One may have begun before.
+        List<BooleanSupplier> looked =
+                nodes.stream().map(node -> node.looked(node.looks.get() + 2)).toList();
+        await("a look at the files of each node", () -> looked.stream().allMatch(BooleanSupplier::getAsBoolean));
+    }
+
+    private BooleanSupplier looked(int enough) {
+        return () -> looks.get() >= enough;
+    }
+
+    long revision() {
+        return revision;
+    }
+
+    boolean leads() {
+        return leadership instanceof Leadership.Leading;
+    }
+
+    boolean hasLeader() {
+        return leads() || leadership instanceof Leadership.Following;
+    }
+
+    /** Returns true if the segment with the number was committed here. */
+    boolean commits(int number) throws Exception {
+        var segment = new Command.CreateSegment(new Segment(
+                0,
+                "s" + number,
+                IpPrefix.parse("10.%d.%d.0/24".formatted(number / 256, number % 256)),
+                new TreeMap<>()));
+        return commits(segment);
+    }
+
+    /** Returns true if an entry was committed here that leaves the state as it is. */
+    boolean commitsNothing() throws Exception {
+        return commits(new Command.DeletePool("none"));
+    }
+
+    private boolean commits(Command command) throws Exception {
+        return log.propose(command).get(LIMIT.toSeconds(), TimeUnit.SECONDS) instanceof ProposeOutcome.Committed;
+    }
+
+    static void await(String what, BooleanSupplier condition) {
+        long end = System.nanoTime() + LIMIT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - end > 0) {
+                throw new AssertionError("not within %s: %s".formatted(LIMIT, what));
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+    }
+
+    @Override
+    public void close() {
+        log.close();
+        peers.close();
+    }
+}
