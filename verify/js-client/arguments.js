@@ -1,4 +1,4 @@
-// The arguments that the programs of this folder have in common.
+// The arguments that the Node.js clients share.
 
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -16,10 +16,10 @@ const CONNECTION = {
 const CONNECTION_USAGE = '--endpoint HOST:PORT [--ca FILE [--cert FILE --key FILE]] [--token-file FILE]';
 
 /**
- * Returns the values of a program's arguments by name; of files, what is in them. What is wrong is said, and ends the program.
+ * Parses a program's arguments; file options yield the file's contents. Prints an error and exits if an argument is invalid.
  *
  * @param {string} program name, for messages
- * @param {object} options of this program beside those of the connection, as parseArgs wants them
+ * @param {object} options the program's options beside the connection options, in the format of parseArgs
  * @param {string} usage of these options
  */
 export function argumentsOf(program, options, usage) {
@@ -47,7 +47,7 @@ export function argumentsOf(program, options, usage) {
   }
 }
 
-/** Returns a whole number within a range. @throws what is wrong with it, naming option, value and range */
+/** Parses an integer within a range. @throws an error that names the option, the value and the range */
 export function number(values, option, least, most) {
   const value = Number(values[option]);
   if (!Number.isInteger(value) || value < least || value > most) {

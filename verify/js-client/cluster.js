@@ -1,4 +1,4 @@
-// A connection to one node of a cluster, made of nothing but the .proto files.
+// A connection to one node, built from the .proto files alone.
 
 import grpc from '@grpc/grpc-js';
 import loader from '@grpc/proto-loader';
@@ -11,7 +11,7 @@ const ANSWER_BYTES_MAX = 64 << 20;
 const CALL_MILLIS = 10_000;
 const WRITE_MILLIS = 30_000;
 const PAUSE_MILLIS = 200;
-// A node says something every ten seconds, so a stream that is silent for longer than this is dead.
+// A node sends a keepalive every ten seconds, so a stream that is silent for longer than this is dead.
 const SILENCE_MILLIS = 25_000;
 const STREAM_MILLIS = 600_000;
 const PAGE_SIZE = 5_000;
@@ -43,7 +43,7 @@ export class Cluster {
 
   /** @param values endpoint and credentials, as argumentsOf returns them */
   constructor(values) {
-    // Each has a connection of its own, even if several go to one node.
+    // A separate connection per instance, even to the same node.
     this.#service = new schema.quorumlb.v1.ControlService(values.endpoint, credentialsOf(values), {
       'grpc.max_receive_message_length': ANSWER_BYTES_MAX,
       'grpc.use_local_subchannel_pool': 1,
@@ -53,7 +53,7 @@ export class Cluster {
     }
   }
 
-  /** Makes one call and resolves to its answer; rejects with the refusal, whose code is one of `status`. */
+  /** Makes one call and resolves to its response. Rejects with an error whose code is one of `status`. */
   call(method, request = {}, millis = CALL_MILLIS) {
     return new Promise((resolve, reject) => {
       const options = { deadline: Date.now() + millis };
@@ -67,7 +67,7 @@ export class Cluster {
     });
   }
 
-  /** Makes the calls that list everything, page by page, and resolves to what is in the named field of all of them. */
+  /** Fetches all pages of a list call and resolves to the concatenation of the named field. */
   async list(method, field, request = {}) {
     const all = [];
     let page_token = '';
@@ -80,10 +80,10 @@ export class Cluster {
   }
 
   /**
-   * Makes one write. While it is in doubt, it is asked again under the id it has: the cluster does it once.
+   * Makes one write. Retries it with the same request ID while the outcome is unknown; the cluster applies it once.
    *
-   * @param options request_id, if the write shall have a certain one, and expected_revision
-   * @param millis time for one answer
+   * @param options an optional request_id and expected_revision
+   * @param millis the deadline of one attempt
    */
   async write(method, request, options = {}, millis = CALL_MILLIS) {
     const asked = { ...request, options: { request_id: randomUUID(), ...options } };
@@ -100,7 +100,7 @@ export class Cluster {
     }
   }
 
-  /** Waits until the node itself answers with this revision of the configuration, or a later one. */
+  /** Waits until this node has applied the revision. */
   async reached(revision, millis = 60_000) {
     for (const end = Date.now() + millis; ; await pause(PAUSE_MILLIS)) {
       const { revision: present } = await this.call('ListSegments');
@@ -113,22 +113,22 @@ export class Cluster {
     }
   }
 
-  /** Waits until every reachable node has proven a generation of the pool that reflects the revision; returns its number. */
+  /** Waits until every reachable node has verified a generation of the pool that reflects the revision. Returns its number. */
   async proven(pool, revision, millis = 30_000) {
     const proof = await this.call('WaitForGeneration', { pool, revision, timeout_millis: millis }, millis + 2_000);
     if (!proof.proven) {
       const why = proof.missing.map(({ node, reason }) => `${node} (${reason})`).join(', ');
-      throw new Error(`revision ${revision} of pool ${pool} is not proven after ${millis} ms: ${why || 'nobody has it'}`);
+      throw new Error(`revision ${revision} of pool ${pool} is not verified after ${millis} ms: ${why || 'no node has installed it'}`);
     }
     return Number(proof.generation);
   }
 
   /**
-   * Follows what the cluster commits, from now on, and goes on after the last answer when the stream breaks.
+   * Watches the cluster's commits from now on, and resumes after the last response when the stream breaks.
    *
-   * @param take called with each answer, the first and the empty ones too
-   * @param fail called with a refusal that going on cannot mend
-   * @returns end() ends it, breaks() says how often the stream broke
+   * @param take called with each response, including the first and empty ones
+   * @param fail called with an error that resuming cannot fix
+   * @returns end() stops the watch; breaks() returns how often the stream broke
    */
   watch(take, fail) {
     let call;

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-// Drives a cluster through what an orchestrator does to a service: makes it, takes a member out for a "deploy", brings it
-// back, changes a weight and takes that back, and deletes it. A watch follows throughout; in the end it must have told it
-// all, in order. Exits with 1 and names the step that failed; then, too, nothing is left behind.
+// Acts as an orchestrator: creates a service, drains a member for a deployment, enables it again, changes and reverts a
+// weight, and deletes the service. A watch runs throughout and must deliver every change in order.
+// On failure it names the step, deletes its objects and exits with 1.
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -9,7 +9,7 @@ import { argumentsOf } from './arguments.js';
 import { Cluster, status } from './cluster.js';
 import { Witness } from './witness.js';
 
-// The defaults are those of the test bed: two of its members, on a port of theirs that no other pool uses.
+// The defaults suit the lab: two of its members, on a port that no other pool uses.
 const values = argumentsOf(
   'orchestrate',
   {
@@ -30,14 +30,14 @@ const drained = { pool, member: 'm1' };
 const cluster = new Cluster(values);
 const expected = [];
 let current = 'begin';
-// Before that, what has these names is somebody else's.
+// Until then, objects with these names belong to another client.
 let begun = false;
 
 function say(text) {
   console.log(`${new Date().toISOString()} ${text}`);
 }
 
-/** Takes a step: what fails in it is told under its name. */
+/** Runs a step and reports a failure under the step's name. */
 async function step(name, action) {
   current = name;
   const start = Date.now();
@@ -51,7 +51,7 @@ function must(so, complaint) {
   }
 }
 
-/** Makes a write that the watch is to tell of, and waits until all nodes have proven what follows from it. */
+/** Makes a write, expects its watch event, and waits until all nodes have verified the result. */
 async function change(method, request, event, options) {
   const { revision } = await cluster.write(method, request, options);
   // Only now: a write that loses against another client is rejected, and has no event.
@@ -102,7 +102,7 @@ function site(segmentIsThere) {
   };
 }
 
-/** Undoes what there is of it, the last first. */
+/** Deletes the objects that exist, in reverse order of creation. */
 async function removeAll(segmentIsThere) {
   const wanted = [['DeleteListener', { name: pool }]];
   values.member.forEach((_, at) => wanted.push(['DeleteMember', { pool, member: `m${at + 1}` }]));
@@ -191,7 +191,7 @@ async function orchestrate(segmentIsThere) {
   });
 
   await step('change the weight of m1', async () => {
-    // Others write, too: who comes too late reads again and decides anew.
+    // Other clients write too. After a conflict, read again and retry.
     const weigh = async (attempts) => {
       const { revision } = await cluster.call('Export');
       const expected = { expected_revision: revision };

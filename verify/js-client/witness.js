@@ -1,4 +1,4 @@
-// What the watch has told of one pool and of what belongs to it, and whether that is what happened.
+// Records the watch events of one pool and its objects, and compares them with the expected ones.
 
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -25,7 +25,7 @@ export class Witness {
   #take(answer, pool) {
     const index = BigInt(answer.index);
     if (this.#index !== undefined && (answer.events.length ? index <= this.#index : index < this.#index)) {
-      this.#trouble ??= new Error(`after index ${this.#index} the watch told index ${index}`);
+      this.#trouble ??= new Error(`after index ${this.#index} the watch delivered index ${index}`);
     }
     this.#index = index;
     for (const { event, [event]: what } of answer.events) {
@@ -43,31 +43,31 @@ export class Witness {
     }
   }
 
-  /** Waits until the watch has begun: what is done from now on will be told. */
+  /** Waits until the watch has started; it delivers all later changes. */
   begun() {
-    return this.#until('the first answer of the watch', () => this.#index !== undefined);
+    return this.#until('the first response of the watch', () => this.#index !== undefined);
   }
 
-  /** Waits until the watch has told of a generation. */
+  /** Waits until the watch has delivered a generation. */
   generation(number) {
     return this.#until(`generation ${number} in the watch`, () => this.#generations.includes(number));
   }
 
-  /** Waits until the watch has told exactly this, in this order, and generations that follow each other without a gap. */
+  /** Waits until the watch has delivered exactly these events in order, and consecutive generations. */
   async told(expected) {
     const heard = () => this.#told.length >= expected.length;
-    await this.#until(`${expected.length} events; told so far: ${this.#told.join('; ')}`, heard);
+    await this.#until(`${expected.length} events; received so far: ${this.#told.join('; ')}`, heard);
     expected.forEach((event, at) => {
       if (this.#told[at] !== event) {
         throw new Error(`event ${at + 1} of the watch is '${this.#told[at]}', must be '${event}'`);
       }
     });
     if (this.#told.length > expected.length) {
-      throw new Error(`the watch told more than was done: ${this.#told.slice(expected.length).join('; ')}`);
+      throw new Error(`the watch delivered unexpected events: ${this.#told.slice(expected.length).join('; ')}`);
     }
     this.#generations.forEach((number, at) => {
       if (number !== this.#generations[0] + at) {
-        throw new Error(`the watch told generations ${this.#generations.join(', ')}: not one after the other`);
+        throw new Error(`the watch delivered generations ${this.#generations.join(', ')}: not consecutive`);
       }
     });
     return this.#generations.length;

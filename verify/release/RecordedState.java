@@ -16,8 +16,8 @@ import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
- * Part of verify/release/record-release, run with the jars of the version that is recorded: {@code RecordedState DIRECTORY} reads a node's Raft
- * directory, which has the log from its first entry on, and writes the state that its entries come to, as text.
+ * Replays a node's complete Raft log and prints the resulting state as text: {@code RecordedState DIRECTORY}.
+ * record-release runs it with the jars of the version that it records.
  */
 final class RecordedState {
     private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf(EntryCodec.ENTRY_BYTES_MAX);
@@ -28,7 +28,7 @@ final class RecordedState {
         SortedMap<Long, LogEntryProto> entries = entries(Path.of(args[0]));
         if (entries.isEmpty() || entries.firstKey() > 1
                 || entries.lastKey() - entries.firstKey() != entries.size() - 1) {
-            throw new IllegalStateException("the log is not whole: it has %d entries, %s".formatted(
+            throw new IllegalStateException("the log is incomplete: it has %d entries, %s".formatted(
                     entries.size(), entries.isEmpty() ? "" : entries.firstKey() + " to " + entries.lastKey()));
         }
         ClusterState state = ClusterState.empty();

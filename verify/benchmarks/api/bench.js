@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-// Measures what a cluster bears: a large site at once, many writes under the eyes of many followers, long lists, and one
-// member that flips among ten thousand. Prints a table with the targets, and exits with 1 if one is missed. Leaves the
-// cluster as it found it, also when it is stopped.
+// Measures the API under load: one large manifest, many writes with many watchers, long lists, and a change of one
+// member among ten thousand. Prints a table with the targets and exits with 1 if one is missed. Deletes its
+// objects at the end, also when it is interrupted.
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -17,7 +17,7 @@ const values = argumentsOf(
     prefix: { type: 'string', default: '10.20.0.0/24' },
     host: { type: 'string', multiple: true, default: ['10.20.0.2', '10.20.0.3'] },
     'probe-port': { type: 'string', default: '8080' },
-    // Pools and members of each: of the large site, and of the one in which a member flips.
+    // Pool and member counts, for the large manifest and for the member flip.
     'many-pools': { type: 'string', default: '500' },
     'few-members': { type: 'string', default: '20' },
     pools: { type: 'string', default: '200' },
@@ -56,13 +56,13 @@ function numbers() {
   }
 }
 
-/** Follows on a connection of its own; counts what it is told of changed members of the measurement. */
+/** A watcher with its own connection. Counts the change events of the benchmark's members. */
 class Follower {
   changed = 0;
   #cluster = new Cluster(values);
   #watch;
 
-  /** Resolves once it is sure to be told what comes. */
+  /** Resolves once the watch has started. */
   begun() {
     return new Promise((resolve, reject) => {
       this.#watch = this.#cluster.watch((answer) => {
@@ -85,8 +85,8 @@ class Follower {
 }
 
 /**
- * Returns how many changes followers were not told of, once none is told any more. A write that nobody answered for may have
- * been done as well, so what one of them was told is what all must be told.
+ * Returns the number of events that watchers missed, once no more arrive. A write without a response may still have been
+ * committed, so every watcher must receive each event that any watcher received.
  */
 async function unheard(followers, done) {
   let most = done;
@@ -100,7 +100,7 @@ async function unheard(followers, done) {
   return missing();
 }
 
-/** Writes at a fixed rate, whether answers come or not; a latency counts from the moment that the write was due. */
+/** Writes at a fixed rate in an open loop. Each latency counts from the write's scheduled time. */
 async function writes() {
   const followers = Array.from({ length: wanted.watchers }, () => new Follower());
   await Promise.all(followers.map((follower) => follower.begun()));
@@ -131,14 +131,14 @@ async function writes() {
   const broken = followers.reduce((sum, follower) => sum + follower.breaks(), 0);
   followers.forEach((follower) => follower.end());
   const what = `${count} writes, ${wanted.rate}/s, ${wanted.watchers} followers`;
-  figures.add(`${what}: not done`, refusals.length, 'writes', 0);
+  figures.add(`${what}: failed`, refusals.length, 'writes', 0);
   figures.add(`${what}: time for all`, took, 's', wanted.seconds + 2);
   figures.add(`${what}: p50`, quantile(latencies, 0.5), 'ms');
   figures.add(`${what}: p99`, quantile(latencies, 0.99), 'ms');
-  figures.add(`${what}: changes that a follower was not told`, missed, 'events', 0);
-  figures.add(`${what}: followers cut off`, broken, 'times', 0);
+  figures.add(`${what}: events missed by a watcher`, missed, 'events', 0);
+  figures.add(`${what}: watch streams broken`, broken, 'times', 0);
   if (refusals.length > 0) {
-    console.error(`the first refusal: ${refusals[0].message}`);
+    console.error(`first error: ${refusals[0].message}`);
   }
 }
 
@@ -155,7 +155,7 @@ async function listing(members) {
   figures.add(`list ${members} members, median of 5`, quantile(times, 0.5), 'ms', 1_000);
 }
 
-/** Waits until every member of the measurement takes traffic and every node has proven every pool; resolves to the seconds. */
+/** Waits until every benchmark member is eligible and every node has verified every pool. Resolves to the seconds. */
 async function settled() {
   const begin = Date.now();
   const end = begin + SETTLE_MILLIS;
@@ -167,7 +167,7 @@ async function settled() {
       return (Date.now() - begin) / 1_000;
     }
     if (Date.now() > end) {
-      throw new Error(`after ${SETTLE_MILLIS / 1_000} s ${waiting} members take no traffic, and the cluster says: ${verdict}`);
+      throw new Error(`after ${SETTLE_MILLIS / 1_000} s ${waiting} members take no traffic, cluster status: ${verdict}`);
     }
     console.error(`${waiting} members take no traffic yet; ${verdict}`);
     await pause(5_000);
@@ -184,7 +184,7 @@ async function standing() {
   };
 }
 
-/** Members are drained and enabled, one at a time: each time all must stay as it is but for one pool. */
+/** Drains and enables members, one at a time. Each change must affect only one pool. */
 async function flips() {
   const decided = new Map();
   const wake = new Map();
@@ -218,11 +218,11 @@ async function flips() {
       await cluster.proven(pool, revision);
       const end = performance.now();
       if (!decided.has(key)) {
-        // The proof may be heard before the event that is proven.
+        // The verification may arrive before the watch event.
         await Promise.race([new Promise((then) => wake.set(key, then)), pause(5_000)]);
       }
       if (!decided.has(key)) {
-        throw trouble ?? new Error(`the watch has not told of generation ${key}`);
+        throw trouble ?? new Error(`the watch did not deliver generation ${key}`);
       }
       proofs.push(Math.max(0, end - decided.get(key)));
       wholes.push(end - start);
@@ -233,10 +233,10 @@ async function flips() {
   const after = await standing();
   const others = [...after.generations].filter(([name, generation]) => generation !== (due.get(name) ?? 0)).length;
   const what = `one of ${wanted.members} members flips, ${wanted.pools} pools, n=${wanted.flips}`;
-  figures.add(`${what}: decided -> proven by all, p50`, quantile(proofs, 0.5), 'ms');
-  figures.add(`${what}: decided -> proven by all, p99`, quantile(proofs, 0.99), 'ms', 1_000);
-  figures.add(`${what}: asked -> proven by all, p99`, quantile(wholes, 0.99), 'ms');
-  figures.add(`${what}: pools rebuilt without need`, others, 'pools', 0);
+  figures.add(`${what}: decided -> verified by all, p50`, quantile(proofs, 0.5), 'ms');
+  figures.add(`${what}: decided -> verified by all, p99`, quantile(proofs, 0.99), 'ms', 1_000);
+  figures.add(`${what}: requested -> verified by all, p99`, quantile(wholes, 0.99), 'ms');
+  figures.add(`${what}: pools rebuilt unnecessarily`, others, 'pools', 0);
   const each = (after.flowMods - before.flowMods) / wanted.flips / after.nodes;
   figures.add(`${what}: flow-mods for each flip and node`, each, 'flows', 256);
 }
@@ -244,7 +244,7 @@ async function flips() {
 async function measure(segments) {
   const large = await apply(cluster, siteOf(values, segments, wanted.manyPools, wanted.fewMembers));
   figures.add(`apply ${wanted.manyPools} pools x ${wanted.fewMembers} members`, large, 'ms', 5_000);
-  figures.add('until every member takes traffic and every node has proven it', await settled(), 's');
+  figures.add('until every member is eligible and verified by every node', await settled(), 's');
   await listing(wanted.manyPools * wanted.fewMembers);
   await writes();
   await removeAll(cluster, segments[0]?.name);
@@ -275,7 +275,7 @@ try {
 try {
   await removeAll(cluster, segments[0]?.name);
 } catch (failure) {
-  console.error(`bench-api: cannot delete what it made, the objects whose names begin with ${PREFIX}: ${failure.message}`);
+  console.error(`bench-api: cannot delete the objects whose names begin with ${PREFIX}: ${failure.message}`);
   process.exitCode = 1;
 }
 console.log(figures.table());

@@ -1,12 +1,12 @@
 // Figures, their targets, and the table of both.
 
-/** Returns the value below which the given share of the values lies; 0 of none. */
+/** Returns a quantile of the values, or 0 if there are none. */
 export function quantile(values, share) {
   const sorted = [...values].sort((one, other) => one - other);
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0;
 }
 
-/** What was measured, as rows of name, figure, unit and what it must be at most. */
+/** The results: rows of name, value, unit and upper target. */
 export class Figures {
   #rows = [];
 

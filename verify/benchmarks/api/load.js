@@ -1,9 +1,9 @@
-// The many pools of the load measurement, and how they go away again.
+// Creates and deletes the pools of the API benchmark.
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { status } from '../../js-client/cluster.js';
 
-/** All that is made here has such a name. */
+/** The name prefix of all benchmark objects. */
 export const PREFIX = 'bench-';
 
 const FIRST_PORT = 10_000;
@@ -12,10 +12,10 @@ const TRIES = 60;
 const PAUSE_MILLIS = 500;
 
 /**
- * Returns a site of pools with members that are spread over the hosts, each on a port of its own. No port is served:
- * one that all hosts have is probed instead, seldom, so that it is the control plane that is measured.
+ * Returns a manifest of pools whose members are spread over the hosts, each on its own port. Nothing listens on those ports:
+ * the monitor probes a common port at a long interval, so that the benchmark measures the control plane.
  *
- * @param values what was asked for: segment, host (several), probe-port
+ * @param values the options segment, host (repeated) and probe-port
  * @param segments segments to create with them
  */
 export function siteOf(values, segments, pools, membersOfEach) {
@@ -50,12 +50,12 @@ export function siteOf(values, segments, pools, membersOfEach) {
   return site;
 }
 
-/** Applies a site as one change; resolves to the milliseconds until the answer. */
+/** Applies a manifest as one revision. Resolves to the response time in milliseconds. */
 export async function apply(cluster, site) {
   const start = performance.now();
   const { revision } = await cluster.write('Apply', { site }, {}, APPLY_MILLIS);
   const millis = performance.now() - start;
-  // A node answers once the write is committed, and may be late itself after so large a one.
+  // The response means that the write is committed; after so large a write, this node may not have applied it yet.
   await cluster.reached(revision);
   return millis;
 }
@@ -69,7 +69,7 @@ export async function removeAll(cluster, segment) {
     site.members = site.members.filter(({ pool }) => !pool.startsWith(PREFIX));
     site.segments = site.segments.filter(({ name }) => name !== segment);
     try {
-      // What is not in it is deleted: only if it is the configuration of now, less what is ours.
+      // Prune deletes everything else, so the manifest must be the current configuration without the benchmark's objects.
       const less = await cluster.write('Apply', { site, prune: true }, { expected_revision: revision }, APPLY_MILLIS);
       await cluster.reached(less.revision);
       return;

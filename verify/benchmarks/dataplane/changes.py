@@ -1,4 +1,4 @@
-"""What becomes of connections while members of their pool change: 2,000 that are open and 100 new ones a second, all of which talk."""
+"""Counts the connections that pool changes break, among 2,000 open ones and 100 new ones per second, all sending requests."""
 
 import json
 import subprocess
@@ -10,20 +10,20 @@ from lab import CLIENT, PEER_CORE, Lab
 from plan import Plan
 
 HELD, HELD_QUICK, NEW_RATE = 2000, 200, 100
-SECONDS, SECONDS_QUICK = 10, 6  # each connection talks twice in that time
+SECONDS, SECONDS_QUICK = 10, 6  # each connection sends two requests in that time
 
-# Weights of the members after each change; None: it is not there.
+# The member weights after each change. None means that the member is absent.
 BEFORE: list[int | None] = [1, 1, 1, None]
 CHANGES: list[tuple[str, list[int | None]]] = [
-    ("a fourth member", [1, 1, 1, 1]),
-    ("a member drained", [0, 1, 1, 1]),
-    ("it is back", [1, 1, 1, 1]),
-    ("a member weighs 3", [1, 3, 1, 1]),
+    ("member added", [1, 1, 1, 1]),
+    ("member drained", [0, 1, 1, 1]),
+    ("member enabled", [1, 1, 1, 1]),
+    ("weight raised to 3", [1, 3, 1, 1]),
 ]
 
 
 def changes(lab: Lab, forwarder: Forwarder, plan: Plan) -> dict[str, dict[str, float | int | None]]:
-    """Returns for each change how many connections broke, of how many, and the switch's processor time for a packet, microseconds."""
+    """Returns, per change, the broken and total connections and the switch's CPU microseconds per packet."""
     forwarder.change(BEFORE)
     client = lab.start(CLIENT, PEER_CORE, "holder", "python3", Path(__file__).with_name("holder.py"), forwarder.target, forwarder.port,
                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)

@@ -1,4 +1,4 @@
-"""What can stand between client and members with the kernel's own network: plain routing, nftables, nginx, haproxy."""
+"""The forwarders that use the kernel's network stack: plain routing, nftables, nginx and HAProxy."""
 
 import os
 import signal
@@ -16,32 +16,32 @@ class Forwarder:
 
     name: str
     label: str
-    kernel = False  # forwards by the kernel's network: offloads may be on
-    frames = True  # forwards packets one by one, so that bare frames can be counted
+    kernel = False  # uses the kernel's network stack, so offloads may be on
+    frames = True  # forwards individual packets, so raw frames can be counted
     target, port = VIP, WEB
     bulk_target, bulk_port = VIP, BULK
-    has_weights = True  # members may differ in their shares
+    has_weights = True  # supports member weights
 
     def start(self, lab: Lab) -> None:
-        """Makes it forward; the lab ends its processes."""
+        """Starts forwarding. The lab stops the processes."""
         raise NotImplementedError
 
     def change(self, weights: list[int | None]) -> None:
-        """Gives the members these weights, in their order; None: there is no such member."""
+        """Sets the member weights, in member order. None removes the member."""
         raise NotImplementedError
 
     def cpu_seconds(self) -> float | None:
-        """Returns the processor time of its processes so far, None if it has none."""
+        """Returns the CPU time of its processes so far, or None if it has none."""
         return None
 
     def cpu_seconds_since(self, before: float | None) -> float | None:
-        """Returns what has been spent since cpu_seconds() said `before`."""
+        """Returns the CPU time used since cpu_seconds() returned `before`."""
         now = self.cpu_seconds()
         return None if before is None or now is None else now - before
 
 
 def addresses(vip_local: bool) -> None:
-    """Gives the balancer's kernel its addresses and neighbours."""
+    """Configures the addresses and neighbours in the balancer's namespace."""
     for port, own in [(UPLINK, BALANCER_ADDRESS), *((at.port, at.own_address) for at in SEGMENTS)]:
         run("ip", "address", "add", f"{own}/24", "dev", port, namespace=BALANCER)
     run("ip", "neigh", "add", CLIENT_ADDRESS, "lladdr", CLIENT_MAC, "nud", "permanent", "dev", UPLINK, namespace=BALANCER)
@@ -55,7 +55,7 @@ def addresses(vip_local: bool) -> None:
 
 
 class Routing(Forwarder):
-    """No load balancer at all: the client asks one member; the most that client and members can do."""
+    """No load balancer: the client connects to one member. This is the upper bound for client and members."""
 
     name, label, kernel = "route", "none (routed to one member)", True
     target, port = SEGMENTS[0].address, MEMBER_WEB

@@ -1,4 +1,4 @@
-"""Holds connections open and has them talk. Asked line by line on standard input, answers a line of JSON each.
+"""Keeps connections open and sends requests on them. Reads one command per line on stdin and prints one line of JSON for each.
 
 usage: holder.py ADDRESS PORT
   open COUNT       opens so many; answers how many connections there are
@@ -20,7 +20,7 @@ ANSWER_SECONDS = 6.0
 
 
 class Connection:
-    """One that asks every few seconds; `asked` is when it did last, None while it need not be answered."""
+    """A connection that sends a request every few seconds. `asked` is the time of the pending request, or None."""
 
     def __init__(self, target: tuple[str, int]) -> None:
         self.asked: float | None = None
@@ -78,7 +78,7 @@ class Holder:
             connection.asked = None
 
     def step(self) -> None:
-        """Takes what has come and what is due. A connection is due once while it is open: to ask, or to have been answered."""
+        """Processes received data and timers. Each open connection has one timer: its next request or its response deadline."""
         for key, events in self.selector.select(0.005):
             self.ready(key.data, bool(events & selectors.EVENT_WRITE))
         now = time.monotonic()
@@ -103,7 +103,7 @@ class Holder:
             self.step()
 
     def settle(self) -> None:
-        """Returns when every connection has been answered, or has broken."""
+        """Returns when every connection has received a response or has broken."""
         while any(key.data.asked is not None for key in self.selector.get_map().values()):
             self.step()
 

@@ -1,4 +1,4 @@
-"""The laboratory: a client, a load balancer and four members, each in a network namespace of its own, joined by veth pairs.
+"""The benchmark lab: a client, a load balancer and four members, each in a network namespace of its own, joined by veth pairs.
 
 Everything that forwards runs on one core, client and members on another. Nothing leaves the machine: no namespace has a way out.
 """
@@ -40,12 +40,12 @@ SEGMENTS = [Segment(number) for number in (1, 2, 3, 4)]
 
 
 class BenchError(Exception):
-    """Something that the person at the terminal can act on."""
+    """An error that the user can act on."""
 
 
 def run(*command: object, namespace: str | None = None, check: bool = True, timeout: float = 60, env: dict[str, str] | None = None,
         stdin: str | None = None) -> str:
-    """Runs a command to its end and returns what it wrote; BenchError with its words if it fails."""
+    """Runs a command and returns its output. Raises BenchError with that output if the command fails."""
     words = [*(["ip", "netns", "exec", namespace] if namespace else []), *map(str, command)]
     try:
         done = subprocess.run(
@@ -59,7 +59,7 @@ def run(*command: object, namespace: str | None = None, check: bool = True, time
 
 
 def shortened(words: list[str]) -> str:
-    """Returns a command for people: without the class path."""
+    """Formats a command for display, without the class path."""
     return " ".join(word for word in words if len(word) < 200)
 
 
@@ -73,7 +73,7 @@ def wait_until(what: str, condition: Callable[[], object], seconds: float = 20) 
 
 
 def leftovers() -> list[str]:
-    """Names what an earlier run left behind."""
+    """Lists the leftovers of an earlier run."""
     found = [line.split()[0] for line in run("ip", "netns", "list").splitlines() if line.split()[0] in NAMESPACES]
     return found + ([str(DIRECTORY)] if DIRECTORY.exists() else [])
 
@@ -86,7 +86,7 @@ def refuse_leftovers() -> None:
 
 
 def clean() -> None:
-    """Ends every process in our namespaces, by its id, and removes the namespaces and the directory."""
+    """Kills every process in the lab's namespaces by PID, and removes the namespaces and the directory."""
     present = leftovers()
     for namespace in [name for name in present if name in NAMESPACES]:
         for pid in run("ip", "netns", "pids", namespace).split():
@@ -99,7 +99,7 @@ def clean() -> None:
 
 
 class Lab:
-    """Namespaces, links and members; `with Lab() as lab` undoes all of it, whatever happens."""
+    """The namespaces, links and members. `with Lab() as lab` always removes them."""
 
     def __init__(self) -> None:
         self.processes: dict[subprocess.Popen[Any], str] = {}  # with their names
@@ -129,7 +129,7 @@ class Lab:
 
     def start(self, namespace: str, core: int, name: str, *command: object, env: dict[str, str] | None = None,
               **popen: Any) -> subprocess.Popen[Any]:
-        """Starts a process of its own session on that core; its words go to NAME.log."""
+        """Starts a process in its own session on that core, with its output in NAME.log."""
         popen.setdefault("stdin", subprocess.DEVNULL)
         popen.setdefault("stdout", open(DIRECTORY / f"{name}.log", "ab"))
         process = subprocess.Popen(
@@ -143,7 +143,7 @@ class Lab:
         return process
 
     def end(self, process: subprocess.Popen[Any]) -> None:
-        """Ends a process and all that it started."""
+        """Stops a process and its children."""
         for signum, seconds in ((signal.SIGTERM, 5), (signal.SIGKILL, 5)):
             try:
                 os.killpg(process.pid, signum)
@@ -153,21 +153,21 @@ class Lab:
         self.processes.pop(process, None)
 
     def check_alive(self) -> None:
-        """Names a process that has ended by itself, with its last words."""
+        """Raises an error, with the last output, if a process has exited unexpectedly."""
         for process, name in self.processes.items():
             if process.poll() is not None:
                 words = (DIRECTORY / f"{name}.log").read_text(errors="replace").strip()[-400:]
                 raise BenchError(f"{name} ended with status {process.returncode}: {words}")
 
     def ask(self, process: subprocess.Popen[str], question: str) -> str:
-        """Gives a process a line and returns the one that it answers."""
+        """Sends a line to a process and returns its response line."""
         assert process.stdin and process.stdout
         process.stdin.write(question + "\n")
         process.stdin.flush()
         answer: str = process.stdout.readline()
         if not answer:
             self.check_alive()
-            raise BenchError(f"{self.processes[process]} says nothing")
+            raise BenchError(f"{self.processes[process]} does not respond")
         return answer
 
     def await_answer(self, address: str, port: int) -> None:
@@ -207,7 +207,7 @@ class Lab:
         self._steer(BALANCER, port, FORWARDER_CORE)
 
     def _steer(self, namespace: str, interface: str, core: int) -> None:
-        """Lets the kernel's share of receiving run on that core; it would run on the sender's."""
+        """Steers receive processing to that core; by default it runs on the sender's."""
         path = f"/sys/class/net/{interface}/queues/rx-0/rps_cpus"
         run("sh", "-c", f"echo {1 << core:x} > {path}", namespace=namespace)
 

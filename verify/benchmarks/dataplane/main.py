@@ -35,9 +35,9 @@ def contenders(java: list[str]) -> list[Forwarder]:
 
 
 def measures_of(forwarder: Forwarder) -> list[str]:
-    """Returns what can be measured of it, in order."""
+    """Returns the measurements that apply to a forwarder, in order."""
     if not getattr(forwarder, "handover", True):
-        return ["changes"]  # in all else it is like the one with it
+        return ["changes"]  # the other measurements do not depend on handover
     wanted = ["connections", "latency"]
     wanted += ["packets"] if forwarder.frames else []
     wanted += ["flows"] if not forwarder.kernel else []
@@ -58,7 +58,7 @@ def measure_one(forwarder: Forwarder, what: str, bench: Lab, plan: Plan) -> Any:
 
 
 def run_contender(forwarder: Forwarder, wanted: list[str], plan: Plan, rows: list[Row], failures: Failures, raw: dict[str, Any]) -> None:
-    """Measures one forwarder in a laboratory of its own; what goes wrong is a failure of that figure and stops no other."""
+    """Measures one forwarder in a fresh lab. An error fails that figure only."""
     start = time.monotonic()
     try:
         with Lab() as bench:
@@ -89,7 +89,7 @@ def measure_site(plan: Plan, rows: list[Row], failures: Failures) -> None:
 
 
 def machine() -> dict[str, Any]:
-    """Describes what the figures were taken on."""
+    """Describes the host."""
 
     def first_line(*command: str) -> str:
         try:
@@ -117,10 +117,10 @@ bulk: iperf3, two connections to one member, checksum offload off unless the row
 def arguments() -> argparse.Namespace:
     names = [forwarder.name for forwarder in contenders([])]
     parser = argparse.ArgumentParser(prog="bench-dataplane", description="Measures forwarders in turn between the same client and members.")
-    parser.add_argument("--only", action="append", metavar="NAME", choices=names, help=f"this forwarder only; again for more: {', '.join(names)}")
-    parser.add_argument("--measure", action="append", choices=MEASURES, help="this measurement only; again for more")
+    parser.add_argument("--only", action="append", metavar="NAME", choices=names, help=f"only this forwarder (repeatable): {', '.join(names)}")
+    parser.add_argument("--measure", action="append", choices=MEASURES, help="only this measurement (repeatable)")
     parser.add_argument("--quick", action="store_true",
-                        help="one run of one second each, 20,000 connections: shows that all works, figures mean little")
+                        help="one run of one second each, 20,000 connections: a smoke test, not a measurement")
     parser.add_argument("--clean", action="store_true", help="remove what an interrupted run left behind")
     return parser.parse_args()
 
@@ -138,10 +138,10 @@ def main() -> int:
     plan = Plan(seconds, runs, chosen.quick, java)
     described = machine()
     if described["load_before"] > 0.5:
-        print(f"load {described['load_before']:.1f} on {described['cores']} cores: figures of a busy machine mean little", file=sys.stderr)
+        print(f"load {described['load_before']:.1f} on {described['cores']} cores: figures from a busy host are unreliable", file=sys.stderr)
     with_site = lab_commits.runs()
     if with_site and chosen.measure != ["commits"]:
-        print("the site's containers run and slow everything down: make down", file=sys.stderr)
+        print("the lab's containers are running and distort the figures; stop them with make down", file=sys.stderr)
     rows: list[Row] = []
     failures: Failures = {}
     raw: dict[str, Any] = {}

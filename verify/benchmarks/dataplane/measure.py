@@ -1,4 +1,4 @@
-"""What is measured of one contender. Each function takes laboratory, forwarder and plan and returns figures, one per run."""
+"""The measurements. Each function takes the lab, a forwarder and the plan, and returns one figure per run."""
 
 import json
 import re
@@ -12,7 +12,7 @@ from ovn import Ovn
 from plan import Plan
 from switch import SwitchForwarder
 
-CONNECTIONS = 64  # open at a time when as many new ones as possible are made
+CONNECTIONS = 64  # concurrent connections in the connection rate test
 LATENCY_RATE = 500  # new connections per second
 FRAME_FLOWS = 1000
 LOSS_MAX = 0.005
@@ -37,7 +37,7 @@ def new_connections(lab: Lab, forwarder: Forwarder, plan: Plan) -> dict[str, Any
         # "Socket errors: connect 0, read 0, write 0, timeout 3"
         errors += sum(int(word) for line in out.splitlines() if "Socket errors" in line for word in re.findall(r"\d+", line))
     if not max(rates):
-        raise BenchError(f"no connection to {forwarder.target}:{forwarder.port} was answered")
+        raise BenchError(f"no connection to {forwarder.target}:{forwarder.port} succeeded")
     return {"rates": rates[1:], "errors": errors}
 
 
@@ -53,7 +53,7 @@ def latency(lab: Lab, forwarder: Forwarder, plan: Plan) -> dict[str, Any]:
 
 
 class Sender:
-    """The frame sender in the client's namespace, kept running: it is asked line by line."""
+    """The long-running frame sender in the client's namespace. It reads one command per line."""
 
     def __init__(self, lab: Lab, forwarder: Forwarder, plan: Plan) -> None:
         self.lab = lab
@@ -71,8 +71,8 @@ class Sender:
         before = self.lab.frames_received()
         answer = self.lab.ask(self.process, f"{kind} {first} {flows} {rate} {frames}").split()
         if len(answer) != 2:
-            raise BenchError(f"the frame sender says: {answer}")
-        time.sleep(0.3)  # what is still in queues
+            raise BenchError(f"unexpected output of the frame sender: {answer}")
+        time.sleep(0.3)  # let the queues drain
         sent, micros = map(int, answer)
         return {"sent": sent, "rate": sent / micros * 1e6, "received": self.lab.frames_received() - before}
 
@@ -85,7 +85,7 @@ def packets(lab: Lab, forwarder: Forwarder, plan: Plan) -> dict[str, Any]:
             sender.send("ack", 0, FRAME_FLOWS, 5000, 2 * FRAME_FLOWS)  # every flow is known from here on
 
         def good(step: int) -> bool:
-            return attempt(step) or attempt(step)  # twice: one hiccup of the machine is no limit of the forwarder
+            return attempt(step) or attempt(step)  # retry once, so that a stall of the host does not count as the forwarder's limit
 
         def attempt(step: int) -> bool:
             wanted = RATES[step]
@@ -106,7 +106,7 @@ def packets(lab: Lab, forwarder: Forwarder, plan: Plan) -> dict[str, Any]:
 
 
 def search(good: Callable[[int], bool], start: int) -> int:
-    """Returns the highest step that is good, -1 if none: by doubling strides from the start, then by halving them."""
+    """Returns the highest passing step, or -1, by exponential and then binary search."""
     low, high, stride = -1, len(RATES), 1
     step = start
     while high - low > 1:
@@ -123,7 +123,7 @@ def search(good: Callable[[int], bool], start: int) -> int:
 
 
 def flows(lab: Lab, forwarder: SwitchForwarder, plan: Plan) -> dict[str, Any]:
-    """Sends the first packets of many connections and returns what that made of the switch's cached decisions."""
+    """Sends the first packets of many connections and returns the resulting megaflow and upcall counts."""
     count = FLOWS_QUICK if plan.quick else FLOWS
     switch = forwarder.switch
     with Sender(lab, forwarder, plan) as sender:

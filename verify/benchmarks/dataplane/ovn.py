@@ -60,7 +60,7 @@ class Ovn(SwitchForwarder):
                    "--", "ls-lb-add", "clients", "web", "--", "ls-lb-add", "clients", "bulk")
 
     def set_members(self, members: list[Segment], wait: bool = True) -> None:
-        """Gives the balancer these members and returns, if asked to, when the chassis says that it has them."""
+        """Sets the load balancer's members, and optionally waits until the chassis has installed them."""
         self.nbctl(*(["--wait=hv"] if wait else []), "--may-exist", "lb-add", "web", f"{VIP}:{WEB}",
                    ",".join(f"{at.address}:{MEMBER_WEB}" for at in members), "tcp")
 

@@ -1,11 +1,11 @@
-"""How long a measurement takes and how often it is repeated."""
+"""The duration and repetitions of a measurement."""
 
 from dataclasses import dataclass
 
 
 @dataclass(frozen=True)
 class Plan:
-    """`java` is the command that starts the product's own tools of measurement."""
+    """`java` is the command that starts the Java benchmark programs."""
 
     seconds: int
     runs: int
@@ -14,5 +14,5 @@ class Plan:
 
     @property
     def step_seconds(self) -> float:
-        """How long one rate of packets is tried."""
+        """The duration of one packet rate trial."""
         return 0.5 if self.quick else 1.5

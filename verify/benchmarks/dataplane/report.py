@@ -8,7 +8,7 @@ from typing import Any, Iterable
 
 from forwarders import Forwarder
 
-REFERENCE = "ours-dp-hash"  # what ratios refer to
+REFERENCE = "ours-dp-hash"  # the baseline of all ratios
 SLOTS, MEGAFLOWS_OVER = 1024, 64
 
 
@@ -29,11 +29,11 @@ class Row:
 
 
 CONNECTIONS, PACKETS, MEGAFLOWS = "new connections", "packets, loss < 0.5 %", "megaflows"
-Failures = dict[tuple[str, str], str]  # the reason, by label of the forwarder and what was measured
+Failures = dict[tuple[str, str], str]  # the reason, by forwarder label and measurement
 
 
 def rows_of(forwarder: Forwarder, what: str, result: Any) -> list[Row]:
-    """Turns what a measurement returned into rows."""
+    """Converts a measurement's result to table rows."""
 
     def row(name: str, unit: str, runs: Iterable[float], note: str = "") -> Row:
         return Row(name, forwarder.name, forwarder.label, unit, [float(value) for value in runs], note)
@@ -88,7 +88,7 @@ def number(value: float) -> str:
 
 
 def targets(rows: list[Row]) -> list[tuple[str, str]]:
-    """Returns (text, verdict) for each target that this run can say something about."""
+    """Returns (text, verdict) for each target that this run covers."""
     found = {(row.what, row.forwarder): row.median for row in rows}
     results = []
     for name in ("ours-dp-hash", "ours-dp-hash-xdp"):

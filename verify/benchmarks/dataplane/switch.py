@@ -1,4 +1,4 @@
-"""An Open vSwitch of its own in the balancer's namespace, and ours: the product's flows in it."""
+"""A private Open vSwitch in the balancer's namespace, and the quorumlb forwarder built on it."""
 
 import os
 import re
@@ -36,7 +36,7 @@ class Switch:
                                 "-vsyslog:off", self.database, env=self.env)
 
     def _guard(self) -> None:
-        """The kernel must not see what the switch's ports receive: it would answer."""
+        """Hides the switch ports' traffic from the kernel, which would otherwise reply to it."""
         devices = ", ".join(PORTS)
         run("nft", "-f", "-", namespace=BALANCER, stdin=f"""
             table netdev guard {{ chain in {{ type filter hook ingress devices = {{ {devices} }} priority -500; policy drop; }}
@@ -62,7 +62,7 @@ class Switch:
                 raise BenchError(f"Open vSwitch refuses port {port} as {port_type}: {error}; see {DIRECTORY}/ovs-vswitchd.log")
 
     def counters(self) -> dict[str, int]:
-        """Returns cached decisions now, and how many packets met none (upcalls) and were lost on the way so far."""
+        """Returns the current megaflow count and the upcalls and lost upcalls so far."""
         shown = self.appctl("dpctl/show")
         lookups = re.search(r"hit:(\d+) missed:(\d+) lost:(\d+)", shown)
         flows = re.search(r"flows: (\d+)", shown)
@@ -72,7 +72,7 @@ class Switch:
 
 
 class SwitchForwarder(Forwarder):
-    """One that forwards by an Open vSwitch of its own, there from start() on."""
+    """A forwarder with a private Open vSwitch, which start() creates."""
 
     switch: Switch
     port_type: str
@@ -114,6 +114,6 @@ class Ours(SwitchForwarder):
 
 
 def process_seconds(pid: int) -> float:
-    """Returns the processor time of a process so far."""
+    """Returns the CPU time of a process so far."""
     fields = Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")

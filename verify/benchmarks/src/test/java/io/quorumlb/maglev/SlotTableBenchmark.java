@@ -15,7 +15,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** How long one table takes to build, from a definition or from members in any order, and its digests. */
+/** Measures the time to build a slot table, with cached or fresh key hashes, and to compute its digests. */
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Warmup(iterations = 4, time = 400, timeUnit = TimeUnit.MILLISECONDS)
@@ -23,21 +23,21 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(1)
 @State(Scope.Benchmark)
 public class SlotTableBenchmark {
-    /** Recipe. */
+    /** The table algorithm. */
     @Param({"V1", "V2"})
     public HashAlgoVersion version = HashAlgoVersion.V2;
 
-    /** Number of slots M, and of members N. */
+    /** The slot count and the member count. */
     @Param({"1024x4", "1024x10", "1024x100", "1024x1000", "4096x10", "4096x100", "4096x1000", "65536x4", "65536x10",
             "65536x100", "65536x1000", "65536x10000"})
     public String size = "";
 
-    /** Configured weights: all 1, or 1 and 1000 in turn. */
+    /** The configured weights: all 1, or alternately 1 and 1000. */
     @Param({"equal", "mixed"})
     public String weights = "";
 
-    /** Who is out. */
-    @Param({"nobody", "one", "half"})
+    /** The members that are down. */
+    @Param({"none", "one", "half"})
     public String out = "";
 
     private List<TableMember> members = List.of();
@@ -45,7 +45,7 @@ public class SlotTableBenchmark {
     private final TableBuilder builder = new TableBuilder();
     private SlotTable table = SlotTable.build(definition);
 
-    /** Makes the pool. */
+    /** Builds the pool. */
     @Setup
     public void pool() {
         int slots = Integer.parseInt(size.substring(0, size.indexOf('x')));
@@ -65,19 +65,19 @@ public class SlotTableBenchmark {
         table = builder.build(definition);
     }
 
-    /** A table from its definition, the hash words of the keys at hand. */
+    /** Builds a table with cached key hashes. */
     @Benchmark
     public SlotTable cached() {
         return builder.build(definition);
     }
 
-    /** A table from members in the order of their ids, every key hashed anew. */
+    /** Builds a table and hashes every key. */
     @Benchmark
     public SlotTable cold() {
         return SlotTable.build(PoolDefinition.of(version, 1, table.slots(), members));
     }
 
-    /** Both digests of a table that is there. */
+    /** Computes both digests of an existing table. */
     @Benchmark
     public int digests() {
         return table.digest().hashCode() ^ definition.digest().hashCode();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The rules that keep the core pure and the arrows pointing one way. */
+/** Checks that the core is pure and that package dependencies follow {@link PackageTable}. */
 @Tag("slow")
 // The first test imports every class of the product, which takes minutes on a busy host.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -34,7 +34,7 @@ class ArchitectureTest {
             "java.security",
             "java.nio.charset");
 
-    /** What the compiler itself calls for lambdas, records and pattern switches. */
+    /** Packages that the compiler uses for lambdas, records and pattern switches. */
     private static final List<String> COMPILER = List.of("java.lang.invoke", "java.lang.runtime");
 
     private static final List<String> ANNOTATIONS = List.of("org.jspecify.annotations", "java.lang.annotation");
@@ -59,7 +59,7 @@ class ArchitectureTest {
             "io.quorumlb.simulated.log.Links",
             "io.quorumlb.simulated.log.VirtualTime"));
 
-    /** Found by their name in META-INF/services and in logback.xml. */
+    /** Classes that META-INF/services or logback.xml load by name. */
     private static final SortedSet<String> PROVIDERS =
             new TreeSet<>(List.of("io.quorumlb.consensus.raft.RaftMetrics", "io.quorumlb.node.runtime.LogQuota"));
 
@@ -84,7 +84,7 @@ class ArchitectureTest {
     @Test
     void packagesUseOnlyWhatTheirRowLists() {
         none(
-                "rules 1, 5 and 6: a package uses what its row in PackageTable lists",
+                "a package may use only the dependencies in its PackageTable row",
                 Product.classes().stream()
                         .flatMap(type -> Product.targets(type)
                                 .filter(target -> !allowed(type, target))
@@ -114,7 +114,7 @@ class ArchitectureTest {
     @Test
     void foreignMemoryOnlyInLinuxAndProcessesNowhere() {
         none(
-                "rule 5",
+                "only the linux package uses foreign memory, and no package starts processes",
                 Product.classes().stream()
                         .flatMap(type -> Product.targets(type)
                                 .map(JavaClass::getName)
@@ -126,12 +126,12 @@ class ArchitectureTest {
 
     @Test
     void purePackagesReadNoClockChanceThreadOrEnvironment() {
-        none("rule 2", calls(CLOCK_CHANCE_PLACE));
+        none("pure packages use no clock, randomness, threads or environment", calls(CLOCK_CHANCE_PLACE));
     }
 
     @Test
     void purePackagesBuildNoCollectionsWhoseOrderDiffersBetweenProcesses() {
-        none("rule 3: TreeMap, TreeSet or List with Collections.unmodifiable* instead", calls(UNORDERED));
+        none("pure packages need a deterministic order: use TreeMap, TreeSet or List with Collections.unmodifiable*", calls(UNORDERED));
     }
 
     private static Stream<String> calls(Pattern forbidden) {
@@ -149,7 +149,7 @@ class ArchitectureTest {
     @Test
     void interfacesAreSealedExceptThePorts() {
         none(
-                "rule 4",
+                "interfaces are sealed, except the ports",
                 Product.classes().stream()
                         .filter(type -> type.isInterface() && !type.isAnnotation())
                         .filter(type -> !PORTS.contains(type.getName()))
@@ -171,7 +171,7 @@ class ArchitectureTest {
     void noTwoClassesNeedEachOtherToStart() {
         var starts = new ClassStarts(Product.classes());
         none(
-                "of two classes whose static fields need each other one finds null, or two threads wait for ever",
+                "cyclic static initialisation reads null fields or deadlocks",
                 Product.classes().stream().flatMap(type -> starts.circle(type).stream()));
     }
 
@@ -184,7 +184,7 @@ class ArchitectureTest {
                         .filter(target -> !target.getPackageName().equals(type.getPackageName()))
                         .forEach(target -> used.add(Product.topLevel(target).getName())));
         none(
-                "rule 7: package-private is enough",
+                "these types can be package-private",
                 Product.classes().stream()
                         .filter(type -> type.isTopLevelClass() && isPublic(type))
                         .filter(type -> !used.contains(type.getName()) && !PROVIDERS.contains(type.getName()))
@@ -195,10 +195,10 @@ class ArchitectureTest {
 
     @Test
     void staticFieldsAreFinalAndNothingHidesInThreads() {
-        none("rule 8: static fields are final", fields(field -> isMutableStatic(field)));
-        none("rule 8: no ThreadLocal", fields(field -> field.getRawType().isAssignableTo(ThreadLocal.class)));
+        none("static fields are final", fields(field -> isMutableStatic(field)));
+        none("no ThreadLocal", fields(field -> field.getRawType().isAssignableTo(ThreadLocal.class)));
         none(
-                "rule 8: records hold no arrays",
+                "records hold no arrays",
                 fields(field -> field.getOwner().isRecord()
                         && !field.getModifiers().contains(JavaModifier.STATIC)
                         && field.getRawType().isArray()));
@@ -220,7 +220,7 @@ class ArchitectureTest {
     @Test
     void namesSaySomething() {
         none(
-                "rule 9",
+                "these names are too vague",
                 Product.classes().stream()
                         .filter(type -> NAMES_THAT_SAY_NOTHING
                                         .matcher(type.getSimpleName())
@@ -235,7 +235,7 @@ class ArchitectureTest {
         var tests = Product.tests();
         assertTrue(tests.stream().anyMatch(type -> type.getName().equals(ArchitectureTest.class.getName())));
         none(
-                "rule 10: no Thread.sleep",
+                "tests do not sleep",
                 tests.stream()
                         .flatMap(type -> type.getAccessesFromSelf().stream()
                                 .filter(access -> access.getTarget().getName().equals("sleep")
@@ -243,7 +243,7 @@ class ArchitectureTest {
                                                 || access.getTargetOwner().isAssignableTo(TimeUnit.class)))
                                 .map(access -> at(type, "sleeps"))));
         none(
-                "rule 10: no mocking library, no @Disabled",
+                "tests use no mocking library and no @Disabled",
                 tests.stream()
                         .flatMap(type -> Product.targets(type)
                                 .map(JavaClass::getName)

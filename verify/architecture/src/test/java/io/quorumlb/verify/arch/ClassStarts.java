@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which classes have to be started, their static fields set, while another one is. What a lambda does counts as done at once;
- * what a method does that overrides the one called is not seen.
+ * The dependencies between static initialisers. A lambda body counts as executed at once; overriding methods are not
+ * followed.
  */
 final class ClassStarts {
     private final SortedMap<String, SortedSet<String>> needed = new TreeMap<>();
@@ -27,7 +27,7 @@ final class ClassStarts {
         }
     }
 
-    /** Returns the classes around a circle that begins and ends with this one, if there is one. */
+    /** Returns a cycle that starts and ends at this class, if there is one. */
     Optional<String> circle(JavaClass type) {
         String start = type.getName();
         SortedMap<String, String> ways = new TreeMap<>();

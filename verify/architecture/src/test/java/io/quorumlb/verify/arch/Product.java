@@ -15,12 +15,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All shipped classes, generated ones apart, and all test classes. */
+/** The shipped classes, without generated ones, and the test classes. */
 final class Product {
-    /** What generated code says of itself. */
+    /** The package prefix of the generated protobuf classes. */
     private static final String GENERATED = PackageTable.ROOT + "proto.";
 
-    /** What generated classes have that copy records. */
+    /** The nested type that marks a generated record builder. */
     private static final String COPIES = "$With";
 
     private static final JavaClasses ALL = new ClassFileImporter()
@@ -53,7 +53,7 @@ final class Product {
         return Tests.ALL;
     }
 
-    /** Read once, by the first test that asks. */
+    /** Imports the test classes on first use. */
     private static final class Tests {
         static final Collection<JavaClass> ALL = read();
 
@@ -89,7 +89,10 @@ final class Product {
                 .filter(target -> !target.isPrimitive());
     }
 
-    /** Returns what the called methods take and give: a value that is only passed on leaves no other trace. */
+    /**
+     * Returns the parameter and return types of called methods. A value that is only passed on leaves no other
+     * dependency.
+     */
     static Stream<JavaClass> passed(JavaClass type) {
         return type.getCodeUnitAccessesFromSelf().stream()
                 .map(JavaCodeUnitAccess::getTarget)

@@ -1,4 +1,4 @@
-/** The rules of the code's structure, held by tests. */
+/** Tests of the architecture rules. */
 @NullMarked
 package io.quorumlb.verify.arch;
 

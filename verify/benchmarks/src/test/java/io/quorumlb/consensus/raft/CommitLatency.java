@@ -63,7 +63,7 @@ public final class CommitLatency {
                 long start = System.nanoTime();
                 if (!(leader.propose(next()) instanceof ProposeOutcome.Committed)) {
                     throw new IllegalStateException(
-                            "the leader lost the leadership: measure again on a quieter machine");
+                            "the leader changed; repeat the benchmark on an idle host");
                 }
                 commits[i] = System.nanoTime() - start;
                 for (TestNode node : cluster.nodes()) {
@@ -102,7 +102,7 @@ public final class CommitLatency {
         return elapsed;
     }
 
-    /** Returns a command that changes the state and leaves its size. */
+    /** Returns a command that changes the state without growing it. */
     private Command next() {
         number++;
         return new Command.SetMemberWeight("web", "be1", number % TableMember.WEIGHT_MAX);

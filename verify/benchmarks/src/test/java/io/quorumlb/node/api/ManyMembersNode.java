@@ -21,7 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** A node with 500 pools of 20 members under writes and long lists; {@code verify/benchmarks/bench-gc} runs it with one collector after another. */
+/**
+ * Runs a node with 500 pools of 20 members under writes and long lists. {@code bench-gc} starts it once per collector.
+ */
 final class ManyMembersNode {
     private static final int POOLS = 500;
     private static final int MEMBERS = 20;
@@ -31,7 +33,7 @@ final class ManyMembersNode {
 
     private ManyMembersNode() {}
 
-    /** Takes the number of writes, and says what the process has used. */
+    /** Takes the number of writes and prints the CPU time and memory used. */
     public static void main(String[] arguments) throws Exception {
         int writes = Integer.parseInt(arguments[0]);
         try (StandaloneNode node = StandaloneNode.leading()) {

@@ -20,7 +20,7 @@ final class PagingMeasurement {
         var site = io.quorumlb.proto.v1.Site.newBuilder()
                 .addSegments(SampleRequests.SEGMENT.getSegment().toBuilder().setPrefix("10.64.0.0/16"));
         for (int pool = 0; pool < POOLS; pool++) {
-            // Hardly a probe, so that the calls are measured and not the node's own work.
+            // A long probe interval keeps the node's own work out of the measurement.
             var monitor = SampleRequests.POOL.getPool().getMonitor().toBuilder().setIntervalMillis(3_600_000);
             site.addPools(SampleRequests.POOL.getPool().toBuilder()
                     .setName("p" + pool)

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** Measures what TLS costs gossip: how long a message is on its way to a peer, and what CPU time both sides need for it. */
+/** Measures the latency and the CPU time that TLS adds to a gossip message. */
 public final class GossipCost implements AutoCloseable {
     private static final int WARM_UP = 3000;
     private static final int MESSAGES = 5000;
@@ -59,7 +59,7 @@ public final class GossipCost implements AutoCloseable {
         TestCa ca = TestCa.ofNodes(Files.createTempDirectory("quorumlb-gossip-"), List.of("n1", "n2", "n3"));
         try (var plain = new GossipCost(ca, PeerTls.OFF);
                 var secured = new GossipCost(ca, PeerTls.REQUIRE)) {
-            measure("a beat", GossipMessages.of(GossipMessages.beat(N1, 7, 1)), plain, secured);
+            measure("a heartbeat", GossipMessages.of(GossipMessages.beat(N1, 7, 1)), plain, secured);
             measure("500 members", GossipMessages.large(N3, 500), plain, secured);
         }
     }
@@ -76,7 +76,7 @@ public final class GossipCost implements AutoCloseable {
         }
         Durations.print(what + ", plain text", plainNanos);
         Durations.print(what + ", TLS", securedNanos);
-        // In turns, and summed up: the clock of CPU time ticks every 10 ms.
+        // Alternate and sum up, because the CPU clock has a resolution of 10 ms.
         double plainMicros = 0;
         double securedMicros = 0;
         for (int i = 0; i < ROUNDS; i++) {
@@ -87,7 +87,7 @@ public final class GossipCost implements AutoCloseable {
                 "%-28s CPU time %.0f us, with TLS %.0f us%n", what, plainMicros / ROUNDS, securedMicros / ROUNDS);
     }
 
-    /** Returns the time from sending to hearing. */
+    /** Returns the time from sending to receiving. */
     private long send(GossipMessage message) throws InterruptedException {
         long start = System.nanoTime();
         links.send(N2, message);
@@ -95,7 +95,7 @@ public final class GossipCost implements AutoCloseable {
         return System.nanoTime() - start;
     }
 
-    /** Returns the microseconds of CPU time for each of so many messages. */
+    /** Sends the message repeatedly and returns the CPU microseconds per message. */
     private double send(GossipMessage message, int count) throws InterruptedException {
         var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         long before = system.getProcessCpuTime();

@@ -59,7 +59,7 @@ public final class OvsInstallBench {
         }
     }
 
-    /** The switch gives a greeting one second; the first one of a busy machine's JVM may take longer. */
+    /** The switch allows one second for the handshake, and a cold JVM on a busy host may need longer. */
     private static void connect(OvsDatapath datapath) throws DatapathException {
         try {
             var _ = datapath.readBack();
@@ -112,7 +112,7 @@ public final class OvsInstallBench {
                 .forEach(this::print);
     }
 
-    /** What {@code ovs-ofctl} does: packets may still follow cached decisions when it returns. */
+    /** Commits like {@code ovs-ofctl}: packets may still follow cached megaflows on return. */
     private void commit(FlowDelta delta) throws OpenFlowException {
         bare.commit(delta, OURS.value(), OURS.mask());
     }
@@ -127,7 +127,7 @@ public final class OvsInstallBench {
         }
     }
 
-    /** Returns what of theirs is compared: both ends of an install with the only one that theirs has. */
+    /** Returns the ovs-ofctl measurement to compare with. It has only one end point for an install. */
     private static String beside(String what) {
         return switch (what) {
             case "install all, until committed" -> "install all into an empty switch";
@@ -136,7 +136,7 @@ public final class OvsInstallBench {
         };
     }
 
-    /** Of the second half: the first warms the JVM up. */
+    /** Returns the median of the second half; the first half warms up the JVM. */
     private double median(String key) {
         List<Long> all = nanos.getOrDefault(key, List.of());
         long[] warm = all.subList(all.size() / 2, all.size()).stream()

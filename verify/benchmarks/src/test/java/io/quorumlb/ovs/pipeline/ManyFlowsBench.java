@@ -48,7 +48,7 @@ public final class ManyFlowsBench {
         System.out.printf("%d flows of %d pools%n", flows.size(), POOLS);
         measure("copy all without counters", held::ownFlows);
         measure("find those of one pool", () -> ReadBack.flowsOf(held, one));
-        measure("work out what is desired", () -> Pipeline.flows(intent(100)));
+        measure("compute the desired flows", () -> Pipeline.flows(intent(100)));
         measure("compare, nothing differs", () -> FlowDelta.between(held.ownFlows(), flows));
         measure("compare, one member of each pool is out", () -> FlowDelta.between(held.ownFlows(), others));
     }
@@ -64,7 +64,7 @@ public final class ManyFlowsBench {
         System.out.printf("%-42s %8.1f ms%n", what, nanos[ROUNDS / 2] / 1e6);
     }
 
-    /** Returns what a node wants of its switch; of each pool the first member has the given weight, the others 100. */
+    /** Returns the desired switch state. The first member of each pool has the given weight, the others 100. */
     private static SwitchIntent intent(int first) {
         List<ServedPool> pools = new ArrayList<>();
         for (int id = 1; id <= POOLS; id++) {

@@ -75,7 +75,7 @@ public final class OutageBench {
             install(datapath);
             return true;
         } catch (DatapathException _) {
-            // It is not back yet.
+            // The switch has not restarted yet.
             return false;
         }
     }
@@ -96,8 +96,7 @@ public final class OutageBench {
             outages.add(after - before);
         }
         System.out.printf(
-                "ovs-vswitchd killed %d times, %d slots, %d probes/s: no answer for median %.0f ms, worst %.0f ms; seen gone to"
-                        + " proven median %.0f ms, worst %.0f ms%n",
+                "ovs-vswitchd killed %d times, %d slots, %d probes/s: outage median %.0f ms, worst %.0f ms; detection to" + " verification median %.0f ms, worst %.0f ms%n",
                 killed.size(),
                 LabIntent.SLOTS,
                 PER_SECOND,

@@ -5,18 +5,18 @@ import io.quorumlb.net.MacAddress;
 import java.nio.ByteBuffer;
 
 /**
- * Frames of 60 bytes (the least that Ethernet carries, its checksum apart) from many clients to one address and port, all checksums right: conntrack
- * ignores packets with wrong ones.
+ * Builds minimum-size (60-byte) frames from many clients to one address and port. The checksums are valid, because
+ * conntrack ignores packets with bad ones.
  *
- * @param source MAC address of the sender
- * @param target MAC address of the load balancer
- * @param vip destination
- * @param port destination port
+ * @param source the sender's MAC address
+ * @param target the load balancer's MAC address
+ * @param vip the destination address
+ * @param port the destination port
  */
 record Frames(MacAddress source, MacAddress target, Ipv4Address vip, int port) {
     static final int BYTES = 60;
 
-    /** First address of 198.18.0.0/15, the range for benchmarks; members count and drop what comes from there. */
+    /** The start of 198.18.0.0/15, the benchmark range. Members count and drop packets from it. */
     private static final int CLIENTS = 198 << 24 | 18 << 16;
 
     private static final int CLIENTS_BITS = 10;
@@ -27,9 +27,9 @@ record Frames(MacAddress source, MacAddress target, Ipv4Address vip, int port) {
     private static final int PROTOCOL_UDP = 17;
     private static final int WORD = 0xffff;
 
-    /** What a frame carries. */
+    /** The packet type of a frame. */
     enum Kind {
-        /** An acknowledgement without data: a packet of a connection that is under way. */
+        /** An ACK without data, as in an established connection. */
         ACK(PROTOCOL_TCP, 0x10),
         /** A connection's first packet. */
         SYN(PROTOCOL_TCP, 0x02),

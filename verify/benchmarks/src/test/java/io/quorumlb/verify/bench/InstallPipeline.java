@@ -52,12 +52,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Puts the product's flows for some listeners and their members into a switch, as a node would, and checks them by reading back. */
+/** Installs the product's flows for some listeners and members, as a node would, and verifies them by reading back. */
 public final class InstallPipeline {
     private static final int SLOTS = 1024;
     private static final int TRIES = 5;
 
-    /** No port has such a number: the bench's networks have no interface of the node's own. */
+    /** An unused port number: the benchmark's networks have no internal port. */
     private static final int NO_INTERNAL_PORT = 0xf000;
 
     private InstallPipeline() {}
@@ -78,12 +78,12 @@ public final class InstallPipeline {
     public static void main(String[] arguments) {
         try {
             Site site = Site.read(System.in);
-            // A node asks again when a connection breaks; so does this.
+            // Like a node, retry when the connection breaks.
             SlotFunction function =
                     SlotFunction.valueOf(arguments[2].toUpperCase(Locale.ROOT).replace('-', '_'));
             for (int left = TRIES; !installed(site, function, Path.of(arguments[0]), arguments[1]); left--) {
                 if (left == 1) {
-                    throw new IOException("no connection to the switch lasted; tried " + TRIES + " times");
+                    throw new IOException("the connection to the switch failed " + TRIES + " times");
                 }
             }
         } catch (IOException | DatapathException | IllegalArgumentException failed) {

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Times new connections at a fixed rate, whatever the answers do: connect, one HTTP request, the whole answer until the server closes. A time counts from the
- * moment when the connection was due, so that a stall is seen by all that fell into it.
+ * Measures connection latency in an open loop at a fixed rate: connect, send one HTTP request, read until the server
+ * closes. Each latency counts from the scheduled start, which avoids coordinated omission.
  */
 public final class OpenLoop {
     private static final byte[] REQUEST = "GET / HTTP/1.0\r\nHost: bench\r\n\r\n".getBytes(StandardCharsets.US_ASCII);

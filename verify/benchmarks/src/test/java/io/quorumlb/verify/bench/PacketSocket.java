@@ -17,16 +17,16 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
-/** Sends frames on one interface, many with one call of {@code sendmmsg}; receives nothing. One thread only. */
+/** Sends batches of frames on one interface with {@code sendmmsg}. Not thread-safe. */
 final class PacketSocket implements AutoCloseable {
-    /** Frames of one call. */
+    /** The maximum number of frames per call. */
     static final int BATCH = 32;
 
     private static final int AF_PACKET = 17;
     private static final int SOCK_RAW = 3;
     private static final int ENOBUFS = 105;
     private static final int EAGAIN = 11;
-    /** Sizes of struct sockaddr_ll, iovec and mmsghdr, and the places of iov and iovlen in the last. */
+    /** The sizes of struct sockaddr_ll, iovec and mmsghdr, and the offsets of iov and iovlen in mmsghdr. */
     private static final int ADDRESS_BYTES = 20;
 
     private static final int VECTOR_BYTES = 16;

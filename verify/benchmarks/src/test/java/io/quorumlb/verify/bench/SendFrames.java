@@ -11,8 +11,9 @@ import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends frames at a rate. Reads a request per line, {@code KIND FIRST FLOWS RATE FRAMES}: frames of that kind, of FLOWS connections from number FIRST on,
- * again from the first when all had their turn, at RATE frames per second. Answers with {@code FRAMES MICROSECONDS}: how many the kernel took, in which time.
+ * Sends frames at a fixed rate. Each input line is {@code KIND FIRST FLOWS RATE FRAMES}: send FRAMES frames of that
+ * kind at RATE per second, cycling through FLOWS connections from number FIRST. Each output line is {@code FRAMES
+ * MICROSECONDS}: the frames that the kernel accepted and the elapsed time.
  */
 public final class SendFrames {
     private static final long PARK_NANOS_MIN = 200_000;
@@ -35,7 +36,7 @@ public final class SendFrames {
         try (var requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (String line = requests.readLine(); line != null; line = requests.readLine()) {
                 String[] words = line.split(" ", -1);
-                // A socket per request: its memory for frames goes with it.
+                // One socket per request, so that its frame memory is freed with it.
                 try (var socket = new PacketSocket(arguments[0])) {
                     System.out.println(new SendFrames(socket, frames)
                             .send(
@@ -65,7 +66,7 @@ public final class SendFrames {
             int count = (int) Math.min(Math.min(PacketSocket.BATCH, flows - next), wanted - offered);
             int sent = socket.send(memory, next, count);
             taken += sent;
-            // A frame that the kernel had no room for is skipped, else one connection would be sent again and again.
+            // Skip a frame that the kernel rejects; otherwise one connection would be sent repeatedly.
             offered += Math.max(sent, 1);
         }
         return taken + " " + (System.nanoTime() - start) / 1000;

@@ -1,4 +1,4 @@
-/** What {@code verify/benchmarks/bench-dataplane} runs beside the switch: the product's own install, a frame sender, a latency probe. */
+/** Helper programs of {@code bench-dataplane}: the flow installer, a frame sender and a latency probe. */
 @NullMarked
 package io.quorumlb.verify.bench;
 

@@ -11,20 +11,20 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.ObjectMapper;
 
-/** Times how long a member that fails still gets new connections, as the client sees it. */
+/** Measures how long a failed member still receives new connections, as seen by the client. */
 final class Detections implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String MEMBER = "be1";
     private static final String FAULT_SECONDS = "5";
     private static final int USAGE = 64;
 
-    /** Begins at any moment between two probes of a second's interval. */
+    /** Each fault starts at a random point of the one-second probe interval. */
     private static final int PHASE_MILLIS = 1000;
 
     private final Site site = Site.running();
     private final Random random = new Random(1);
 
-    /** How a member fails. */
+    /** The failure modes of a member. */
     private enum Fault {
         KILLED("kill-member"),
         FROZEN("pause-member"),
@@ -53,8 +53,7 @@ final class Detections implements AutoCloseable {
                     && arguments[i + 1].matches("[1-9][0-9]{0,3}")) {
                 times = Integer.parseInt(arguments[++i]);
             } else {
-                System.err.println("measure-detection: do not understand '" + arguments[i]
-                        + "'; usage: measure-detection [--times 1..9999] [--json]");
+                System.err.println("bench-detection: invalid argument '" + arguments[i] + "'; usage: bench-detection [--times 1..9999] [--json]");
                 System.exit(USAGE);
             }
         }
@@ -102,8 +101,8 @@ final class Detections implements AutoCloseable {
                             .toList()));
             return;
         }
-        System.out.println("milliseconds from the first to the last new connection that a failed member got");
-        System.out.printf("%-12s %5s %9s %9s %9s%n", "member", "n", "median", "least", "most");
+        System.out.println("milliseconds from the first to the last new connection sent to a failed member");
+        System.out.printf("%-12s %5s %9s %9s %9s%n", "member", "n", "median", "min", "max");
         for (Samples samples : all) {
             System.out.printf(
                     Locale.ROOT,

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.ObjectMapper;
 
-/** Times the running site: how fast members and leaders that fail are replaced, and how fast a write is proven. */
+/** Measures in the running lab how fast failed members and leaders are replaced, and how fast a write is verified. */
 final class Measure implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int USAGE = 64;
@@ -39,8 +39,7 @@ final class Measure implements AutoCloseable {
                     && arguments[i + 1].matches("[0-9]{1,6}")) {
                 counts.put(arguments[i], Integer.valueOf(arguments[++i]));
             } else {
-                System.err.println("measure: do not understand '" + arguments[i]
-                        + "'; usage: measure [--detections N] [--failovers N] [--commits N] [--json]");
+                System.err.println("bench-failover: invalid argument '" + arguments[i] + "'; usage: bench-failover [--detections N] [--failovers N] [--commits N] [--json]");
                 System.exit(USAGE);
             }
         }
@@ -54,11 +53,11 @@ final class Measure implements AutoCloseable {
         print(all, json);
     }
 
-    /** A member freezes -> all three switches hold the table without it. */
+    /** Measures the time from freezing a member until all three switches have a table without it. */
     private void detections(int count, List<Samples> all) {
         List<Duration> times = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            // Probes come once a second: freeze at any moment between two.
+            // Probes run once a second, so freeze at a random point of the interval.
             LockSupport.parkNanos(random.nextInt(1_000_000_000));
             try {
                 var since = Waiting.start();
@@ -74,7 +73,7 @@ final class Measure implements AutoCloseable {
         add(all, "member frozen -> out of both pools on all three switches", times);
     }
 
-    /** The leader freezes -> a write through another node succeeds. */
+    /** Measures the time from freezing the leader until a write through another node succeeds. */
     private void failovers(int count, List<Samples> all) {
         List<Duration> times = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -103,7 +102,7 @@ final class Measure implements AutoCloseable {
         }
     }
 
-    /** A weight is set -> every switch has proven the generation that reflects it. */
+    /** Measures the time from a weight change until every switch has verified the new generation. */
     private void commits(int count, List<Samples> all) {
         String leader = site.leader();
         commits(count, site.api(leader), "leader", all);
@@ -123,7 +122,7 @@ final class Measure implements AutoCloseable {
                 WaitForGenerationResponse proof = node.waitFor(revision, LIMIT);
                 Duration end = since.elapsed();
                 if (!proof.getProven() || proof.getProvenByCount() != Site.NODES.size()) {
-                    throw new IllegalStateException("change %d is not proven by all: %s".formatted(i, proof));
+                    throw new IllegalStateException("change %d was not verified by all nodes: %s".formatted(i, proof));
                 }
                 written.add(committed);
                 proven.add(end);
@@ -132,10 +131,10 @@ final class Measure implements AutoCloseable {
         } finally {
             node.weigh("be1", 1);
         }
-        add(all, "weight set through the " + role + " -> answered", written);
-        add(all, "weight set through the " + role + " -> proven by all three", proven);
+        add(all, "weight set through the " + role + " -> committed", written);
+        add(all, "weight set through the " + role + " -> verified by all three", proven);
         if (role.equals("leader")) {
-            add(all, "leader submits generation (write answered) -> third proof", between);
+            add(all, "write committed -> third verification", between);
         }
     }
 

@@ -54,7 +54,7 @@ final class GossipMeasurement {
     private static final HealthMonitor MONITOR =
             TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
 
-    /** Processor time, so that a busy machine does not count. */
+    /** CPU time, so that other load on the host does not count. */
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private final FakeLog log = new FakeLog();
@@ -170,7 +170,7 @@ final class GossipMeasurement {
         int memberCount = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
         int poolCount = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 200;
         var measurement = new GossipMeasurement(memberCount, poolCount);
-        // Without a leader nodes wait with everything; one that is not measured takes no time.
+        // Nodes wait until there is a leader. A leader outside the measured nodes costs no time.
         measurement.log.elect(List.of(arguments).contains("lead") ? ClusterFixture.N1 : new NodeId("elsewhere"));
         System.out.printf(
                 "%d nodes, %d members in %d pools; per node%n", ClusterFixture.NODES.size(), memberCount, poolCount);
@@ -180,7 +180,7 @@ final class GossipMeasurement {
         measurement.forget();
         Duration rest = Duration.ofSeconds(20);
         measurement.run(rest);
-        measurement.print("at rest", rest);
+        measurement.print("idle", rest);
         measurement.forget();
         measurement.halfDies(new Random(1));
     }
