@@ -125,21 +125,21 @@ async function orchestrate(segmentIsThere) {
   const drain = randomUUID();
   let draining;
 
-  await step('ask what would be made', async () => {
+  await step('dry run', async () => {
     const { changes } = await cluster.call('Apply', { site: site(segmentIsThere), dry_run: true });
-    must(changes.every(({ verb }) => verb === 'CHANGE_VERB_CREATE'), `something is there: ${JSON.stringify(changes)}`);
+    must(changes.every(({ verb }) => verb === 'CHANGE_VERB_CREATE'), `objects already exist: ${JSON.stringify(changes)}`);
     whole = changes.length;
     return `${whole} objects`;
   });
 
-  await step('make it at once', async () => {
+  await step('create the service', async () => {
     begun = true;
     expected.push('pool created');
     values.member.forEach((_, at) => expected.push(`member m${at + 1} created: enabled, weight 100`));
     expected.push(`listener ${pool} created`);
     const { revision, changes } = await cluster.write('Apply', { site: site(segmentIsThere) });
-    must(changes.length === whole, `${changes.length} objects were made, ${whole} were announced`);
-    return `revision ${revision}, proven as generation ${await cluster.proven(pool, revision, patience)}`;
+    must(changes.length === whole, `${changes.length} objects were created, the dry run listed ${whole}`);
+    return `revision ${revision}, verified as generation ${await cluster.proven(pool, revision, patience)}`;
   });
 
   await step('wait until all members take traffic', async () => {
@@ -161,32 +161,32 @@ async function orchestrate(segmentIsThere) {
     draining = await change('DrainMember', drained, 'member m1 changed: drained, weight 100', { request_id: drain });
     const { slots } = await memberStatus('m1');
     must(slots === 0, `m1 still has ${slots} slots`);
-    return `proven as generation ${draining.generation}, no slot is left`;
+    return `verified as generation ${draining.generation}, no slot is left`;
   });
 
   await step('deploy', () => pause(Number(values['pause-seconds']) * 1_000));
 
   await step('enable m1', async () => {
     const { generation } = await change('EnableMember', drained, enabled('m1', 100));
-    must((await digest()) === before, 'the table is another one than before the drain');
-    return `proven as generation ${generation}, the table is the one of before`;
+    must((await digest()) === before, 'the table differs from the one before the drain');
+    return `verified as generation ${generation}, the table is restored`;
   });
 
-  await step('ask for the drain again under its id', async () => {
+  await step('retry the drain with its request ID', async () => {
     const { revision } = await cluster.write('DrainMember', drained, { request_id: drain });
-    must(revision === draining.revision, `answered revision ${revision}, must be that of then, ${draining.revision}`);
+    must(revision === draining.revision, `returned revision ${revision}, expected ${draining.revision}`);
     const { member } = await memberStatus('m1');
-    must(member.admin === 'ADMIN_STATE_ENABLED', `it was done twice: m1 is ${member.admin}`);
-    return `answered as then, revision ${revision}; m1 is enabled still`;
+    must(member.admin === 'ADMIN_STATE_ENABLED', `the drain was applied twice: m1 is ${member.admin}`);
+    return `first result returned, revision ${revision}; m1 is still enabled`;
   });
 
-  await step('change a weight on a wrong assumption', async () => {
+  await step('change a weight with a stale revision', async () => {
     const wrong = { expected_revision: draining.revision };
     const refusal = await cluster.write('SetMemberWeight', { ...drained, weight: 50 }, wrong).then(
       () => undefined,
       (told) => told,
     );
-    must(refusal?.code === status.ABORTED, `must be refused with ABORTED, is ${refusal ?? 'done'}`);
+    must(refusal?.code === status.ABORTED, `must be rejected with ABORTED, is ${refusal ?? 'done'}`);
     return refusal.details;
   });
 
@@ -204,13 +204,13 @@ async function orchestrate(segmentIsThere) {
     };
     const { generation } = await weigh(5);
     must((await digest()) !== before, 'the table is the same');
-    return `proven as generation ${generation}`;
+    return `verified as generation ${generation}`;
   });
 
-  await step('take it back', async () => {
+  await step('revert the weight', async () => {
     const { generation } = await change('SetMemberWeight', { ...drained, weight: 100 }, enabled('m1', 100));
-    must((await digest()) === before, 'the table is another one than before');
-    return `proven as generation ${generation}, the table is the one of before`;
+    must((await digest()) === before, 'the table was not restored');
+    return `verified as generation ${generation}, the table is restored`;
   });
 
   await step('serve on', () => pause(Number(values['pause-seconds']) * 1_000));
@@ -231,13 +231,13 @@ try {
 }
 try {
   if (begun) {
-    await step('delete it all', () => removeAll(segmentIsThere));
+    await step('delete the service', () => removeAll(segmentIsThere));
   }
   if (!failed) {
     expected.push(`listener ${pool} deleted`);
     values.member.forEach((_, at) => expected.push(`member m${at + 1} deleted: enabled, weight 100`));
     expected.push('pool deleted');
-    await step('look at what the watch has told', async () => {
+    await step('check the watch events', async () => {
       const generations = await witness.told(expected);
       return `${expected.length} events and ${generations} generations, in order`;
     });

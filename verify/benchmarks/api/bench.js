@@ -31,10 +31,10 @@ const values = argumentsOf(
     ' [--pools N] [--members N] [--flips N] [--rate N] [--seconds N] [--watchers N]',
 );
 const SETTLE_MILLIS = 600_000;
-const wanted = numbers();
+const settings = numbers();
 const figures = new Figures();
 const cluster = new Cluster(values);
-let trouble;
+let failure;
 
 function numbers() {
   const at = (option, least, most) => number(values, option, least, most);
@@ -57,7 +57,7 @@ function numbers() {
 }
 
 /** A watcher with its own connection. Counts the change events of the benchmark's members. */
-class Follower {
+class Watcher {
   changed = 0;
   #cluster = new Cluster(values);
   #watch;
@@ -88,11 +88,11 @@ class Follower {
  * Returns the number of events that watchers missed, once no more arrive. A write without a response may still have been
  * committed, so every watcher must receive each event that any watcher received.
  */
-async function unheard(followers, done) {
+async function missedEvents(watchers, done) {
   let most = done;
   const missing = () => {
-    most = Math.max(most, ...followers.map(({ changed }) => changed));
-    return followers.reduce((sum, { changed }) => sum + most - changed, 0);
+    most = Math.max(most, ...watchers.map(({ changed }) => changed));
+    return watchers.reduce((sum, { changed }) => sum + most - changed, 0);
   };
   for (const end = Date.now() + 60_000; missing() > 0 && Date.now() < end; ) {
     await pause(50);
@@ -102,43 +102,43 @@ async function unheard(followers, done) {
 
 /** Writes at a fixed rate in an open loop. Each latency counts from the write's scheduled time. */
 async function writes() {
-  const followers = Array.from({ length: wanted.watchers }, () => new Follower());
-  await Promise.all(followers.map((follower) => follower.begun()));
-  const count = wanted.rate * wanted.seconds;
+  const watchers = Array.from({ length: settings.watchers }, () => new Watcher());
+  await Promise.all(watchers.map((watcher) => watcher.begun()));
+  const count = settings.rate * settings.seconds;
   const latencies = [];
   const asked = [];
-  const refusals = [];
+  const errors = [];
   const start = performance.now();
   for (let i = 0; i < count; i++) {
-    const due = start + (i * 1_000) / wanted.rate;
+    const due = start + (i * 1_000) / settings.rate;
     await pause(Math.max(0, due - performance.now()));
-    const round = Math.floor(i / wanted.manyPools);
+    const round = Math.floor(i / settings.manyPools);
     const request = {
-      pool: `${PREFIX}${i % wanted.manyPools}`,
-      member: `m${Math.floor(round / 2) % wanted.fewMembers}`,
+      pool: `${PREFIX}${i % settings.manyPools}`,
+      member: `m${Math.floor(round / 2) % settings.fewMembers}`,
       weight: round % 2 === 0 ? 50 : 100,
     };
     asked.push(
       cluster.write('SetMemberWeight', request).then(
         () => latencies.push(performance.now() - due),
-        (refusal) => refusals.push(refusal),
+        (refusal) => errors.push(refusal),
       ),
     );
   }
   await Promise.all(asked);
   const took = (performance.now() - start) / 1_000;
-  const missed = await unheard(followers, latencies.length);
-  const broken = followers.reduce((sum, follower) => sum + follower.breaks(), 0);
-  followers.forEach((follower) => follower.end());
-  const what = `${count} writes, ${wanted.rate}/s, ${wanted.watchers} followers`;
-  figures.add(`${what}: failed`, refusals.length, 'writes', 0);
-  figures.add(`${what}: time for all`, took, 's', wanted.seconds + 2);
+  const missed = await missedEvents(watchers, latencies.length);
+  const broken = watchers.reduce((sum, watcher) => sum + watcher.breaks(), 0);
+  watchers.forEach((watcher) => watcher.end());
+  const what = `${count} writes, ${settings.rate}/s, ${settings.watchers} watchers`;
+  figures.add(`${what}: failed`, errors.length, 'writes', 0);
+  figures.add(`${what}: time for all`, took, 's', settings.seconds + 2);
   figures.add(`${what}: p50`, quantile(latencies, 0.5), 'ms');
   figures.add(`${what}: p99`, quantile(latencies, 0.99), 'ms');
   figures.add(`${what}: events missed by a watcher`, missed, 'events', 0);
   figures.add(`${what}: watch streams broken`, broken, 'times', 0);
-  if (refusals.length > 0) {
-    console.error(`first error: ${refusals[0].message}`);
+  if (errors.length > 0) {
+    console.error(`first error: ${errors[0].message}`);
   }
 }
 
@@ -197,7 +197,7 @@ async function flips() {
       }
     },
     (refusal) => {
-      trouble = refusal;
+      failure = refusal;
     },
   );
   const before = await standing();
@@ -205,10 +205,10 @@ async function flips() {
   const proofs = [];
   const wholes = [];
   try {
-    for (let i = 0; i < wanted.flips; i++) {
+    for (let i = 0; i < settings.flips; i++) {
       const pair = Math.floor(i / 2);
-      const pool = `${PREFIX}${pair % wanted.pools}`;
-      const request = { pool, member: `m${pair % wanted.members}` };
+      const pool = `${PREFIX}${pair % settings.pools}`;
+      const request = { pool, member: `m${pair % settings.members}` };
       const key = `${pool} ${due.get(pool) + 1}`;
       due.set(pool, due.get(pool) + 1);
       const start = performance.now();
@@ -222,7 +222,7 @@ async function flips() {
         await Promise.race([new Promise((then) => wake.set(key, then)), pause(5_000)]);
       }
       if (!decided.has(key)) {
-        throw trouble ?? new Error(`the watch did not deliver generation ${key}`);
+        throw failure ?? new Error(`the watch did not deliver generation ${key}`);
       }
       proofs.push(Math.max(0, end - decided.get(key)));
       wholes.push(end - start);
@@ -232,24 +232,24 @@ async function flips() {
   }
   const after = await standing();
   const others = [...after.generations].filter(([name, generation]) => generation !== (due.get(name) ?? 0)).length;
-  const what = `one of ${wanted.members} members flips, ${wanted.pools} pools, n=${wanted.flips}`;
+  const what = `one of ${settings.members} members flips, ${settings.pools} pools, n=${settings.flips}`;
   figures.add(`${what}: decided -> verified by all, p50`, quantile(proofs, 0.5), 'ms');
   figures.add(`${what}: decided -> verified by all, p99`, quantile(proofs, 0.99), 'ms', 1_000);
   figures.add(`${what}: requested -> verified by all, p99`, quantile(wholes, 0.99), 'ms');
   figures.add(`${what}: pools rebuilt unnecessarily`, others, 'pools', 0);
-  const each = (after.flowMods - before.flowMods) / wanted.flips / after.nodes;
+  const each = (after.flowMods - before.flowMods) / settings.flips / after.nodes;
   figures.add(`${what}: flow-mods for each flip and node`, each, 'flows', 256);
 }
 
 async function measure(segments) {
-  const large = await apply(cluster, siteOf(values, segments, wanted.manyPools, wanted.fewMembers));
-  figures.add(`apply ${wanted.manyPools} pools x ${wanted.fewMembers} members`, large, 'ms', 5_000);
+  const large = await apply(cluster, siteOf(values, segments, settings.manyPools, settings.fewMembers));
+  figures.add(`apply ${settings.manyPools} pools x ${settings.fewMembers} members`, large, 'ms', 5_000);
   figures.add('until every member is eligible and verified by every node', await settled(), 's');
-  await listing(wanted.manyPools * wanted.fewMembers);
+  await listing(settings.manyPools * settings.fewMembers);
   await writes();
   await removeAll(cluster, segments[0]?.name);
-  const wide = await apply(cluster, siteOf(values, segments, wanted.pools, wanted.members));
-  figures.add(`apply ${wanted.pools} pools x ${wanted.members} members`, wide, 'ms');
+  const wide = await apply(cluster, siteOf(values, segments, settings.pools, settings.members));
+  figures.add(`apply ${settings.pools} pools x ${settings.members} members`, wide, 'ms');
   await settled();
   await flips();
 }

@@ -30,9 +30,9 @@ class ApiLintTest {
     void copy() throws IOException {
         NodeJsProgram.assumeInstalled();
         Files.createDirectories(copy.resolve(FILES));
-        Files.createDirectories(copy.resolve("scripts"));
+        Files.createDirectories(copy.resolve("verify/tools"));
         for (Path file :
-                List.of(Path.of("scripts", "lint-api"), Path.of("proto", "buf.yaml"), Path.of("proto", "api.binpb"))) {
+                List.of(Path.of("verify/tools/lint-api"), Path.of("proto", "buf.yaml"), Path.of("proto", "api.binpb"))) {
             Files.copy(ROOT.resolve(file), copy.resolve(file));
         }
         try (Stream<Path> files = Files.list(ROOT.resolve(FILES))) {
@@ -64,7 +64,7 @@ class ApiLintTest {
                 broken::output);
         NodeJsProgram accepted = lint("--accept");
         assertEquals(0, accepted.status(), accepted.output());
-        assertTrue(accepted.output().contains("this breaks clients of before, and is accepted"), accepted::output);
+        assertTrue(accepted.output().contains("accepting changes that break existing clients"), accepted::output);
         assertEquals(new NodeJsProgram(0, ""), lint());
     }
 
@@ -76,7 +76,7 @@ class ApiLintTest {
         change("string request_id = 1;", "string request_id = 19;");
         NodeJsProgram refused = lint("--accept");
         assertEquals(1, refused.status(), refused.output());
-        assertTrue(refused.output().contains("breaks what was released (format-1.binpb)"), refused::output);
+        assertTrue(refused.output().contains("break the released API (format-1.binpb)"), refused::output);
     }
 
     @Test
@@ -84,7 +84,7 @@ class ApiLintTest {
         change("string request_id = 1;", "string request_id = 1;\n  string other_id = 19;");
         NodeJsProgram grown = lint();
         assertEquals(0, grown.status(), grown.output());
-        assertTrue(grown.output().contains("the API has grown"), grown::output);
+        assertTrue(grown.output().contains("the API has additions"), grown::output);
     }
 
     @Test
@@ -99,7 +99,7 @@ class ApiLintTest {
     void wrongArgumentsAreSaid() throws Exception {
         NodeJsProgram lint = lint("--accpt");
         assertEquals(64, lint.status(), lint.output());
-        assertTrue(lint.output().contains("do not understand '--accpt'"), lint::output);
+        assertTrue(lint.output().contains("invalid argument '--accpt'"), lint::output);
     }
 
     private void change(String before, String after) throws IOException {
@@ -111,7 +111,7 @@ class ApiLintTest {
 
     private NodeJsProgram lint(String... arguments) throws IOException, InterruptedException {
         return NodeJsProgram.run(new ProcessBuilder(Stream.concat(
-                        Stream.of(copy.resolve("scripts").resolve("lint-api").toString()), Stream.of(arguments))
+                        Stream.of(copy.resolve("verify/tools/lint-api").toString()), Stream.of(arguments))
                 .toList()));
     }
 }

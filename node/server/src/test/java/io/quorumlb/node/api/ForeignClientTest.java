@@ -37,13 +37,13 @@ class ForeignClientTest {
         NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", endpoint);
         assertEquals(0, client.status(), client.output());
         for (String step : List.of(
-                "make it at once: revision 1, proven",
-                "drain m1: proven as generation",
-                "enable m1: proven",
-                "m1 is enabled still",
+                "create the service: revision 1, verified",
+                "drain m1: verified as generation",
+                "enable m1: verified",
+                "m1 is still enabled",
                 "the configuration is at revision",
-                "take it back: proven",
-                "look at what the watch has told: 12 events")) {
+                "revert the weight: verified",
+                "check the watch events: 12 events")) {
             assertTrue(client.output().contains(step), () -> "no '" + step + "' in " + client.output());
         }
         assertEquals(List.of(), pools());
@@ -56,7 +56,7 @@ class ForeignClientTest {
         NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", endpoint, "--pool", "web");
         assertEquals(1, client.status(), client.output());
         assertTrue(
-                client.output().contains("step 'ask what would be made' failed: something is there"), client.output());
+                client.output().contains("step 'dry run' failed: objects already exist"), client.output());
         assertEquals(List.of("web"), pools());
     }
 
@@ -65,8 +65,8 @@ class ForeignClientTest {
         node.membersAnswer = false;
         NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", endpoint, "--patience", "1");
         assertEquals(1, client.status(), client.output());
-        assertTrue(client.output().matches("(?s).*orchestrate: step '(make|wait)[^']*' failed: .*"), client.output());
-        assertTrue(client.output().contains("delete it all"), client.output());
+        assertTrue(client.output().matches("(?s).*orchestrate: step '(create|wait)[^']*' failed: .*"), client.output());
+        assertTrue(client.output().contains("delete the service"), client.output());
         assertEquals(List.of(), pools());
     }
 
@@ -75,13 +75,13 @@ class ForeignClientTest {
         NodeJsProgram noPort = NodeJsProgram.run("orchestrate.js", "--endpoint", "nowhere");
         assertEquals(64, noPort.status(), noPort.output());
         assertTrue(noPort.output().contains("endpoint is 'nowhere', must be HOST:PORT"), noPort.output());
-        NodeJsProgram half = NodeJsProgram.run("bench.js", "--key", "k");
+        NodeJsProgram half = NodeJsProgram.run("../benchmarks/api/bench.js", "--key", "k");
         assertEquals(64, half.status(), half.output());
         assertTrue(half.output().contains("--cert and --key belong together"), half.output());
         NodeJsProgram nothing = NodeJsProgram.run("orchestrate.js", "--ca", "/nowhere/ca.crt");
         assertEquals(64, nothing.status(), nothing.output());
         assertTrue(nothing.output().contains("no such file or directory, open '/nowhere/ca.crt'"), nothing.output());
-        NodeJsProgram rate = NodeJsProgram.run("bench.js", "--rate", "0");
+        NodeJsProgram rate = NodeJsProgram.run("../benchmarks/api/bench.js", "--rate", "0");
         assertEquals(64, rate.status(), rate.output());
         assertTrue(rate.output().contains("rate is '0', must be 1..1000"), rate.output());
     }
@@ -90,7 +90,7 @@ class ForeignClientTest {
     @Test
     void theLoadIsMeasuredAndTakenAway() throws Exception {
         NodeJsProgram bench = NodeJsProgram.run(
-                "bench.js",
+                "../benchmarks/api/bench.js",
                 "--endpoint",
                 endpoint,
                 "--many-pools",
@@ -110,10 +110,10 @@ class ForeignClientTest {
                 "--watchers",
                 "3");
         for (String exact : List.of(
-                "20 writes, 20/s, 3 followers: not done +0 writes +0 writes +0.00 +met",
-                "20 writes, 20/s, 3 followers: changes that a follower was not told +0 events .* met",
-                "20 writes, 20/s, 3 followers: followers cut off +0 times .* met",
-                "one of 4 members flips, 3 pools, n=8: pools rebuilt without need +0 pools .* met")) {
+                "20 writes, 20/s, 3 watchers: failed +0 writes +0 writes +0.00 +met",
+                "20 writes, 20/s, 3 watchers: events missed by a watcher +0 events .* met",
+                "20 writes, 20/s, 3 watchers: watch streams broken +0 times .* met",
+                "one of 4 members flips, 3 pools, n=8: pools rebuilt unnecessarily +0 pools .* met")) {
             assertTrue(
                     bench.output().lines().anyMatch(line -> line.matches(exact)),
                     () -> "no '" + exact + "' in " + bench.output());
