@@ -28,8 +28,20 @@ public class SlotTableBenchmark {
     public HashAlgoVersion version = HashAlgoVersion.V2;
 
     /** The slot count and the member count. */
-    @Param({"1024x4", "1024x10", "1024x100", "1024x1000", "4096x10", "4096x100", "4096x1000", "65536x4", "65536x10",
-            "65536x100", "65536x1000", "65536x10000"})
+    @Param({
+        "1024x4",
+        "1024x10",
+        "1024x100",
+        "1024x1000",
+        "4096x10",
+        "4096x100",
+        "4096x1000",
+        "65536x4",
+        "65536x10",
+        "65536x100",
+        "65536x1000",
+        "65536x10000"
+    })
     public String size = "";
 
     /** The configured weights: all 1, or alternately 1 and 1000. */

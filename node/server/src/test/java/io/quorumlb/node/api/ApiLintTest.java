@@ -31,8 +31,8 @@ class ApiLintTest {
         NodeJsProgram.assumeInstalled();
         Files.createDirectories(copy.resolve(FILES));
         Files.createDirectories(copy.resolve("verify/tools"));
-        for (Path file :
-                List.of(Path.of("verify/tools/lint-api"), Path.of("proto", "buf.yaml"), Path.of("proto", "api.binpb"))) {
+        for (Path file : List.of(
+                Path.of("verify/tools/lint-api"), Path.of("proto", "buf.yaml"), Path.of("proto", "api.binpb"))) {
             Files.copy(ROOT.resolve(file), copy.resolve(file));
         }
         try (Stream<Path> files = Files.list(ROOT.resolve(FILES))) {
@@ -110,8 +110,8 @@ class ApiLintTest {
     }
 
     private NodeJsProgram lint(String... arguments) throws IOException, InterruptedException {
-        return NodeJsProgram.run(new ProcessBuilder(Stream.concat(
-                        Stream.of(copy.resolve("verify/tools/lint-api").toString()), Stream.of(arguments))
-                .toList()));
+        return NodeJsProgram.run(new ProcessBuilder(
+                Stream.concat(Stream.of(copy.resolve("verify/tools/lint-api").toString()), Stream.of(arguments))
+                        .toList()));
     }
 }

@@ -55,8 +55,7 @@ class ForeignClientTest {
         var _ = node.api().createPool(SampleRequests.POOL);
         NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", endpoint, "--pool", "web");
         assertEquals(1, client.status(), client.output());
-        assertTrue(
-                client.output().contains("step 'dry run' failed: objects already exist"), client.output());
+        assertTrue(client.output().contains("step 'dry run' failed: objects already exist"), client.output());
         assertEquals(List.of("web"), pools());
     }
 

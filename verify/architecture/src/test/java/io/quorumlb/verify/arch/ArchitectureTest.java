@@ -49,14 +49,14 @@ class ArchitectureTest {
             Pattern.compile("java\\.util\\.(Set|Map)\\.(of|ofEntries|copyOf)|.*Collectors\\.toUnmodifiable(Set|Map)");
 
     private static final SortedSet<String> PORTS = new TreeSet<>(List.of(
-            "io.quorumlb.consensus.log.GenerationLog",
+            "io.quorumlb.consensus.log.ReplicatedLog",
             "io.quorumlb.ovs.install.Datapath",
             "io.quorumlb.node.announce.Announcer",
             "io.quorumlb.node.shell.PacketTracing$Question",
             "io.quorumlb.lbctl.output.View",
             "io.quorumlb.lbctl.session.SessionCommand",
             "io.quorumlb.simulated.log.Applier",
-            "io.quorumlb.simulated.log.Links",
+            "io.quorumlb.simulated.log.ReplicaNetwork",
             "io.quorumlb.simulated.log.VirtualTime"));
 
     /** Classes that META-INF/services or logback.xml load by name. */
@@ -131,7 +131,9 @@ class ArchitectureTest {
 
     @Test
     void purePackagesBuildNoCollectionsWhoseOrderDiffersBetweenProcesses() {
-        none("pure packages need a deterministic order: use TreeMap, TreeSet or List with Collections.unmodifiable*", calls(UNORDERED));
+        none(
+                "pure packages need a deterministic order: use TreeMap, TreeSet or List with Collections.unmodifiable*",
+                calls(UNORDERED));
     }
 
     private static Stream<String> calls(Pattern forbidden) {

@@ -62,8 +62,7 @@ public final class CommitLatency {
             for (int i = 0; i < COMMITS; i++) {
                 long start = System.nanoTime();
                 if (!(leader.propose(next()) instanceof ProposeOutcome.Committed)) {
-                    throw new IllegalStateException(
-                            "the leader changed; repeat the benchmark on an idle host");
+                    throw new IllegalStateException("the leader changed; repeat the benchmark on an idle host");
                 }
                 commits[i] = System.nanoTime() - start;
                 for (TestNode node : cluster.nodes()) {

@@ -96,7 +96,8 @@ public final class OutageBench {
             outages.add(after - before);
         }
         System.out.printf(
-                "ovs-vswitchd killed %d times, %d slots, %d probes/s: outage median %.0f ms, worst %.0f ms; detection to" + " verification median %.0f ms, worst %.0f ms%n",
+                "ovs-vswitchd killed %d times, %d slots, %d probes/s: outage median %.0f ms, worst %.0f ms; detection to"
+                        + " verification median %.0f ms, worst %.0f ms%n",
                 killed.size(),
                 LabIntent.SLOTS,
                 PER_SECOND,

@@ -53,7 +53,8 @@ final class Detections implements AutoCloseable {
                     && arguments[i + 1].matches("[1-9][0-9]{0,3}")) {
                 times = Integer.parseInt(arguments[++i]);
             } else {
-                System.err.println("bench-detection: invalid argument '" + arguments[i] + "'; usage: bench-detection [--times 1..9999] [--json]");
+                System.err.println("bench-detection: invalid argument '" + arguments[i]
+                        + "'; usage: bench-detection [--times 1..9999] [--json]");
                 System.exit(USAGE);
             }
         }

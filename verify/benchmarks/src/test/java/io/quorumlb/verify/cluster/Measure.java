@@ -39,7 +39,8 @@ final class Measure implements AutoCloseable {
                     && arguments[i + 1].matches("[0-9]{1,6}")) {
                 counts.put(arguments[i], Integer.valueOf(arguments[++i]));
             } else {
-                System.err.println("bench-failover: invalid argument '" + arguments[i] + "'; usage: bench-failover [--detections N] [--failovers N] [--commits N] [--json]");
+                System.err.println("bench-failover: invalid argument '" + arguments[i]
+                        + "'; usage: bench-failover [--detections N] [--failovers N] [--commits N] [--json]");
                 System.exit(USAGE);
             }
         }

@@ -35,8 +35,8 @@ final class ClientIT {
     private static final String TRAFFIC_SECONDS_MAX = "120";
     private static final String SERVES = " wait until all members take traffic: ";
     private static final String CHANGED = " revert the weight: ";
-    private static final Pattern CHANGE =
-            Pattern.compile("(\\S+Z) (drain m1|enable m1|change the weight of m1|revert the weight): .*\\((\\d+) ms\\)");
+    private static final Pattern CHANGE = Pattern.compile(
+            "(\\S+Z) (drain m1|enable m1|change the weight of m1|revert the weight): .*\\((\\d+) ms\\)");
     private static final Pattern DELETE = Pattern.compile("(\\S+Z) delete the service.*\\((\\d+) ms\\)");
 
     /** A change of the table may break a connection that is under way: one that began so shortly before. */
