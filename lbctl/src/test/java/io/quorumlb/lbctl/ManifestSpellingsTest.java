@@ -13,7 +13,7 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.quorumlb.lbctl.file.ManifestReader;
 import io.quorumlb.lbctl.file.ManifestSchema;
-import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.file.ManifestException;
 import io.quorumlb.proto.v1.Site;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +33,8 @@ class ManifestSpellingsTest {
     }
 
     private static List<String> errors(String text) {
-        return assertThrows(CommandFailure.class, () -> ManifestReader.read("f", text))
-                .lines();
+        return assertThrows(ManifestException.class, () -> ManifestReader.read("f", text))
+                .errors();
     }
 
     @ParameterizedTest

@@ -11,8 +11,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.quorumlb.lbctl.file.ManifestReader;
 import io.quorumlb.lbctl.file.ManifestWriter;
-import io.quorumlb.lbctl.run.CommandFailure;
-import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.file.ManifestException;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Site;
 import java.util.List;
@@ -111,24 +110,23 @@ class SiteReaderTest {
                 "{[1]: 2}| f:1: the name of a field expected",
             })
     void whatIsWrongIsNamedWithItsLine(String text, String sentence) {
-        var failure = assertThrows(CommandFailure.class, () -> ManifestReader.read("f", text.replace('~', '\n')));
-        assertEquals(ExitCode.USAGE, failure.code());
-        assertTrue(failure.message().startsWith(sentence), failure.message());
+        var failure = assertThrows(ManifestException.class, () -> ManifestReader.read("f", text.replace('~', '\n')));
+        assertTrue(failure.getMessage().startsWith(sentence), failure.getMessage());
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"pools: [", "a: b: c", "\tpools: []", "pools: 'x", "%YAML 3.0\n---\n", "\u0000", "pools: []\n}"})
     void whatIsNoYamlIsRefusedWithALine(String text) {
-        var failure = assertThrows(CommandFailure.class, () -> ManifestReader.read("f", text));
-        assertTrue(failure.message().matches("(?s)f:[0-9]+: .+"), failure.message());
+        var failure = assertThrows(ManifestException.class, () -> ManifestReader.read("f", text));
+        assertTrue(failure.getMessage().matches("(?s)f:[0-9]+: .+"), failure.getMessage());
     }
 
     @Test
     void neitherDepthNorAliasesExhaustAnything() {
         for (String text : List.of(
                 "[".repeat(100_000), "pools: " + "[".repeat(100_000), "{a: ".repeat(50_000), "pools: &a [*a, *a]")) {
-            assertThrows(CommandFailure.class, () -> ManifestReader.read("f", text));
+            assertThrows(ManifestException.class, () -> ManifestReader.read("f", text));
         }
     }
 
@@ -230,8 +228,8 @@ class SiteReaderTest {
             }
             try {
                 ManifestReader.read("f", bent.toString());
-            } catch (CommandFailure e) {
-                assertTrue(e.lines().getFirst().matches("(?s)f:[0-9]+: .+"), e.message());
+            } catch (ManifestException e) {
+                assertTrue(e.errors().getFirst().matches("(?s)f:[0-9]+: .+"), e.getMessage());
             }
         }
     }

@@ -10,7 +10,7 @@ import com.networknt.schema.SpecificationVersion;
 import io.quorumlb.lbctl.file.ManifestReader;
 import io.quorumlb.lbctl.file.ManifestSchema;
 import io.quorumlb.lbctl.file.ManifestWriter;
-import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.file.ManifestException;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.testing.Repository;
@@ -83,6 +83,6 @@ class SiteSchemaTest {
             })
     void whatTheReaderRefusesIsNotValid(String text) {
         assertFalse(schema.validate(text, InputFormat.YAML).isEmpty());
-        assertThrows(CommandFailure.class, () -> ManifestReader.read("f", text));
+        assertThrows(ManifestException.class, () -> ManifestReader.read("f", text));
     }
 }

@@ -1,18 +1,15 @@
 package io.quorumlb.lbctl.client;
 
-import io.grpc.Status;
+import com.google.protobuf.ByteString;
 
-/** The outcome of one request to one node. */
-public sealed interface CallAttempt<R> {
-    /** The node sent a response. */
-    record Responded<R>(R response) implements CallAttempt<R> {}
+/** The outcome of one request to one endpoint. */
+sealed interface CallAttempt {
+    /** The node sent a serialized response. */
+    record Responded(ByteString response) implements CallAttempt {}
 
-    /** The node rejected the request; any other node would reject it too. */
-    record Rejected<R>(Status status) implements CallAttempt<R> {}
+    /** The node sent an error that a retry would not resolve. */
+    record Rejected(RejectedException error) implements CallAttempt {}
 
-    /** The request had no effect: the node was unreachable or reported that it is unavailable. */
-    record NotExecuted<R>(String reason) implements CallAttempt<R> {}
-
-    /** The request was sent but no response arrived, so the node may have executed it. */
-    record Lost<R>(String reason) implements CallAttempt<R> {}
+    /** The attempt failed, and another endpoint or a later attempt may succeed. */
+    record Failed(EndpointFailure failure) implements CallAttempt {}
 }

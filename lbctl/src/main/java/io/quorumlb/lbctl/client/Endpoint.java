@@ -1,16 +1,11 @@
 package io.quorumlb.lbctl.client;
 
-import io.quorumlb.lbctl.run.CommandFailure;
-import io.quorumlb.lbctl.run.ExitCode;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * The address of a node's API: a host and port, or the unix socket of the local node.
@@ -21,7 +16,7 @@ import picocli.CommandLine.TypeConversionException;
  */
 public record Endpoint(String host, int port, Scheme scheme) {
     /** The transport to a node. */
-    enum Scheme {
+    public enum Scheme {
         HTTP,
         HTTPS,
         /** HTTP over a unix socket. */
@@ -39,19 +34,10 @@ public record Endpoint(String host, int port, Scheme scheme) {
      * Parses a comma-separated list of endpoints.
      *
      * @param text for example 127.0.0.1:7403,https://[::1]:7403,unix:/run/quorumlb/api.sock
-     * @param origin the source of the text, for error messages
-     * @throws CommandFailure if an entry is neither [http://|https://]HOST:PORT nor unix:PATH
+     * @throws IllegalArgumentException if an entry is neither [http://|https://]HOST:PORT nor unix:PATH
      */
-    public static List<Endpoint> parseAll(String text, String origin) {
-        List<Endpoint> endpoints = new ArrayList<>();
-        for (String part : text.split(",", -1)) {
-            try {
-                endpoints.add(parse(part.strip()));
-            } catch (TypeConversionException e) {
-                throw new CommandFailure(ExitCode.USAGE, "%s: %s".formatted(origin, e.getMessage()));
-            }
-        }
-        return Collections.unmodifiableList(endpoints);
+    public static List<Endpoint> parseAll(String text) {
+ return Arrays.stream(text.split(",", -1)).map(String::strip).map(Endpoint::parse).toList();
     }
 
     /** Returns the endpoint of a unix socket. */
@@ -72,7 +58,7 @@ public record Endpoint(String host, int port, Scheme scheme) {
             }
         }
         boolean host = text.matches("(https?://)?[A-Za-z0-9.-]+");
-        throw new TypeConversionException("'%s' is not HOST:PORT with a port in 1..65535, for example %s:7403"
+        throw new IllegalArgumentException("'%s' is not HOST:PORT with a port in 1..65535, for example %s:7403"
                 .formatted(text, host ? text : "127.0.0.1"));
     }
 
@@ -91,11 +77,6 @@ public record Endpoint(String host, int port, Scheme scheme) {
     /** Returns true if the endpoint uses TLS. */
     boolean secured() {
         return scheme == Scheme.HTTPS;
-    }
-
-    /** Returns the path of the unix socket; empty for a TCP endpoint. */
-    Optional<Path> socket() {
-        return scheme == Scheme.UNIX ? Optional.of(Path.of(host)) : Optional.empty();
     }
 
     /** Returns the value of the Host header, which cannot be a path. */

@@ -1,51 +1,39 @@
 package io.quorumlb.lbctl.client;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC channel that sends one unary call over a node's HTTP API port. gRPC's own transport takes longer to load than
- * a whole lbctl command should take.
+ * Adapts the generated blocking stubs to the nodes' HTTP API. gRPC's own transport takes longer to load than a whole lbctl command should take, and would add Netty to every application.
+ *
+ * <p>A call runs inside {@link ClientCall#halfClose}. The stubs rethrow its runtime exceptions unchanged, so callers get a {@link QuorumlbException}.
  */
 final class HttpChannel extends Channel {
-    private static final int OK = 200;
+    private final Failover failover;
+    private final Duration timeout;
 
-    private final HttpConnection connection;
-    private final Duration connectTimeout;
-    private final Supplier<Duration> responseTimeout;
-    private Optional<CallAttempt<HttpReply>> attempt = Optional.empty();
-
-    /** Creates a channel for one call. See {@link HttpConnection#exchange} for the timeouts. */
-    HttpChannel(HttpConnection connection, Duration connectTimeout, Supplier<Duration> responseTimeout) {
-        this.connection = connection;
-        this.connectTimeout = connectTimeout;
-        this.responseTimeout = responseTimeout;
-    }
-
-    /** Returns the outcome of the finished call. The gRPC status alone does not show whether the node produced it. */
-    CallAttempt<HttpReply> attempt() {
-        return attempt.orElseThrow();
+    HttpChannel(Failover failover, Duration timeout) {
+        this.failover = failover;
+        this.timeout = timeout;
     }
 
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
         if (method.getType() != MethodType.UNARY) {
-            throw new IllegalArgumentException(method.getFullMethodName() + " is not a unary call");
+            throw new UnsupportedOperationException(method.getFullMethodName() + " is a streaming RPC: use QuorumlbClient.watch()");
         }
-        return new Call<>(method);
+        return new Call<>(method, options);
     }
 
     @Override
@@ -55,11 +43,13 @@ final class HttpChannel extends Channel {
 
     private final class Call<Q, R> extends ClientCall<Q, R> {
         private final MethodDescriptor<Q, R> method;
+        private final CallOptions options;
         private Optional<Listener<R>> listener = Optional.empty();
-        private ByteString request = ByteString.EMPTY;
+        private Optional<Request> request = Optional.empty();
 
-        Call(MethodDescriptor<Q, R> method) {
+        Call(MethodDescriptor<Q, R> method, CallOptions options) {
             this.method = method;
+            this.options = options;
         }
 
         @Override
@@ -79,41 +69,22 @@ final class HttpChannel extends Channel {
 
         @Override
         public void sendMessage(Q message) {
-            try (var bytes = method.streamRequest(message)) {
-                request = ByteString.readFrom(bytes);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            request = Optional.of(Request.of(method, (Message) message));
         }
 
         @Override
         public void halfClose() {
-            CallAttempt<HttpReply> result =
-                    connection.exchange(method.getFullMethodName(), request, connectTimeout, responseTimeout);
-            attempt = Optional.of(result);
-            Listener<R> responseListener = listener.orElseThrow();
-            if (result instanceof CallAttempt.Responded<HttpReply>(HttpReply reply)) {
-                if (reply.status() == OK) {
-                    responseListener.onMessage(method.parseResponse(reply.body().newInput()));
-                    responseListener.onClose(Status.OK, new Metadata());
-                } else {
-                    responseListener.onClose(status(reply), new Metadata());
-                }
-            } else {
-                responseListener.onClose(Status.UNAVAILABLE, new Metadata());
-            }
-        }
-    }
-
-    private static Status status(HttpReply reply) {
-        try {
-            var status = com.google.rpc.Status.parseFrom(reply.body());
-            return Status.fromCodeValue(status.getCode())
-                    .withDescription(status.getMessage())
-                    .withCause(new ErrorDetails(status));
-        } catch (InvalidProtocolBufferException _) {
-            return Status.INTERNAL.withDescription(
-                    "HTTP %d response with an unreadable body".formatted(reply.status()));
+            Request sent = request.orElseThrow();
+            Deadline deadline = options.getDeadline();
+            // The caller's own deadline is absolute, so it includes the node's wait.
+            Duration total = deadline == null ? timeout : Deadlines.remaining(deadline);
+            var limits = new Failover.Limits(
+                    total,
+                    Objects.requireNonNullElse(options.getOption(QuorumlbClient.ENDPOINT_TIMEOUT), total),
+                    deadline == null ? sent.serverWait() : Duration.ZERO);
+            R response = method.parseResponse(failover.call(sent, limits).newInput());
+            listener.orElseThrow().onMessage(response);
+            listener.orElseThrow().onClose(Status.OK, new Metadata());
         }
     }
 }

@@ -1,227 +1,227 @@
 package io.quorumlb.lbctl.client;
 
 import com.google.protobuf.ByteString;
-import io.quorumlb.lbctl.output.DurationText;
-import io.quorumlb.lbctl.run.TimeBudget;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.quorumlb.lbctl.client.EndpointFailure.Kind;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ProtocolException;
+import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A keep-alive connection to one node's HTTP API port. Requests and responses are binary protobuf.
+ * A keep-alive connection to one node's HTTP API port. Requests and responses are binary protobuf. Only {@link #abort} may be called concurrently.
  *
- * <p>The request body is sent only after the node accepts the headers ({@code Expect: 100-continue}). A frozen node's
- * kernel still accepts the TCP connection, but the node never receives the body and so cannot execute the request when
- * it resumes. The body is always chunked, because the node would not wait for a body of length zero.
+ * <p>The request body is sent only after the node accepts the headers ({@code Expect: 100-continue}). A frozen node's kernel still accepts the TCP connection, but the node never receives the body and so cannot execute the request when it resumes. The body is always chunked, because the node would not wait for a body of length zero.
  */
 final class HttpConnection implements AutoCloseable {
+    /** Only a node's HTTP API responds with this media type. */
+    private static final String PROTOBUF = "application/x-protobuf";
+
+    private static final int CONTINUE = 100;
+    private static final int OK = 200;
+
     /** The status with which a TLS-only port rejects plain text (RFC 2817). */
     private static final int UPGRADE_REQUIRED = 426;
 
-    private static final int CONTINUE = 100;
     private static final int SERVER_ERROR = 500;
 
     /** Added to the server-side deadline so that the client times out first. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
+    /** {@code Grpc-Timeout} has at most eight digits. */
+    private static final long TIMEOUT_MILLIS_MAX = 99_999_999;
+
     private final Endpoint endpoint;
-    private final ClusterConnection connection;
-    private Optional<HttpWire> idle = Optional.empty();
+    private final SocketAddress address;
+    private final Optional<TlsDialer> tls;
+    private final ByteTransport transport;
+    private final HttpWire wire;
+    private boolean reusable;
 
-    /** The resolved addresses of the host, next candidate first; empty until the first call. */
-    private final Deque<InetAddress> addresses = new ArrayDeque<>();
-
-    /** Creates the connection. The socket is opened by the first call. */
-    HttpConnection(Endpoint endpoint, ClusterConnection connection) {
+    /** Creates the connection. The socket is opened by the first exchange. */
+    HttpConnection(Endpoint endpoint, SocketAddress address, Optional<TlsDialer> tls) {
         this.endpoint = endpoint;
-        this.connection = connection;
+        this.address = address;
+        this.tls = tls;
+        transport = endpoint.scheme() == Endpoint.Scheme.UNIX ? new UnixSocketTransport() : new TcpTransport(endpoint, tls);
+        wire = new HttpWire(transport);
     }
 
-    /** A socket on which the server has responded to the request headers. */
-    private record Established(HttpWire wire, HttpWire.Head firstHead) {}
+    SocketAddress address() {
+        return address;
+    }
+
+    /** Returns true if the last exchange left the connection open for another one. */
+    boolean isReusable() {
+        return reusable;
+    }
 
     /**
      * Sends one request and waits for the response.
      *
-     * @param path the full method name
-     * @param message the serialized request
-     * @param connectTimeout the time allowed to reach the node
+     * @param connect the deadline for reaching the node
+     * @param connectTimeout the time that this deadline allowed, for error messages
      * @param responseTimeout the time allowed for the response, evaluated after the node is reached
-     * @return the node's response, or the reason why there is none
      */
-    CallAttempt<HttpReply> exchange(
-            String path, ByteString message, Duration connectTimeout, Supplier<Duration> responseTimeout) {
-        TimeBudget connect = new TimeBudget(connectTimeout);
-        Established established;
+    CallAttempt exchange(Request request, Optional<String> token, Deadline connect, Duration connectTimeout, Supplier<Duration> responseTimeout) {
+        boolean connected = reusable;
+        reusable = false;
+        HttpWire.Head first;
         try {
-            established = establish(head(path, responseTimeout.get()), connect);
+            if (!connected) {
+                transport.connect(address, connect);
+            }
+            transport.write(head(request, token, responseTimeout.get()), connect);
+            first = wire.readHead(connect);
         } catch (IOException e) {
-            return new CallAttempt.NotExecuted<>(describeConnectFailure(e, connectTimeout));
+            return connectFailure(e, connectTimeout);
+        } catch (CredentialsException e) {
+            return failed(Kind.MISCONFIGURED, e.getMessage());
         }
-        return established.firstHead().status() == CONTINUE
-                ? sendBody(established.wire(), message, responseTimeout.get())
-                : earlyResponse(established, connect);
+        return first.status() == CONTINUE ? sendBody(request.body(), responseTimeout.get()) : earlyResponse(first, connect);
     }
 
-    private byte[] head(String path, Duration responseTimeout) {
-        return HttpWire.ascii("POST /%s HTTP/1.1\r\nHost: %s\r\nContent-Type: %s\r\nGrpc-Timeout: %dm\r\n"
-                        .formatted(
-                                path,
-                                endpoint.hostHeader(),
-                                HttpReply.PROTOBUF,
-                                responseTimeout.plus(GRACE).toMillis())
-                + connection.authorization(endpoint)
+    private byte[] head(Request request, Optional<String> token, Duration responseTimeout) {
+        // On a unix socket the kernel identifies the caller.
+        String authorization = token.filter(_ -> endpoint.secured()).map("Authorization: Bearer %s\r\n"::formatted).orElse("");
+        return HttpWire.ascii("POST /" + request.method() + " HTTP/1.1\r\nHost: " + endpoint.hostHeader()
+                + "\r\nContent-Type: " + PROTOBUF
+                + "\r\nGrpc-Timeout: " + Math.min(responseTimeout.plus(GRACE).toMillis(), TIMEOUT_MILLIS_MAX) + "m\r\n"
+                + authorization
                 + "Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n");
     }
 
-    private Established establish(byte[] head, TimeBudget connect) throws IOException {
-        Optional<HttpWire> reused = idle;
-        idle = Optional.empty();
-        if (reused.isPresent()) {
-            try {
-                return sendHead(reused.get(), head, connect);
-            } catch (IOException _) {
-                // The node closed the idle connection. The request body was not sent, so reconnecting is safe.
-            }
-        }
-        if (endpoint.socket().isPresent()) {
-            return sendHead(HttpWire.open(endpoint.socket().get()), head, connect);
-        }
-        if (addresses.isEmpty()) {
-            addresses.addAll(List.of(InetAddress.getAllByName(endpoint.host())));
-        }
-        for (int left = addresses.size(); ; left--) {
-            // Each address may be a different node, so each gets an equal share of the remaining time.
-            var share = new TimeBudget(connect.remaining().dividedBy(left));
-            try {
-                var address = new InetSocketAddress(addresses.getFirst(), endpoint.port());
-                return sendHead(connection.open(endpoint, address, share), head, share);
-            } catch (IOException e) {
-                nextAddress();
-                if (left == 1) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    /** Returns the number of resolved addresses; 0 before the first call. */
-    int addresses() {
-        return addresses.size();
-    }
-
-    /** Switches to the next address, also for later calls. */
-    void nextAddress() {
-        close();
-        addresses.addLast(addresses.removeFirst());
-    }
-
-    private static Established sendHead(HttpWire wire, byte[] head, TimeBudget connect) throws IOException {
-        try {
-            wire.send(head);
-            return new Established(wire, wire.readHead(connect));
-        } catch (IOException e) {
-            wire.close();
-            throw e;
-        }
-    }
-
-    private String describeConnectFailure(IOException e, Duration limit) {
+    private CallAttempt connectFailure(IOException e, Duration timeout) {
+        String message = String.valueOf(e.getMessage());
         return switch (e) {
-            case SocketTimeoutException _ -> "no response within " + DurationText.exact(limit.toMillis());
-            case ConnectException _ -> "connection refused";
-            case SocketException _ when endpoint.socket().isPresent() -> "cannot open the socket: " + e.getMessage();
-            case UnknownHostException _ -> "unknown host";
-            case TlsFailure tls -> tls.describe();
-            case ProtocolException _ -> wrongPortHint(String.valueOf(e.getMessage()));
-            default ->
-                // With TLS 1.3 a node rejects the client certificate only after the handshake.
-                String.valueOf(e.getMessage()).startsWith("Received fatal alert")
-                        ? new TlsFailure(String.valueOf(e.getMessage())).describe()
-                        : "connection closed before the request was sent";
+            case SocketTimeoutException _ -> failed(Kind.UNREACHABLE, noResponse(timeout));
+            case ConnectException _ -> failed(Kind.UNREACHABLE, "connection refused");
+            case SocketException _ when endpoint.scheme() == Endpoint.Scheme.UNIX -> failed(Kind.UNREACHABLE, "cannot open the socket: " + message);
+            case TlsFailure failure -> new CallAttempt.Failed(failure.at(endpoint));
+            case ProtocolException _ -> wrongPort(message);
+            // With TLS 1.3 a node rejects the client certificate only after the handshake.
+            default -> TlsFailure.isAlert(message)
+                    ? new CallAttempt.Failed(TlsFailure.of(message).at(endpoint))
+                    : failed(Kind.UNREACHABLE, "connection closed before the request was sent");
         };
+    }
+
+    /** Reads a response that arrived before the body was sent; the request cannot have been executed. */
+    private CallAttempt earlyResponse(HttpWire.Head head, Deadline deadline) {
+        if (!isFromNode(head)) {
+            return unexpectedStatus(head.status());
+        }
+        try {
+            return decode(head, wire.readBody(head, deadline));
+        } catch (IOException _) {
+            return failed(Kind.UNREACHABLE, "connection closed before the request was sent");
+        }
+    }
+
+    private CallAttempt sendBody(ByteString body, Duration timeout) {
+        Deadline deadline = Deadlines.after(timeout);
+        try {
+            transport.write(chunked(body), deadline);
+            HttpWire.Head head = wire.readHead(deadline);
+            while (head.interim()) {
+                head = wire.readHead(deadline);
+            }
+            if (!isFromNode(head)) {
+                // A proxy may have forwarded the request before it failed.
+                return head.status() >= SERVER_ERROR
+                        ? failed(Kind.UNKNOWN_OUTCOME, "responded with HTTP " + head.status())
+                        : unexpectedStatus(head.status());
+            }
+            CallAttempt attempt = decode(head, wire.readBody(head, deadline));
+            // Only a new handshake can present a renewed certificate.
+            boolean unauthenticated = attempt instanceof CallAttempt.Rejected(var error) && error.code() == Status.Code.UNAUTHENTICATED;
+            reusable = !unauthenticated && !head.header("connection").equalsIgnoreCase("close");
+            return attempt;
+        } catch (SocketTimeoutException _) {
+            return failed(Kind.UNKNOWN_OUTCOME, noResponse(timeout));
+        } catch (IOException _) {
+            return failed(Kind.UNKNOWN_OUTCOME, "connection closed before the response arrived");
+        }
+    }
+
+    private static boolean isFromNode(HttpWire.Head head) {
+        return head.header("content-type").equals(PROTOBUF);
+    }
+
+    private CallAttempt decode(HttpWire.Head head, ByteString body) {
+        if (head.status() == OK) {
+            return new CallAttempt.Responded(body);
+        }
+        RejectedException error;
+        try {
+            error = RejectedException.of(com.google.rpc.Status.parseFrom(body), tls.flatMap(TlsDialer::certificateProblem));
+        } catch (InvalidProtocolBufferException _) {
+            return failed(Kind.UNKNOWN_OUTCOME, "responded with HTTP %d and an unreadable body".formatted(head.status()));
+        }
+        return switch (error.code()) {
+            case UNAVAILABLE -> nodeError(Kind.UNAVAILABLE, error);
+            case UNKNOWN, DEADLINE_EXCEEDED -> nodeError(Kind.UNKNOWN_OUTCOME, error);
+            default -> new CallAttempt.Rejected(error);
+        };
+    }
+
+    private CallAttempt nodeError(Kind kind, RejectedException error) {
+        String firstLine = error.getMessage().strip().lines().findFirst().orElseThrow();
+        return new CallAttempt.Failed(new EndpointFailure(endpoint, kind, firstLine, Optional.of(error.code())));
+    }
+
+    private CallAttempt unexpectedStatus(int status) {
+        if (status == UPGRADE_REQUIRED) {
+            return new CallAttempt.Failed(TlsFailure.required().at(endpoint));
+        }
+        // A server error may come from a proxy whose node is restarting.
+        return status >= SERVER_ERROR
+                ? failed(Kind.UNREACHABLE, wrongPortHint("responded with HTTP " + status))
+                : wrongPort("responded with HTTP " + status);
+    }
+
+    private CallAttempt wrongPort(String problem) {
+        return failed(Kind.MISCONFIGURED, wrongPortHint(problem));
     }
 
     private static String wrongPortHint(String problem) {
         return problem + ": is this a node's HTTP API port (default 7403)?";
     }
 
-    /** Reads a response that arrived before the body was sent; the request cannot have been executed. */
-    private static CallAttempt<HttpReply> earlyResponse(Established established, TimeBudget connect) {
-        try (HttpWire wire = established.wire()) {
-            HttpReply reply = reply(wire, established.firstHead(), connect);
-            return reply.fromNode() ? new CallAttempt.Responded<>(reply) : unexpectedStatus(reply.status());
-        } catch (IOException _) {
-            return unexpectedStatus(established.firstHead().status());
-        }
+    private CallAttempt failed(Kind kind, String message) {
+        return new CallAttempt.Failed(new EndpointFailure(endpoint, kind, message));
     }
 
-    private static CallAttempt<HttpReply> unexpectedStatus(int status) {
-        return new CallAttempt.NotExecuted<>(
-                status == UPGRADE_REQUIRED
-                        ? new TlsFailure(TlsFailure.TLS_REQUIRED).describe()
-                        : wrongPortHint("responded with HTTP %d".formatted(status)));
+    private static String noResponse(Duration timeout) {
+        long millis = timeout.toMillis();
+        return "no response within " + (millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms");
     }
 
-    private CallAttempt<HttpReply> sendBody(HttpWire wire, ByteString message, Duration responseTimeout) {
-        TimeBudget budget = new TimeBudget(responseTimeout);
-        try {
-            wire.send(chunks(message));
-            HttpWire.Head head = wire.readHead(budget);
-            while (head.interim()) {
-                head = wire.readHead(budget);
-            }
-            HttpReply reply = reply(wire, head, budget);
-            if (head.header("connection").equalsIgnoreCase("close")) {
-                wire.close();
-            } else {
-                idle = Optional.of(wire);
-            }
-            if (reply.fromNode()) {
-                return new CallAttempt.Responded<>(reply);
-            }
-            // A proxy may have forwarded the request before it failed.
-            return reply.status() >= SERVER_ERROR
-                    ? new CallAttempt.Lost<>("responded with HTTP %d".formatted(reply.status()))
-                    : unexpectedStatus(reply.status());
-        } catch (SocketTimeoutException _) {
-            wire.close();
-            return new CallAttempt.Lost<>("no response within " + DurationText.exact(responseTimeout.toMillis()));
-        } catch (IOException _) {
-            wire.close();
-            return new CallAttempt.Lost<>("connection closed before the response arrived");
-        }
-    }
-
-    private static byte[] chunks(ByteString message) {
+    private static byte[] chunked(ByteString message) {
         ByteString body = message.isEmpty()
                 ? ByteString.EMPTY
-                : text("%x\r\n".formatted(message.size())).concat(message).concat(text("\r\n"));
-        return body.concat(text("0\r\n\r\n")).toByteArray();
+                : ascii(Integer.toHexString(message.size()) + "\r\n").concat(message).concat(ascii("\r\n"));
+        return body.concat(ascii("0\r\n\r\n")).toByteArray();
     }
 
-    private static ByteString text(String ascii) {
-        return ByteString.copyFrom(HttpWire.ascii(ascii));
+    private static ByteString ascii(String text) {
+        return ByteString.copyFrom(HttpWire.ascii(text));
     }
 
-    private static HttpReply reply(HttpWire wire, HttpWire.Head head, TimeBudget budget) throws IOException {
-        return new HttpReply(head.status(), head.header("content-type"), wire.readBody(head, budget));
+    /** Makes the exchange in progress, and any later one, fail immediately. */
+    void abort() {
+        transport.abort();
     }
 
     @Override
     public void close() {
-        idle.ifPresent(HttpWire::close);
-        idle = Optional.empty();
+        transport.close();
     }
 }

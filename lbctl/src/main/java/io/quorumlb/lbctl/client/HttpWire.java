@@ -1,20 +1,16 @@
 package io.quorumlb.lbctl.client;
 
 import com.google.protobuf.ByteString;
-import io.quorumlb.lbctl.run.TimeBudget;
+import io.grpc.Deadline;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.ProtocolException;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A minimal HTTP/1.1 client connection: enough to send a POST and read its response. Every read has a deadline. */
-final class HttpWire implements AutoCloseable {
+/** A minimal reader of HTTP/1.1 responses. Every read has a deadline. */
+final class HttpWire {
     private static final int LINE_MAX = 8 << 10;
     private static final int HEADERS_MAX = 100;
     private static final int BODY_MAX = 16 << 20;
@@ -29,41 +25,8 @@ final class HttpWire implements AutoCloseable {
     private int position;
     private int end;
 
-    private HttpWire(ByteTransport transport) {
+    HttpWire(ByteTransport transport) {
         this.transport = transport;
-    }
-
-    /** Opens a plain TCP connection. */
-    static HttpWire open(InetSocketAddress address, TimeBudget budget) throws IOException {
-        return over(connect(address, budget));
-    }
-
-    /** Connects to the local node's unix socket. */
-    static HttpWire open(Path socket) throws IOException {
-        return new HttpWire(new UnixSocketTransport(socket));
-    }
-
-    /** Wraps a connected socket. */
-    static HttpWire over(Socket socket) throws IOException {
-        return new HttpWire(new TcpTransport(socket));
-    }
-
-    /** Returns a connected socket. */
-    static Socket connect(InetSocketAddress address, TimeBudget budget) throws IOException {
-        Socket socket = new Socket();
-        try {
-            socket.setTcpNoDelay(true);
-            socket.connect(address, millis(budget));
-            return socket;
-        } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
-    }
-
-    /** Writes all the bytes. */
-    void send(byte[] bytes) throws IOException {
-        transport.write(bytes);
     }
 
     /** The status line and headers of a response. */
@@ -83,14 +46,14 @@ final class HttpWire implements AutoCloseable {
      *
      * @throws ProtocolException if the data is not HTTP/1.1
      */
-    Head readHead(TimeBudget budget) throws IOException {
-        String line = readLine(budget);
+    Head readHead(Deadline deadline) throws IOException {
+        String line = readLine(deadline);
         if (!line.matches("HTTP/1\\.[01] [1-5]\\d\\d( .*)?")) {
             throw notHttp(line);
         }
         int status = Integer.parseInt(line.substring("HTTP/1.1 ".length(), "HTTP/1.1 200".length()));
         SortedMap<String, String> headers = new TreeMap<>();
-        for (String header = readLine(budget); !header.isEmpty(); header = readLine(budget)) {
+        for (String header = readLine(deadline); !header.isEmpty(); header = readLine(deadline)) {
             int colon = header.indexOf(':');
             if (colon < 1 || headers.size() == HEADERS_MAX) {
                 throw new ProtocolException("sent malformed HTTP headers");
@@ -103,20 +66,20 @@ final class HttpWire implements AutoCloseable {
     }
 
     /** Reads the response body that follows the headers. */
-    ByteString readBody(Head head, TimeBudget budget) throws IOException {
+    ByteString readBody(Head head, Deadline deadline) throws IOException {
         if (head.header("transfer-encoding").equalsIgnoreCase("chunked")) {
-            return readChunks(budget);
+            return readChunks(deadline);
         }
         String length = head.header("content-length");
-        return length.isEmpty() ? readToEnd(budget) : readExactly(parseLength(length, 10), budget);
+        return length.isEmpty() ? readToEnd(deadline) : readExactly(parseLength(length, 10), deadline);
     }
 
-    private ByteString readChunks(TimeBudget budget) throws IOException {
+    private ByteString readChunks(Deadline deadline) throws IOException {
         ByteString.Output body = ByteString.newOutput();
         while (true) {
-            int length = parseLength(readLine(budget).split(";", 2)[0].strip(), HEX);
+            int length = parseLength(readLine(deadline).split(";", 2)[0].strip(), HEX);
             if (length == 0) {
-                while (!readLine(budget).isEmpty()) {
+                while (!readLine(deadline).isEmpty()) {
                     // Trailers are ignored.
                 }
                 return body.toByteString();
@@ -124,17 +87,17 @@ final class HttpWire implements AutoCloseable {
             if (body.size() + length > BODY_MAX) {
                 throw tooLong();
             }
-            readExactly(length, budget).writeTo(body);
-            if (!readLine(budget).isEmpty()) {
+            readExactly(length, deadline).writeTo(body);
+            if (!readLine(deadline).isEmpty()) {
                 throw new ProtocolException("sent an unterminated HTTP chunk");
             }
         }
     }
 
-    private ByteString readExactly(int length, TimeBudget budget) throws IOException {
+    private ByteString readExactly(int length, Deadline deadline) throws IOException {
         byte[] body = new byte[length];
         for (int read = 0; read < length; ) {
-            if (position == end && !fill(budget)) {
+            if (position == end && !fill(deadline)) {
                 throw new IOException("response body is truncated");
             }
             int part = Math.min(length - read, end - position);
@@ -145,9 +108,9 @@ final class HttpWire implements AutoCloseable {
         return ByteString.copyFrom(body);
     }
 
-    private ByteString readToEnd(TimeBudget budget) throws IOException {
+    private ByteString readToEnd(Deadline deadline) throws IOException {
         ByteString.Output body = ByteString.newOutput();
-        while (position < end || fill(budget)) {
+        while (position < end || fill(deadline)) {
             body.write(buffer, position, end - position);
             position = end;
             if (body.size() > BODY_MAX) {
@@ -173,10 +136,10 @@ final class HttpWire implements AutoCloseable {
         return new ProtocolException("sent more than %d bytes".formatted(BODY_MAX));
     }
 
-    private String readLine(TimeBudget budget) throws IOException {
+    private String readLine(Deadline deadline) throws IOException {
         var line = new StringBuilder();
         while (line.length() < LINE_MAX) {
-            if (position == end && !fill(budget)) {
+            if (position == end && !fill(deadline)) {
                 throw line.isEmpty() ? new IOException("connection closed") : notHttp(line);
             }
             char next = (char) (buffer[position++] & 0xff);
@@ -191,37 +154,20 @@ final class HttpWire implements AutoCloseable {
 
     private static IOException notHttp(CharSequence line) {
         return !line.isEmpty() && line.charAt(0) == TLS_ALERT
-                ? new TlsFailure(TlsFailure.TLS_REQUIRED)
+                ? TlsFailure.required()
                 : new ProtocolException("does not speak HTTP/1.1");
     }
 
     /** Refills the buffer with at least one byte. Returns false at the end of the stream. */
-    private boolean fill(TimeBudget budget) throws IOException {
-        int read = transport.read(buffer, budget);
+    private boolean fill(Deadline deadline) throws IOException {
+        int read = transport.read(buffer, deadline);
         position = 0;
         end = Math.max(0, read);
         return read > 0;
     }
 
-    /** Returns the remaining budget as a socket timeout. Never returns 0, which would mean no timeout. */
-    static int millis(TimeBudget budget) throws SocketTimeoutException {
-        if (!budget.remaining().isPositive()) {
-            throw new SocketTimeoutException("deadline exceeded");
-        }
-        return Math.clamp(budget.remaining().toMillis(), 1, Integer.MAX_VALUE);
-    }
-
     /** Encodes the text of headers or chunk framing. */
     static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
-    }
-
-    @Override
-    public void close() {
-        try {
-            transport.close();
-        } catch (IOException _) {
-            // The connection is discarded either way.
-        }
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.client;
 
-import io.quorumlb.lbctl.file.InputFile;
-import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.text.TextFile;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +18,7 @@ public record LocalNode(Path socket) {
     /** The default path of the API socket. */
     public static final String SOCKET = "/run/quorumlb/api.sock";
 
+    /** The node at the default path. */
     public static final LocalNode DEFAULT = new LocalNode(Path.of(SOCKET));
 
     private static final String OTHERS_SUFFIX = ".others";
@@ -35,13 +36,12 @@ public record LocalNode(Path socket) {
         Path others = socket.resolveSibling(socket.getFileName() + OTHERS_SUFFIX);
         if (Files.isReadable(others)) {
             try {
-                String text = new InputFile("nodes", others.toString())
-                        .text(BYTES_MAX)
+                String text = TextFile.read(others, BYTES_MAX)
                         .strip();
                 if (!text.isEmpty()) {
-                    endpoints.addAll(Endpoint.parseAll(text.replace('\n', ','), others.toString()));
+                    endpoints.addAll(Endpoint.parseAll(text.replace('\n', ',')));
                 }
-            } catch (CommandFailure _) {
+            } catch (IOException | IllegalArgumentException _) {
                 // The other endpoints are only needed for failover.
             }
         }

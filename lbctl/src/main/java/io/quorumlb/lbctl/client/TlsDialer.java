@@ -1,20 +1,25 @@
 package io.quorumlb.lbctl.client;
 
-import io.quorumlb.lbctl.context.ConnectionSettings;
-import io.quorumlb.lbctl.file.InputFile;
-import io.quorumlb.lbctl.file.PemFile;
-import io.quorumlb.lbctl.run.CommandFailure;
-import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.lbctl.run.TimeBudget;
+import io.grpc.Deadline;
+import io.quorumlb.lbctl.client.CredentialsException.Kind;
+import io.quorumlb.text.PemKeys;
+import io.quorumlb.text.TextFile;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -24,96 +29,128 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Opens TLS connections. It is a separate class so that plain-text clients never load the TLS classes. */
+/** Performs TLS handshakes, and reloads the PEM files when they change. Plain-text clients never load this class. Thread-safe. */
 final class TlsDialer {
-    private final SSLContext context;
-    private final Optional<ClientKeyManager> keyManager;
+    /** Four times the size of a typical system CA bundle. */
+    private static final int FILE_BYTES_MAX = 1 << 20;
+
+    private final Optional<Path> ca;
+    private final Optional<KeyFiles> identity;
     private final Optional<String> serverName;
+    private volatile Optional<Loaded> loaded = Optional.empty();
+
+    /** The PEM files of a client certificate. */
+    record KeyFiles(Path chain, Path key) {}
+
+    private record Loaded(SSLContext context, Optional<ClientCertificate> keys, List<FileTime> modified) {}
+
+    TlsDialer(Optional<Path> ca, Optional<KeyFiles> identity, Optional<String> serverName) {
+        this.ca = ca;
+        this.identity = identity;
+        this.serverName = serverName;
+    }
 
     /**
-     * Loads the certificates and the key that the settings name.
+     * Reads the files if they have changed. After the first success, unusable files leave the previous content in effect, because they may be in the middle of a rotation.
      *
-     * @throws CommandFailure if a file is unusable; the message names the file but never quotes its content
+     * @throws CredentialsException if the files have never been usable
      */
-    TlsDialer(ConnectionSettings settings) {
-        this.serverName = settings.get(ConnectionSettings.TLS_SERVER_NAME);
-        this.keyManager = loadKeyManager(settings);
+    synchronized void load() {
+        List<FileTime> modified = Stream.concat(ca.stream(), identity.stream().flatMap(files -> Stream.of(files.chain(), files.key())))
+                .map(TlsDialer::modified)
+                .toList();
+        if (loaded.isPresent() && loaded.get().modified().equals(modified)) {
+            return;
+        }
         try {
-            this.context = SSLContext.getInstance("TLS");
-            context.init(keyManager.map(one -> new KeyManager[] {one}).orElse(null), trustManagers(settings), null);
-        } catch (GeneralSecurityException e) {
-            throw new CommandFailure(ExitCode.USAGE, "cannot set up TLS: " + e.getMessage());
+            Optional<ClientCertificate> keys = identity.map(files -> new ClientCertificate(key(files.key()), certificates(Kind.CERTIFICATE, files.chain())));
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys.map(manager -> new KeyManager[] {manager}).orElse(null), trustManagers(), null);
+            loaded = Optional.of(new Loaded(context, keys, modified));
+        } catch (CredentialsException e) {
+            if (loaded.isEmpty()) {
+                throw e;
+            }
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("the JDK cannot set up TLS", e);
         }
     }
 
-    private static TrustManager @Nullable [] trustManagers(ConnectionSettings settings)
-            throws GeneralSecurityException {
-        Optional<String> file = settings.get(ConnectionSettings.TLS_CA);
-        if (file.isEmpty()) {
+    /** A pipe can be read only once, so it never counts as modified. */
+    private static FileTime modified(Path file) {
+        try {
+            return Files.isRegularFile(file) ? Files.getLastModifiedTime(file) : FileTime.fromMillis(0);
+        } catch (IOException _) {
+            // Reading the file reports the error.
+            return FileTime.fromMillis(0);
+        }
+    }
+
+    private TrustManager @Nullable [] trustManagers() throws GeneralSecurityException, IOException {
+        if (ca.isEmpty()) {
             return null;
         }
-        KeyStore store = emptyStore();
-        List<X509Certificate> caCertificates = PemFile.certificates(new InputFile("--tls-ca", file.get()));
-        for (int i = 0; i < caCertificates.size(); i++) {
-            store.setCertificateEntry("ca-" + i, caCertificates.get(i));
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        for (X509Certificate certificate : certificates(Kind.CA, ca.get())) {
+            store.setCertificateEntry("ca-" + store.size(), certificate);
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(store);
         return factory.getTrustManagers();
     }
 
-    private static Optional<ClientKeyManager> loadKeyManager(ConnectionSettings settings) {
-        return settings.get(ConnectionSettings.TLS_CERT)
-                .flatMap(cert -> settings.get(ConnectionSettings.TLS_KEY)
-                        .map(key -> new ClientKeyManager(
-                                PemFile.key(new InputFile("--tls-key", key)),
-                                PemFile.certificates(new InputFile("--tls-cert", cert)))));
-    }
-
-    /** Returns why the client certificate was not presented; empty if it was. */
-    Optional<String> withheldReason() {
-        return keyManager.flatMap(ClientKeyManager::withheldReason);
-    }
-
-    private static KeyStore emptyStore() throws GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+    private static List<X509Certificate> certificates(Kind kind, Path file) {
         try {
-            store.load(null, null);
+            List<X509Certificate> certificates = CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(TextFile.bytes(file, FILE_BYTES_MAX))).stream()
+                    .map(X509Certificate.class::cast)
+                    .toList();
+            if (!certificates.isEmpty()) {
+                return certificates;
+            }
         } catch (IOException e) {
-            throw new GeneralSecurityException(e);
+            throw new CredentialsException(kind, file, e);
+        } catch (CertificateException _) {
+            // Reported below.
         }
-        return store;
+        throw new CredentialsException(kind, file, new CertificateException("no readable PEM certificate found"));
+    }
+
+    private static PrivateKey key(Path file) {
+        try {
+            return PemKeys.read(TextFile.bytes(file, FILE_BYTES_MAX));
+        } catch (IOException | GeneralSecurityException e) {
+            throw new CredentialsException(Kind.KEY, file, e);
+        }
+    }
+
+    /** Returns why the client certificate was not presented in the last handshake; empty if it was. */
+    Optional<String> certificateProblem() {
+        return loaded.flatMap(Loaded::keys).flatMap(ClientCertificate::withheldReason).map(reason -> "the client certificate was not presented: it " + reason);
     }
 
     /**
-     * Connects and verifies the node's certificate and host name.
+     * Starts TLS on a connected socket and verifies the node's certificate and host name.
      *
      * @throws TlsFailure if the handshake fails
      */
-    HttpWire open(Endpoint endpoint, InetSocketAddress address, TimeBudget budget) throws IOException {
-        Socket plain = HttpWire.connect(address, budget);
+    Socket handshake(Socket plain, Endpoint endpoint, Deadline deadline) throws IOException {
+        load();
         try {
-            SSLSocket secured = (SSLSocket) context.getSocketFactory()
+            SSLSocket secured = (SSLSocket) loaded.orElseThrow().context().getSocketFactory()
                     .createSocket(plain, serverName.orElse(endpoint.host()), endpoint.port(), true);
             SSLParameters parameters = secured.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             secured.setSSLParameters(parameters);
-            secured.setSoTimeout(HttpWire.millis(budget));
+            secured.setSoTimeout(Deadlines.socketTimeout(deadline));
             secured.startHandshake();
-            return HttpWire.over(secured);
+            return secured;
         } catch (SSLException e) {
-            plain.close();
             // The JDK reports a timeout during the handshake as an SSLException.
-            throw new TlsFailure(
-                    e.getCause() instanceof SocketTimeoutException
-                            ? TlsFailure.HANDSHAKE_TIMEOUT
-                            : String.valueOf(e.getMessage()));
+            throw e.getCause() instanceof SocketTimeoutException ? TlsFailure.timeout() : TlsFailure.of(String.valueOf(e.getMessage()));
         } catch (SocketTimeoutException _) {
-            plain.close();
-            throw new TlsFailure(TlsFailure.HANDSHAKE_TIMEOUT);
-        } catch (IOException e) {
-            plain.close();
-            throw e;
+            throw TlsFailure.timeout();
         }
     }
 }

@@ -1,43 +1,53 @@
 package io.quorumlb.lbctl.client;
 
+import io.quorumlb.lbctl.client.EndpointFailure.Kind;
 import java.io.IOException;
 
 /** A failed TLS handshake, or a connection on which only one side uses TLS. */
 final class TlsFailure extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** The message used when the node requires TLS and the client sent plain text. */
-    static final String TLS_REQUIRED = "TLS is required";
+    private final Kind kind;
 
-    /** The message used when the node accepted the connection but did not complete the handshake. */
-    static final String HANDSHAKE_TIMEOUT = "TLS handshake timed out";
-
-    /** Creates the failure from the JDK's message. */
-    TlsFailure(String message) {
-        super(message.replaceAll("\\p{Cntrl}", " "));
+    private TlsFailure(Kind kind, String message) {
+        super(message);
+        this.kind = kind;
     }
 
-    /** Returns the cause and a next step, to follow the endpoint in an error message. */
-    String describe() {
-        String message = String.valueOf(getMessage());
-        if (message.equals(TLS_REQUIRED)) {
-            return "requires TLS: prefix the endpoint with https://, or set --tls-ca";
+    /** Returns the failure for plain text sent to a TLS port. */
+    static TlsFailure required() {
+        return new TlsFailure(Kind.TLS_REQUIRED, "requires TLS: prefix the endpoint with https://, or set a CA");
+    }
+
+    static TlsFailure timeout() {
+        return new TlsFailure(Kind.UNREACHABLE, "accepted the connection, but the TLS handshake timed out: the node is busy or frozen, or it does not use TLS (then prefix the endpoint with http://)");
+    }
+
+    /** Returns true if the JDK's message reports an alert from the node. */
+    static boolean isAlert(String jdkMessage) {
+        return jdkMessage.contains("Received fatal alert");
+    }
+
+    /** Classifies the JDK's message. */
+    static TlsFailure of(String jdkMessage) {
+        String detail = jdkMessage.replaceAll("\\p{Cntrl}", " ");
+        if (detail.contains("Unsupported or unrecognized SSL message")) {
+            return new TlsFailure(Kind.MISCONFIGURED, "does not use TLS: prefix the endpoint with http:// if that is intended");
         }
-        if (message.equals(HANDSHAKE_TIMEOUT)) {
-            return "accepted the connection, but the TLS handshake timed out: the node is busy or frozen, or it does not use TLS (then prefix the endpoint with http://)";
+        if (isAlert(detail)) {
+            return new TlsFailure(Kind.MISCONFIGURED, "rejected the client certificate, or requires another TLS version (%s)".formatted(detail));
         }
-        if (message.startsWith("Unsupported or unrecognized SSL message")) {
-            return "does not use TLS: prefix the endpoint with http:// if that is intended";
+        if (detail.contains("path building failed") || detail.contains("PKIX")) {
+            return new TlsFailure(Kind.UNTRUSTED_CERTIFICATE, "presented a certificate from an untrusted CA (%s)".formatted(detail));
         }
-        if (message.startsWith("Received fatal alert")) {
-            return "rejected the client certificate, or requires another TLS version (%s)".formatted(message);
+        if (detail.contains("subject alternative") || detail.contains("No name matching")) {
+            return new TlsFailure(Kind.WRONG_SERVER_NAME, "presented a certificate for another host name (%s)".formatted(detail));
         }
-        if (message.contains("path building failed") || message.contains("PKIX")) {
-            return "presented a certificate that --tls-ca does not trust (%s)".formatted(message);
-        }
-        if (message.contains("subject alternative") || message.contains("No name matching")) {
-            return "presented a certificate for another host name: see --tls-server-name (%s)".formatted(message);
-        }
-        return "failed the TLS handshake (%s)".formatted(message);
+        // For example, a node that is shutting down closes the connection during the handshake.
+        return new TlsFailure(Kind.UNREACHABLE, "failed the TLS handshake (%s)".formatted(detail));
+    }
+
+    EndpointFailure at(Endpoint endpoint) {
+        return new EndpointFailure(endpoint, kind, String.valueOf(getMessage()));
     }
 }

@@ -1,66 +1,98 @@
 package io.quorumlb.lbctl.client;
 
-import io.quorumlb.lbctl.run.TimeBudget;
+import io.grpc.Deadline;
+import java.io.Closeable;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
-import java.net.UnixDomainSocketAddress;
+import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
+import java.nio.channels.CancelledKeyException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** A connection to the local node's unix socket. */
 final class UnixSocketTransport implements ByteTransport {
-    private final SocketChannel channel;
-    private final Selector selector;
+    private final List<Closeable> resources = new ArrayList<>();
+    private boolean closed;
+    private Optional<SelectionKey> key = Optional.empty();
 
-    /** Connects to the socket. Fails immediately if no process is listening. */
-    UnixSocketTransport(Path socket) throws IOException {
-        channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
+    @Override
+    public void connect(SocketAddress address, Deadline deadline) throws IOException {
+        SocketChannel channel = own(SocketChannel.open(StandardProtocolFamily.UNIX));
+        // Fails immediately if no process is listening.
+        var _ = channel.connect(address);
+        // Reads and writes can time out only on a non-blocking channel.
+        channel.configureBlocking(false);
+        Selector selector = own(Selector.open());
         try {
-            // Reads can time out only on a non-blocking channel.
-            channel.configureBlocking(false);
-            selector = Selector.open();
-            var _ = channel.register(selector, SelectionKey.OP_READ);
-        } catch (IOException e) {
-            channel.close();
-            throw e;
+            key = Optional.of(channel.register(selector, SelectionKey.OP_READ));
+        } catch (ClosedSelectorException e) {
+            throw new IOException("connection closed", e);
         }
     }
 
+    private synchronized <T extends Closeable> T own(T resource) throws IOException {
+        if (closed) {
+            resource.close();
+            throw new ClosedChannelException();
+        }
+        resources.add(resource);
+        return resource;
+    }
+
+    private SocketChannel channel() {
+        return (SocketChannel) key.orElseThrow().channel();
+    }
+
     @Override
-    public int read(byte[] buffer, TimeBudget budget) throws IOException {
+    public int read(byte[] buffer, Deadline deadline) throws IOException {
         var into = ByteBuffer.wrap(buffer);
-        int read = channel.read(into);
+        int read = channel().read(into);
         while (read == 0) {
-            await(SelectionKey.OP_READ, HttpWire.millis(budget));
-            read = channel.read(into);
+            await(SelectionKey.OP_READ, deadline);
+            read = channel().read(into);
         }
         return read;
     }
 
-    private void await(int operation, int millis) throws IOException {
-        channel.keyFor(selector).interestOps(operation);
-        if (selector.select(millis) == 0) {
-            throw new SocketTimeoutException("the node is not responding");
-        }
-        selector.selectedKeys().clear();
-    }
-
     @Override
-    public void write(byte[] bytes) throws IOException {
+    public void write(byte[] bytes, Deadline deadline) throws IOException {
         var from = ByteBuffer.wrap(bytes);
         while (from.hasRemaining()) {
-            if (channel.write(from) == 0) {
-                await(SelectionKey.OP_WRITE, 0);
+            if (channel().write(from) == 0) {
+                await(SelectionKey.OP_WRITE, deadline);
             }
         }
     }
 
+    private void await(int operation, Deadline deadline) throws IOException {
+        try {
+            Selector selector = key.orElseThrow().interestOps(operation).selector();
+            int ready = selector.select(Deadlines.socketTimeout(deadline));
+            selector.selectedKeys().clear();
+            if (ready == 0) {
+                throw new SocketTimeoutException("the node is not responding");
+            }
+        } catch (ClosedSelectorException | CancelledKeyException e) {
+            throw new IOException("connection closed", e);
+        }
+    }
+
     @Override
-    public void close() throws IOException {
-        selector.close();
-        channel.close();
+    public synchronized void abort() {
+        closed = true;
+        resources.forEach(ByteTransport::closeQuietly);
+    }
+
+    @Override
+    public void close() {
+        abort();
     }
 }

@@ -1,4 +1,4 @@
-/** Requests to the nodes of a cluster, over HTTP and TLS. */
+/** The Java client of a quorumlb cluster. Start with {@link io.quorumlb.lbctl.client.QuorumlbClient}. */
 @NullMarked
 package io.quorumlb.lbctl.client;
 

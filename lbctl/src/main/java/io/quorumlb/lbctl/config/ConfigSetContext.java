@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.config;
 
-import io.quorumlb.lbctl.client.Endpoint;
+import io.quorumlb.lbctl.session.ClusterConnection;
 import io.quorumlb.lbctl.context.ConnectionSettings;
 import io.quorumlb.lbctl.context.ContextCodec;
 import io.quorumlb.lbctl.context.Contexts;
@@ -34,7 +34,7 @@ public final class ConfigSetContext implements SessionCommand {
             throw new CommandFailure(
                     ExitCode.USAGE, "nothing to save: specify --endpoints or another connection option");
         }
-        given.get(ConnectionSettings.ENDPOINTS).ifPresent(text -> Endpoint.parseAll(text, "--endpoints"));
+        given.get(ConnectionSettings.ENDPOINTS).ifPresent(text -> ClusterConnection.parseEndpoints(text, "--endpoints"));
         Contexts contexts = session.contexts();
         ConnectionSettings before = contexts.byName().getOrDefault(name, new ConnectionSettings(new TreeMap<>()));
         Contexts next = contexts.with(name, given.withAbsolutePaths().withDefaults(before));

@@ -1,7 +1,9 @@
 package io.quorumlb.lbctl.dev;
 
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.quorumlb.lbctl.client.RejectedException;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.DevServiceGrpc;
 import io.quorumlb.proto.v1.DevServiceGrpc.DevServiceBlockingStub;
@@ -18,13 +20,9 @@ final class DevCalls {
     static <R> Function<ControlServiceBlockingStub, R> of(Function<DevServiceBlockingStub, R> call) {
         return node -> {
             try {
-                return call.apply(DevServiceGrpc.newBlockingStub(node.getChannel()));
-            } catch (StatusRuntimeException e) {
-                throw e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-                        ? Status.FAILED_PRECONDITION
-                                .withDescription("fault injection requires an 'lbnode dev' cluster")
-                                .asRuntimeException()
-                        : e;
+                return call.apply(DevServiceGrpc.newBlockingStub(node.getChannel()).withDeadline(node.getCallOptions().getDeadline()));
+            } catch (RejectedException e) {
+ throw e.code() == Status.Code.UNIMPLEMENTED ? new CommandFailure(ExitCode.FAILURE, "rejected: fault injection requires an 'lbnode dev' cluster") : e;
             }
         };
     }

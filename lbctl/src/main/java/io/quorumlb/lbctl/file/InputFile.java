@@ -47,7 +47,12 @@ public record InputFile(String origin, String file) {
         }
     }
 
-    private Path path() {
+    /**
+ * Returns the path.
+ *
+ * @throws CommandFailure if the name is not a valid path
+ */
+    public Path path() {
         try {
             return Path.of(file);
         } catch (InvalidPathException e) {

@@ -1,7 +1,5 @@
 package io.quorumlb.lbctl.file;
 
-import io.quorumlb.lbctl.run.CommandFailure;
-import io.quorumlb.lbctl.run.ExitCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -51,7 +49,7 @@ final class ManifestErrors {
     /**
      * Throws if any error was recorded.
      *
-     * @throws CommandFailure with one line per error, in file order
+     * @throws ManifestException with one line per error, in file order
      */
     void throwIfAny() {
         if (paths.isEmpty()) {
@@ -64,7 +62,7 @@ final class ManifestErrors {
         if (truncated) {
             lines.add("%s: only the first %d errors are shown".formatted(name, ERRORS_MAX));
         }
-        throw new CommandFailure(ExitCode.USAGE, lines);
+        throw new ManifestException(lines);
     }
 
     private String format(YamlProblem problem, String path) {

@@ -6,7 +6,6 @@ import com.google.protobuf.Message;
 import io.quorumlb.lbctl.file.YamlNode.Mapping;
 import io.quorumlb.lbctl.file.YamlNode.Scalar;
 import io.quorumlb.lbctl.file.YamlNode.Sequence;
-import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.text.Suggestions;
@@ -49,7 +48,7 @@ public final class ManifestReader {
      * Returns the objects of all documents in a text.
      *
      * @param name the name of the text, for error messages
-     * @throws CommandFailure listing every error with its line
+     * @throws ManifestException listing every error with its line
      */
     public static Site read(String name, String text) {
         var reader = new ManifestReader(name, text, List.of());

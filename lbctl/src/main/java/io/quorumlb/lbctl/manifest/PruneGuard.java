@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.manifest;
 
-import io.quorumlb.lbctl.client.StatusMessages;
+import io.quorumlb.lbctl.session.StatusMessages;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.PagedList;

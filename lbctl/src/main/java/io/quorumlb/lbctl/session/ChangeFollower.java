@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.session;
 
+import io.quorumlb.lbctl.client.ChangeWatch;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -8,6 +9,7 @@ import io.quorumlb.proto.v1.CommittedChange;
 import io.quorumlb.proto.v1.ListChangesRequest;
 import io.quorumlb.proto.v1.ListChangesResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
@@ -68,48 +70,36 @@ public final class ChangeFollower {
                 ? since.getAsLong()
                 : client.read(stub -> stub.listChanges(ListChangesRequest.getDefaultInstance()))
                         .getIndex();
-        ListChangesResponse next;
-        do {
-            next = next(after);
-            after = Math.max(after, next.getIndex());
-        } while (show(next));
+ChangeWatch watch = client.watch(after);
+while (show(next(watch))) {
+// Continue until the output is closed.
+}
         return ExitCode.SUCCESS;
     }
 
     /** Retries until a node responds. */
-    private ListChangesResponse next(long after) {
-        var request = ListChangesRequest.newBuilder()
-                .setAfterIndex(after)
-                .setWaitMillis((int) LONG_POLL.toMillis())
-                .build();
+    private List<CommittedChange> next(ChangeWatch watch) {
         var budget = new TimeBudget(timeout);
         while (true) {
             try {
-                return client.readEach(LONG_POLL.plus(timeout), stub -> stub.listChanges(request));
+                return client.poll(watch, LONG_POLL);
             } catch (CommandFailure failure) {
                 if (failure.code() != ExitCode.UNKNOWN || !budget.remaining().isPositive()) {
                     throw failure;
                 }
-                console.printMessage("no node is responding; retrying from index %d".formatted(after));
+                console.printMessage("no node is responding; retrying from index %d".formatted(watch.index()));
                 LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
         }
     }
 
-    private static ListChangesResponse filterByRevision(Optional<Long> revision, ListChangesResponse page) {
-        return revision.isEmpty()
-                ? page
-                : page.toBuilder()
-                        .clearChanges()
-                        .addAllChanges(page.getChangesList().stream()
-                                .filter(change -> change.getChange().getRevision() == revision.get())
-                                .toList())
-                        .build();
+    private static List<CommittedChange> filterByRevision(Optional<Long> revision, ListChangesResponse page) {
+ return page.getChangesList().stream().filter(change -> revision.isEmpty() || change.getChange().getRevision() == revision.get()).toList();
     }
 
     /** Prints the changes. Returns false if the output is closed. */
-    private boolean show(ListChangesResponse response) {
-        response.getChangesList().forEach(entries);
+    private boolean show(List<CommittedChange> changes) {
+        changes.forEach(entries);
         return console.flush();
     }
 }

@@ -1,7 +1,5 @@
 package io.quorumlb.lbctl.session;
 
-import io.quorumlb.lbctl.client.ClusterConnection;
-import io.quorumlb.lbctl.client.Endpoint;
 import io.quorumlb.lbctl.client.LocalNode;
 import io.quorumlb.lbctl.context.ConnectionSettings;
 import io.quorumlb.lbctl.context.ContextFile;
@@ -186,7 +184,7 @@ public final class GlobalOptions {
     /**
      * Returns the connection to the cluster. Options override environment variables, which override the context.
      *
-     * @throws CommandFailure if a setting is malformed or a file is unusable
+     * @throws CommandFailure if a setting is malformed
      */
     ClusterConnection connection(Map<String, String> environment) {
         ConnectionSettings options = connectionSettings();
@@ -204,10 +202,10 @@ public final class GlobalOptions {
             origin = "context " + name.orElse("");
         }
         if (all.values().isEmpty() && LocalNode.DEFAULT.reachable()) {
-            return ClusterConnection.of(LocalNode.DEFAULT.endpoints(), all);
+            return new ClusterConnection(LocalNode.DEFAULT.endpoints(), all);
         }
         String text = all.get(ConnectionSettings.ENDPOINTS).orElse(ENDPOINTS_DEFAULT);
-        return ClusterConnection.of(Endpoint.parseAll(text, origin), all);
+        return new ClusterConnection(ClusterConnection.parseEndpoints(text, origin), all);
     }
 
     /** Returns the timeout for the whole command. */

@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl.session;
 
-import io.quorumlb.lbctl.client.StatusMessages;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;

@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.session;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.quorumlb.lbctl.client.Pages;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
@@ -45,15 +46,11 @@ public record PagedList<R>(
      * @throws CommandFailure if a page token repeats
      */
     R all(UnaryRead<R> read) {
-        R all = read.of(stub -> fetch.apply(stub, ""));
-        for (String token = nextToken.apply(all); !token.isEmpty(); token = nextToken.apply(all)) {
-            String pageToken = token;
-            all = merge.apply(all, read.of(stub -> fetch.apply(stub, pageToken)));
-            if (nextToken.apply(all).equals(pageToken)) {
-                throw new CommandFailure(ExitCode.UNKNOWN, "the node repeated a page token; use another node");
-            }
-        }
-        return all;
+try {
+ return Pages.byToken((String token) -> read.of(stub -> fetch.apply(stub, token)), nextToken).reduce(merge).orElseThrow();
+} catch (IllegalStateException e) {
+ throw new CommandFailure(ExitCode.UNKNOWN, e.getMessage() + "; use another node");
+}
     }
 
     /** Sends one read request. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A key manager for a single client certificate. A key store would also work, but it first encrypts the key in
  * thousands of rounds, which noticeably slows down a short-lived process.
  */
-final class ClientKeyManager extends X509ExtendedKeyManager {
+final class ClientCertificate extends X509ExtendedKeyManager {
     private static final String ALIAS = "client";
 
     private final PrivateKey key;
@@ -28,7 +28,7 @@ final class ClientKeyManager extends X509ExtendedKeyManager {
      *
      * @param chain the key's certificate followed by its issuers; not empty
      */
-    ClientKeyManager(PrivateKey key, List<X509Certificate> chain) {
+    ClientCertificate(PrivateKey key, List<X509Certificate> chain) {
         this.key = key;
         this.chain = List.copyOf(chain);
     }

@@ -1,0 +1,115 @@
+package io.quorumlb.lbctl.session;
+
+import io.grpc.Status;
+import io.quorumlb.lbctl.client.CredentialsException;
+import io.quorumlb.lbctl.client.EndpointFailure;
+import io.quorumlb.lbctl.client.RejectedException;
+import io.quorumlb.lbctl.client.WatchExpiredException;
+import io.quorumlb.lbctl.output.DurationText;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.run.Rejection;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Converts the client library's errors into an exit code and a one-line message with a next step. */
+public final class StatusMessages {
+    /** The message for an RPC that the node's version does not implement. */
+    public static final String UNKNOWN_CALL = "the node does not implement this RPC";
+
+    private StatusMessages() {}
+
+    static CommandFailure failure(RejectedException e) {
+        return describe(e.code(), e.getMessage()).withRejection(new Rejection(e.reason(), e.fieldErrors()));
+    }
+
+    static CommandFailure failure(WatchExpiredException e) {
+        return describe(Status.Code.OUT_OF_RANGE, e.getMessage());
+    }
+
+    static CommandFailure failure(CredentialsException e) {
+        String option = switch (e.kind()) {
+            case CA -> "--tls-ca";
+            case CERTIFICATE -> "--tls-cert";
+            case KEY -> "--tls-key";
+            case TOKEN -> "--token-file";
+        };
+        return new CommandFailure(ExitCode.USAGE, option + " " + e.problem());
+    }
+
+    /**
+     * Returns the failure of a request that no node served.
+     *
+     * @param outcome the effect on a write, ending in a separator; empty for a read
+     */
+    static CommandFailure failure(List<EndpointFailure> failures, String outcome, Duration timeout) {
+        if (!failures.isEmpty()) {
+            EndpointFailure last = failures.getLast();
+            if (last.kind() == EndpointFailure.Kind.UNKNOWN_OUTCOME && last.code().isPresent()) {
+                return describe(last.code().get(), last.message());
+            }
+        }
+        String reasons = failures.isEmpty()
+                ? "timed out after " + DurationText.exact(timeout.toMillis())
+                : failures.stream().map(StatusMessages::describe).collect(Collectors.joining(", "));
+        return new CommandFailure(
+                ExitCode.UNKNOWN,
+                "no node is available: %s; %sretry, or select other nodes with --endpoints or %s"
+                        .formatted(reasons, outcome, GlobalOptions.ENDPOINTS_VARIABLE));
+    }
+
+    /** Describes a failed attempt and names the option that can fix it. */
+    static String describe(EndpointFailure failure) {
+        return switch (failure.kind()) {
+            case TLS_REQUIRED, UNTRUSTED_CERTIFICATE -> failure + " (see --tls-ca)";
+            case WRONG_SERVER_NAME -> failure + " (see --tls-server-name)";
+            case UNREACHABLE, UNAVAILABLE, UNKNOWN_OUTCOME, MISCONFIGURED -> failure.toString();
+        };
+    }
+
+    private static CommandFailure describe(Status.Code code, String description) {
+        String message = description.strip().lines().findFirst().orElseThrow().strip();
+        return switch (code) {
+            case INVALID_ARGUMENT, OUT_OF_RANGE -> rejected(message, "correct the value and retry");
+            case NOT_FOUND ->
+                // Current nodes already list the existing names in the message.
+                message.endsWith("does not exist")
+                        ? rejected(message, "list the existing objects and check the name")
+                        : rejected(message);
+            case ALREADY_EXISTS ->
+                rejected(
+                        message,
+                        message.endsWith("exists already")
+                                ? "choose another name, or delete the existing one first"
+                                : "choose another value, or change the existing object");
+            case FAILED_PRECONDITION ->
+                // Most of these messages already include a next step.
+                message.contains(": ") ? rejected(message) : rejected(message, "resolve this and retry");
+            // Waiting never resolves a revision conflict, and the node names the next step itself.
+            case ABORTED ->
+                message.contains(": ")
+                        ? rejected(message)
+                        : rejected(message, "read the current state, then run the command again");
+            case RESOURCE_EXHAUSTED -> rejected(message, "retry shortly");
+            case PERMISSION_DENIED -> rejected(message, "or ask a user who has that role");
+            case UNAUTHENTICATED -> rejected(message, "'lbctl config set-context' saves the credentials");
+            case UNIMPLEMENTED -> rejected(UNKNOWN_CALL, "use an lbctl of the same version as the node");
+            case UNKNOWN -> unknown(message, "the write may still be committed: check before you retry");
+            case DEADLINE_EXCEEDED -> unknown(message, "check the state before you retry, and raise --timeout");
+            default -> unknown("node error: " + message, "see the node's log, or use another node with --endpoints");
+        };
+    }
+
+    private static CommandFailure rejected(String message, String hint) {
+        return rejected("%s; %s".formatted(message, hint));
+    }
+
+    private static CommandFailure rejected(String message) {
+        return new CommandFailure(ExitCode.FAILURE, "rejected: " + message);
+    }
+
+    private static CommandFailure unknown(String message, String hint) {
+        return new CommandFailure(ExitCode.UNKNOWN, "%s; %s".formatted(message, hint));
+    }
+}
