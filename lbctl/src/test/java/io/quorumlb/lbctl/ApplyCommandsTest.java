@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
 import io.grpc.Status;
-import io.quorumlb.lbctl.file.ManifestReader;
+import io.quorumlb.client.manifest.ManifestReader;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.StandardOutput;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.util.JsonFormat;
-import io.quorumlb.lbctl.file.YamlText;
+import io.quorumlb.client.manifest.YamlText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.proto.v1.ListMembersResponse;

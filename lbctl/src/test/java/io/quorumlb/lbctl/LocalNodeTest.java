@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.lbctl.client.Endpoint;
-import io.quorumlb.lbctl.client.LocalNode;
+import io.quorumlb.client.Endpoint;
+import io.quorumlb.client.LocalNode;
 import io.quorumlb.lbctl.run.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package io.quorumlb.lbctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.util.JsonFormat;
+import io.quorumlb.client.manifest.ManifestReader;
 import io.quorumlb.lbctl.context.ConnectionSettings;
 import io.quorumlb.lbctl.context.ContextCodec;
 import io.quorumlb.lbctl.context.Contexts;
-import io.quorumlb.lbctl.file.ManifestReader;
 import io.quorumlb.proto.v1.Site;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.quorumlb.lbctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.lbctl.file.YamlText;
+import io.quorumlb.client.manifest.YamlText;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

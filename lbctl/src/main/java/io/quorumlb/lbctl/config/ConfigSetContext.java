@@ -1,11 +1,11 @@
 package io.quorumlb.lbctl.config;
 
-import io.quorumlb.lbctl.session.ClusterConnection;
 import io.quorumlb.lbctl.context.ConnectionSettings;
 import io.quorumlb.lbctl.context.ContextCodec;
 import io.quorumlb.lbctl.context.Contexts;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.ClusterConnection;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import java.util.TreeMap;
@@ -34,7 +34,8 @@ public final class ConfigSetContext implements SessionCommand {
             throw new CommandFailure(
                     ExitCode.USAGE, "nothing to save: specify --endpoints or another connection option");
         }
-        given.get(ConnectionSettings.ENDPOINTS).ifPresent(text -> ClusterConnection.parseEndpoints(text, "--endpoints"));
+        given.get(ConnectionSettings.ENDPOINTS)
+                .ifPresent(text -> ClusterConnection.parseEndpoints(text, "--endpoints"));
         Contexts contexts = session.contexts();
         ConnectionSettings before = contexts.byName().getOrDefault(name, new ConnectionSettings(new TreeMap<>()));
         Contexts next = contexts.with(name, given.withAbsolutePaths().withDefaults(before));

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.dev;
 
 import io.grpc.Status;
-import io.quorumlb.lbctl.client.RejectedException;
+import io.quorumlb.client.RejectedException;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
@@ -20,9 +20,13 @@ final class DevCalls {
     static <R> Function<ControlServiceBlockingStub, R> of(Function<DevServiceBlockingStub, R> call) {
         return node -> {
             try {
-                return call.apply(DevServiceGrpc.newBlockingStub(node.getChannel()).withDeadline(node.getCallOptions().getDeadline()));
+                return call.apply(DevServiceGrpc.newBlockingStub(node.getChannel())
+                        .withDeadline(node.getCallOptions().getDeadline()));
             } catch (RejectedException e) {
- throw e.code() == Status.Code.UNIMPLEMENTED ? new CommandFailure(ExitCode.FAILURE, "rejected: fault injection requires an 'lbnode dev' cluster") : e;
+                throw e.code() == Status.Code.UNIMPLEMENTED
+                        ? new CommandFailure(
+                                ExitCode.FAILURE, "rejected: fault injection requires an 'lbnode dev' cluster")
+                        : e;
             }
         };
     }

@@ -48,10 +48,10 @@ public record InputFile(String origin, String file) {
     }
 
     /**
- * Returns the path.
- *
- * @throws CommandFailure if the name is not a valid path
- */
+     * Returns the path.
+     *
+     * @throws CommandFailure if the name is not a valid path
+     */
     public Path path() {
         try {
             return Path.of(file);

@@ -1,4 +1,4 @@
-/** User-supplied files: YAML manifests, their schema, and PEM files. */
+/** Files that the user names: input files, PEM files and atomic writes. */
 @NullMarked
 package io.quorumlb.lbctl.file;
 

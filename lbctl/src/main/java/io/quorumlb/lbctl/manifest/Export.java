@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.manifest;
 
-import io.quorumlb.lbctl.file.ManifestWriter;
+import io.quorumlb.client.manifest.ManifestWriter;
 import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;

@@ -1,13 +1,13 @@
 package io.quorumlb.lbctl.manifest;
 
+import io.quorumlb.client.FieldError;
+import io.quorumlb.client.manifest.ManifestException;
+import io.quorumlb.client.manifest.ManifestReader;
 import io.quorumlb.lbctl.file.InputFile;
-import io.quorumlb.lbctl.file.ManifestException;
-import io.quorumlb.lbctl.file.ManifestReader;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.lbctl.client.FieldError;
 import io.quorumlb.lbctl.run.Rejection;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.proto.v1.ApplyResponse;
@@ -56,11 +56,11 @@ final class ManifestOption {
      */
     Site read() {
         text = input().text(BYTES_MAX);
-try {
- return ManifestReader.read(input().name(), text);
-} catch (ManifestException e) {
- throw new CommandFailure(ExitCode.USAGE, e.errors());
-}
+        try {
+            return ManifestReader.read(input().name(), text);
+        } catch (ManifestException e) {
+            throw new CommandFailure(ExitCode.USAGE, e.errors());
+        }
     }
 
     /** Returns the extra default timeout for this manifest. The cluster's work grows with its size. */

@@ -1,10 +1,10 @@
 package io.quorumlb.lbctl.manifest;
 
-import io.quorumlb.lbctl.session.StatusMessages;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.PagedList;
 import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.lbctl.session.StatusMessages;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.ListListenersRequest;
 import io.quorumlb.proto.v1.ListListenersResponse;

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.manifest;
 
-import io.quorumlb.lbctl.file.ManifestSchema;
+import io.quorumlb.client.manifest.ManifestSchema;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;

@@ -1,11 +1,11 @@
 package io.quorumlb.lbctl.output;
 
-import io.quorumlb.lbctl.run.PlainText;
+import io.quorumlb.text.ControlEscapes;
 
 /**
  * A piece of text with a display style.
  *
- * @param text untrusted text; escaped with {@link PlainText}
+ * @param text untrusted text; escaped with {@link ControlEscapes}
  * @param tone the style, used if colour is enabled
  */
 public record Cell(String text, Tone tone) {
@@ -31,7 +31,7 @@ public record Cell(String text, Tone tone) {
 
     /** Escapes control characters. */
     public Cell {
-        text = PlainText.of(text);
+        text = ControlEscapes.of(text);
     }
 
     /** Returns an unstyled cell. Empty text is shown as a dash. */

@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.quorumlb.lbctl.run.Console;
-import io.quorumlb.lbctl.run.PlainText;
+import io.quorumlb.text.ControlEscapes;
 
 /** Prints a response as proto3 JSON, including default values. */
 public record JsonOutput(Console console) implements Output {
@@ -16,7 +16,7 @@ public record JsonOutput(Console console) implements Output {
     /** Returns the JSON of a response, which must not contain an Any. */
     static String json(Message response) {
         try {
-            return PlainText.ofDocument(JsonFormat.printer()
+            return ControlEscapes.ofDocument(JsonFormat.printer()
                     .alwaysPrintFieldsWithNoPresence()
                     .sortingMapKeys()
                     .print(response));

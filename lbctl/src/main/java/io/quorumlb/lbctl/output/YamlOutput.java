@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.output;
 
 import com.google.protobuf.Message;
-import io.quorumlb.lbctl.file.YamlText;
+import io.quorumlb.client.manifest.YamlText;
 import io.quorumlb.lbctl.run.Console;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;

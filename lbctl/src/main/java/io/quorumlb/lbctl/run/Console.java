@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.run;
 
+import io.quorumlb.text.ControlEscapes;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -50,6 +51,6 @@ public record Console(PrintStream out, PrintStream err, Colour colour, Map<Strin
 
     /** Prints a diagnostic line to standard error. */
     public void printMessage(String message) {
-        err.println("lbctl: " + PlainText.of(message));
+        err.println("lbctl: " + ControlEscapes.of(message));
     }
 }

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.run;
 
-import io.quorumlb.lbctl.client.FieldError;
+import io.quorumlb.client.FieldError;
 import java.util.List;
 
 /**

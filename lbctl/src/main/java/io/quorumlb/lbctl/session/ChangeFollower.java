@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.session;
 
-import io.quorumlb.lbctl.client.ChangeWatch;
+import io.quorumlb.client.ChangeWatch;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -70,10 +70,10 @@ public final class ChangeFollower {
                 ? since.getAsLong()
                 : client.read(stub -> stub.listChanges(ListChangesRequest.getDefaultInstance()))
                         .getIndex();
-ChangeWatch watch = client.watch(after);
-while (show(next(watch))) {
-// Continue until the output is closed.
-}
+        ChangeWatch watch = client.watch(after);
+        while (show(next(watch))) {
+            // Continue until the output is closed.
+        }
         return ExitCode.SUCCESS;
     }
 
@@ -94,7 +94,9 @@ while (show(next(watch))) {
     }
 
     private static List<CommittedChange> filterByRevision(Optional<Long> revision, ListChangesResponse page) {
- return page.getChangesList().stream().filter(change -> revision.isEmpty() || change.getChange().getRevision() == revision.get()).toList();
+        return page.getChangesList().stream()
+                .filter(change -> revision.isEmpty() || change.getChange().getRevision() == revision.get())
+                .toList();
     }
 
     /** Prints the changes. Returns false if the output is closed. */

@@ -8,7 +8,6 @@ import io.quorumlb.lbctl.output.OutputFormat;
 import io.quorumlb.lbctl.output.TimersText;
 import io.quorumlb.lbctl.output.YamlOutput;
 import io.quorumlb.lbctl.run.Console;
-import io.quorumlb.lbctl.run.PlainText;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ChangeKind;
 import io.quorumlb.proto.v1.ClusterEvent;
@@ -18,6 +17,7 @@ import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.SlotFunction;
 import io.quorumlb.proto.v1.TimedMember;
 import io.quorumlb.proto.v1.WatchResponse;
+import io.quorumlb.text.ControlEscapes;
 import java.time.Instant;
 import java.util.List;
 
@@ -35,8 +35,8 @@ final class ChangePrinter {
     void write(CommittedChange entry) {
         for (ClusterEvent event : entry.getChange().getEventsList()) {
             switch (format) {
-                case TABLE, WIDE -> console.out().println(PlainText.of(line(entry, event)));
-                case JSON -> console.out().println(PlainText.ofDocument(json(withSingleEvent(entry, event))));
+                case TABLE, WIDE -> console.out().println(ControlEscapes.of(line(entry, event)));
+                case JSON -> console.out().println(ControlEscapes.ofDocument(json(withSingleEvent(entry, event))));
                 case YAML -> {
                     console.out().println("---");
                     new YamlOutput(console).print(withSingleEvent(entry, event), (_, _) -> {});

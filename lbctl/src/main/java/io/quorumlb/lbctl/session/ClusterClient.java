@@ -2,14 +2,14 @@ package io.quorumlb.lbctl.session;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.quorumlb.lbctl.client.ChangeWatch;
-import io.quorumlb.lbctl.client.ClientBuilder;
-import io.quorumlb.lbctl.client.CredentialsException;
-import io.quorumlb.lbctl.client.QuorumlbClient;
-import io.quorumlb.lbctl.client.RejectedException;
-import io.quorumlb.lbctl.client.UnavailableException;
-import io.quorumlb.lbctl.client.UnknownOutcomeException;
-import io.quorumlb.lbctl.client.WatchExpiredException;
+import io.quorumlb.client.ChangeWatch;
+import io.quorumlb.client.ClientBuilder;
+import io.quorumlb.client.CredentialsException;
+import io.quorumlb.client.QuorumlbClient;
+import io.quorumlb.client.RejectedException;
+import io.quorumlb.client.UnavailableException;
+import io.quorumlb.client.UnknownOutcomeException;
+import io.quorumlb.client.WatchExpiredException;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -43,7 +43,8 @@ final class ClusterClient implements AutoCloseable {
         this.endpoints = connection.endpoints().size();
         this.budget = budget;
         this.console = console;
-        ClientBuilder builder = connection.builder()
+        ClientBuilder builder = connection
+                .builder()
                 .maxAttemptsPerEndpoint(1)
                 .timeout(budget.limit().multipliedBy(endpoints))
                 .onRetry(failure -> console.printMessage(StatusMessages.describe(failure) + "; trying the next node"));
@@ -110,7 +111,8 @@ final class ClusterClient implements AutoCloseable {
         } catch (WatchExpiredException e) {
             throw StatusMessages.failure(e);
         } catch (UnknownOutcomeException e) {
-            throw StatusMessages.failure(e.failures(), "the write may still be committed: check before you retry; ", budget.limit());
+            throw StatusMessages.failure(
+                    e.failures(), "the write may still be committed: check before you retry; ", budget.limit());
         } catch (UnavailableException e) {
             throw StatusMessages.failure(e.failures(), unavailableNote, budget.limit());
         }

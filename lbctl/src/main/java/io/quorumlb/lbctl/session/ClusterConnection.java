@@ -1,8 +1,8 @@
 package io.quorumlb.lbctl.session;
 
-import io.quorumlb.lbctl.client.ClientBuilder;
-import io.quorumlb.lbctl.client.Endpoint;
-import io.quorumlb.lbctl.client.QuorumlbClient;
+import io.quorumlb.client.ClientBuilder;
+import io.quorumlb.client.Endpoint;
+import io.quorumlb.client.QuorumlbClient;
 import io.quorumlb.lbctl.context.ConnectionSettings;
 import io.quorumlb.lbctl.file.InputFile;
 import io.quorumlb.lbctl.run.CommandFailure;

@@ -1,6 +1,6 @@
 package io.quorumlb.lbctl.session;
 
-import io.quorumlb.lbctl.client.LocalNode;
+import io.quorumlb.client.LocalNode;
 import io.quorumlb.lbctl.context.ConnectionSettings;
 import io.quorumlb.lbctl.context.ContextFile;
 import io.quorumlb.lbctl.context.Contexts;

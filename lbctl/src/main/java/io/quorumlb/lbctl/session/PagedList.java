@@ -2,7 +2,7 @@ package io.quorumlb.lbctl.session;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.quorumlb.lbctl.client.Pages;
+import io.quorumlb.client.Pages;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
@@ -46,11 +46,13 @@ public record PagedList<R>(
      * @throws CommandFailure if a page token repeats
      */
     R all(UnaryRead<R> read) {
-try {
- return Pages.byToken((String token) -> read.of(stub -> fetch.apply(stub, token)), nextToken).reduce(merge).orElseThrow();
-} catch (IllegalStateException e) {
- throw new CommandFailure(ExitCode.UNKNOWN, e.getMessage() + "; use another node");
-}
+        try {
+            return Pages.byToken((String token) -> read.of(stub -> fetch.apply(stub, token)), nextToken)
+                    .reduce(merge)
+                    .orElseThrow();
+        } catch (IllegalStateException e) {
+            throw new CommandFailure(ExitCode.UNKNOWN, e.getMessage() + "; use another node");
+        }
     }
 
     /** Sends one read request. */

@@ -1,10 +1,10 @@
 package io.quorumlb.lbctl.session;
 
 import io.grpc.Status;
-import io.quorumlb.lbctl.client.CredentialsException;
-import io.quorumlb.lbctl.client.EndpointFailure;
-import io.quorumlb.lbctl.client.RejectedException;
-import io.quorumlb.lbctl.client.WatchExpiredException;
+import io.quorumlb.client.CredentialsException;
+import io.quorumlb.client.EndpointFailure;
+import io.quorumlb.client.RejectedException;
+import io.quorumlb.client.WatchExpiredException;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -46,7 +46,8 @@ public final class StatusMessages {
     static CommandFailure failure(List<EndpointFailure> failures, String outcome, Duration timeout) {
         if (!failures.isEmpty()) {
             EndpointFailure last = failures.getLast();
-            if (last.kind() == EndpointFailure.Kind.UNKNOWN_OUTCOME && last.code().isPresent()) {
+            if (last.kind() == EndpointFailure.Kind.UNKNOWN_OUTCOME
+                    && last.code().isPresent()) {
                 return describe(last.code().get(), last.message());
             }
         }

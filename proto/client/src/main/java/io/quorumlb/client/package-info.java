@@ -1,4 +1,4 @@
-/** The Java client library. */
+/** The Java client of a quorumlb cluster. Start with {@link io.quorumlb.client.QuorumlbClient}. */
 @NullMarked
 package io.quorumlb.client;
 

@@ -1,0 +1,221 @@
+package io.quorumlb.client;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.quorumlb.client.EndpointFailure.Kind;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Sends each request to one endpoint after another, starting with the one that responded last. Thread-safe. */
+final class Failover implements AutoCloseable {
+    /** The time to reach a node in the first round while alternatives remain. Later rounds allow multiples of it. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1500);
+
+    /** The cluster remembers a request ID for ten minutes; a later retry could apply the write again. */
+    private static final Duration WRITE_TIMEOUT_MAX = Duration.ofMinutes(9);
+
+    private static final long BACKOFF_STEP_MILLIS = 100;
+    private static final long BACKOFF_MAX_MILLIS = 2_000;
+
+    /** Errors that a node returns without looking up the request ID, so they reveal nothing about an earlier attempt. */
+    private static final Set<Status.Code> BEFORE_LOOKUP = EnumSet.of(
+            Status.Code.UNAUTHENTICATED,
+            Status.Code.PERMISSION_DENIED,
+            Status.Code.RESOURCE_EXHAUSTED,
+            Status.Code.UNIMPLEMENTED);
+
+    /** Errors that can occur after a write was proposed. */
+    private static final Set<Status.Code> INDEFINITE =
+            EnumSet.of(Status.Code.INTERNAL, Status.Code.DATA_LOSS, Status.Code.CANCELLED);
+
+    private final List<NodeClient> nodes;
+    private final Optional<Supplier<String>> token;
+    private final int rounds;
+    private final Consumer<EndpointFailure> listener;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile int preferred;
+
+    /**
+     * The timeouts of one request.
+     *
+     * @param total the time for all attempts
+     * @param perEndpoint the maximum time for a response while alternatives remain
+     * @param serverWait the additional time for which each node may hold the request open
+     */
+    record Limits(Duration total, Duration perEndpoint, Duration serverWait) {}
+
+    Failover(List<NodeClient> nodes, Optional<Supplier<String>> token, int rounds, Consumer<EndpointFailure> listener) {
+        this.nodes = nodes;
+        this.token = token;
+        this.rounds = rounds;
+        this.listener = listener;
+    }
+
+    /**
+     * Returns the first response.
+     *
+     * @throws QuorumlbException if there is none
+     */
+    ByteString call(Request request, Limits limits) {
+        if (closed.getCount() == 0) {
+            throw new IllegalStateException("the client is closed");
+        }
+        return new Call(request, limits).run();
+    }
+
+    /** Returns all nodes, starting with the preferred one. */
+    List<NodeClient> nodes() {
+        int first = preferred;
+        NodeClient[] ordered = new NodeClient[nodes.size()];
+        for (int i = 0; i < ordered.length; i++) {
+            ordered[i] = nodes.get((first + i) % ordered.length);
+        }
+        return List.of(ordered);
+    }
+
+    /** Makes later requests start at a node. */
+    void prefer(NodeClient node) {
+        preferred = nodes.indexOf(node);
+    }
+
+    /** Sends a read request to one node, once. Returns empty if the node fails or rejects it. */
+    Optional<ByteString> tryOnce(NodeClient node, Request request, Duration timeout) {
+        return node.call(request, token.map(Supplier::get), timeout, () -> timeout)
+                        instanceof CallAttempt.Responded(var response)
+                ? Optional.of(response)
+                : Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        nodes.forEach(NodeClient::close);
+    }
+
+    /** The attempts of one request. */
+    private final class Call {
+        private final Request request;
+        private final Limits limits;
+        private final Optional<String> bearer = token.map(Supplier::get);
+        private final SequencedMap<Endpoint, EndpointFailure> failures = new LinkedHashMap<>();
+        private Deadline deadline;
+        private boolean mayBeExecuted;
+
+        Call(Request request, Limits limits) {
+            this.request = request;
+            this.limits = limits;
+            deadline = Deadlines.after(
+                    request.requestId().isPresent()
+                            ? Deadlines.min(limits.total(), WRITE_TIMEOUT_MAX)
+                            : limits.total());
+        }
+
+        ByteString run() {
+            for (int round = 1; ; round++) {
+                Optional<ByteString> response = tryAll(round);
+                // The stub would replace the response of an interrupted thread with an untyped error.
+                if (response.isPresent() && !Thread.currentThread().isInterrupted()) {
+                    return response.get();
+                }
+                if (round == rounds || isOver() || failures.values().stream().noneMatch(EndpointFailure::isTransient)) {
+                    throw failure();
+                }
+                listener.accept(failures.sequencedValues().getLast());
+                backOff(round);
+            }
+        }
+
+        private Optional<ByteString> tryAll(int round) {
+            List<NodeClient> ordered = nodes();
+            for (int i = 0; i < ordered.size() && !isOver(); i++) {
+                if (i > 0) {
+                    listener.accept(failures.sequencedValues().getLast());
+                }
+                NodeClient node = ordered.get(i);
+                // While another round may follow, the last node must not use up the time either.
+                int shares = Math.max(ordered.size() - i, round < rounds ? 2 : 1);
+                switch (attempt(node, round, shares)) {
+                    case CallAttempt.Responded(ByteString response) -> {
+                        prefer(node);
+                        mayBeExecuted = true;
+                        return Optional.of(response);
+                    }
+                    case CallAttempt.Rejected(RejectedException error) -> throw rejection(node, error);
+                    case CallAttempt.Failed(EndpointFailure failure) -> record(failure);
+                }
+            }
+            return Optional.empty();
+        }
+
+        private CallAttempt attempt(NodeClient node, int round, int shares) {
+            Duration share = Deadlines.remaining(deadline).dividedBy(shares);
+            Duration connect = shares == 1 ? share : Deadlines.min(share, CONNECT_TIMEOUT.multipliedBy(round));
+            Duration response = shares == 1 ? share : Deadlines.min(share, limits.perEndpoint());
+            long start = System.nanoTime();
+            CallAttempt attempt = node.call(
+                    request,
+                    bearer,
+                    connect,
+                    () -> Deadlines.min(response, Deadlines.remaining(deadline)).plus(limits.serverWait()));
+            if (attempt instanceof CallAttempt.Failed(var failure) && failure.kind() == Kind.UNKNOWN_OUTCOME) {
+                deadline = deadline.offset(
+                        Math.min(System.nanoTime() - start, limits.serverWait().toNanos()), TimeUnit.NANOSECONDS);
+            }
+            return attempt;
+        }
+
+        private void record(EndpointFailure failure) {
+            mayBeExecuted |= failure.kind() == Kind.UNKNOWN_OUTCOME;
+            failures.putLast(failure.endpoint(), failure);
+        }
+
+        private QuorumlbException rejection(NodeClient node, RejectedException error) {
+            boolean indefinite = INDEFINITE.contains(error.code());
+            if (request.requestId().isEmpty()
+                    || !(indefinite || (mayBeExecuted && BEFORE_LOOKUP.contains(error.code())))) {
+                return error;
+            }
+            record(new EndpointFailure(
+                    node.endpoint(),
+                    indefinite ? Kind.UNKNOWN_OUTCOME : Kind.UNAVAILABLE,
+                    error.getMessage(),
+                    Optional.of(error.code())));
+            return failure();
+        }
+
+        private QuorumlbException failure() {
+            List<EndpointFailure> all = List.copyOf(failures.values());
+            return mayBeExecuted && request.requestId().isPresent()
+                    ? new UnknownOutcomeException(request.requestId().get(), all)
+                    : new UnavailableException(all);
+        }
+
+        private boolean isOver() {
+            return deadline.isExpired()
+                    || closed.getCount() == 0
+                    || Thread.currentThread().isInterrupted();
+        }
+
+        private void backOff(int round) {
+            long limit = Math.min(BACKOFF_MAX_MILLIS, BACKOFF_STEP_MILLIS * round);
+            Duration jittered = Duration.ofMillis(ThreadLocalRandom.current().nextLong(limit / 2, limit + 1));
+            try {
+                var _ = closed.await(
+                        Deadlines.min(jittered, Deadlines.remaining(deadline)).toNanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package io.quorumlb.client;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.quorumlb.client.EndpointFailure.Kind;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.ProtocolException;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * A keep-alive connection to one node's HTTP API port. Requests and responses are binary protobuf. Only {@link #abort} may be called concurrently.
+ *
+ * <p>The request body is sent only after the node accepts the headers ({@code Expect: 100-continue}). A frozen node's kernel still accepts the TCP connection, but the node never receives the body and so cannot execute the request when it resumes. The body is always chunked, because the node would not wait for a body of length zero.
+ */
+final class HttpConnection implements AutoCloseable {
+    /** Only a node's HTTP API responds with this media type. */
+    private static final String PROTOBUF = "application/x-protobuf";
+
+    private static final int CONTINUE = 100;
+    private static final int OK = 200;
+
+    /** The status with which a TLS-only port rejects plain text (RFC 2817). */
+    private static final int UPGRADE_REQUIRED = 426;
+
+    private static final int SERVER_ERROR = 500;
+
+    /** Added to the server-side deadline so that the client times out first. */
+    private static final Duration GRACE = Duration.ofMillis(500);
+
+    /** {@code Grpc-Timeout} has at most eight digits. */
+    private static final long TIMEOUT_MILLIS_MAX = 99_999_999;
+
+    private final Endpoint endpoint;
+    private final SocketAddress address;
+    private final Optional<TlsDialer> tls;
+    private final ByteTransport transport;
+    private final HttpWire wire;
+    private boolean reusable;
+
+    /** Creates the connection. The socket is opened by the first exchange. */
+    HttpConnection(Endpoint endpoint, SocketAddress address, Optional<TlsDialer> tls) {
+        this.endpoint = endpoint;
+        this.address = address;
+        this.tls = tls;
+        transport =
+                endpoint.scheme() == Endpoint.Scheme.UNIX ? new UnixSocketTransport() : new TcpTransport(endpoint, tls);
+        wire = new HttpWire(transport);
+    }
+
+    SocketAddress address() {
+        return address;
+    }
+
+    /** Returns true if the last exchange left the connection open for another one. */
+    boolean isReusable() {
+        return reusable;
+    }
+
+    /**
+     * Sends one request and waits for the response.
+     *
+     * @param connect the deadline for reaching the node
+     * @param connectTimeout the time that this deadline allowed, for error messages
+     * @param responseTimeout the time allowed for the response, evaluated after the node is reached
+     */
+    CallAttempt exchange(
+            Request request,
+            Optional<String> token,
+            Deadline connect,
+            Duration connectTimeout,
+            Supplier<Duration> responseTimeout) {
+        boolean connected = reusable;
+        reusable = false;
+        HttpWire.Head first;
+        try {
+            if (!connected) {
+                transport.connect(address, connect);
+            }
+            transport.write(head(request, token, responseTimeout.get()), connect);
+            first = wire.readHead(connect);
+        } catch (IOException e) {
+            return connectFailure(e, connectTimeout);
+        } catch (CredentialsException e) {
+            return failed(Kind.MISCONFIGURED, e.getMessage());
+        }
+        return first.status() == CONTINUE
+                ? sendBody(request.body(), responseTimeout.get())
+                : earlyResponse(first, connect);
+    }
+
+    private byte[] head(Request request, Optional<String> token, Duration responseTimeout) {
+        // On a unix socket the kernel identifies the caller.
+        String authorization = token.filter(_ -> endpoint.secured())
+                .map("Authorization: Bearer %s\r\n"::formatted)
+                .orElse("");
+        return HttpWire.ascii("POST /" + request.method() + " HTTP/1.1\r\nHost: " + endpoint.hostHeader()
+                + "\r\nContent-Type: " + PROTOBUF
+                + "\r\nGrpc-Timeout: " + Math.min(responseTimeout.plus(GRACE).toMillis(), TIMEOUT_MILLIS_MAX) + "m\r\n"
+                + authorization
+                + "Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n");
+    }
+
+    private CallAttempt connectFailure(IOException e, Duration timeout) {
+        String message = String.valueOf(e.getMessage());
+        return switch (e) {
+            case SocketTimeoutException _ -> failed(Kind.UNREACHABLE, noResponse(timeout));
+            case ConnectException _ -> failed(Kind.UNREACHABLE, "connection refused");
+            case SocketException _
+            when endpoint.scheme() == Endpoint.Scheme.UNIX ->
+                failed(Kind.UNREACHABLE, "cannot open the socket: " + message);
+            case TlsFailure failure -> new CallAttempt.Failed(failure.at(endpoint));
+            case ProtocolException _ -> wrongPort(message);
+            // With TLS 1.3 a node rejects the client certificate only after the handshake.
+            default ->
+                TlsFailure.isAlert(message)
+                        ? new CallAttempt.Failed(TlsFailure.of(message).at(endpoint))
+                        : failed(Kind.UNREACHABLE, "connection closed before the request was sent");
+        };
+    }
+
+    /** Reads a response that arrived before the body was sent; the request cannot have been executed. */
+    private CallAttempt earlyResponse(HttpWire.Head head, Deadline deadline) {
+        if (!isFromNode(head)) {
+            return unexpectedStatus(head.status());
+        }
+        try {
+            return decode(head, wire.readBody(head, deadline));
+        } catch (IOException _) {
+            return failed(Kind.UNREACHABLE, "connection closed before the request was sent");
+        }
+    }
+
+    private CallAttempt sendBody(ByteString body, Duration timeout) {
+        Deadline deadline = Deadlines.after(timeout);
+        try {
+            transport.write(chunked(body), deadline);
+            HttpWire.Head head = wire.readHead(deadline);
+            while (head.interim()) {
+                head = wire.readHead(deadline);
+            }
+            if (!isFromNode(head)) {
+                // A proxy may have forwarded the request before it failed.
+                return head.status() >= SERVER_ERROR
+                        ? failed(Kind.UNKNOWN_OUTCOME, "responded with HTTP " + head.status())
+                        : unexpectedStatus(head.status());
+            }
+            CallAttempt attempt = decode(head, wire.readBody(head, deadline));
+            // Only a new handshake can present a renewed certificate.
+            boolean unauthenticated =
+                    attempt instanceof CallAttempt.Rejected(var error) && error.code() == Status.Code.UNAUTHENTICATED;
+            reusable = !unauthenticated && !head.header("connection").equalsIgnoreCase("close");
+            return attempt;
+        } catch (SocketTimeoutException _) {
+            return failed(Kind.UNKNOWN_OUTCOME, noResponse(timeout));
+        } catch (IOException _) {
+            return failed(Kind.UNKNOWN_OUTCOME, "connection closed before the response arrived");
+        }
+    }
+
+    private static boolean isFromNode(HttpWire.Head head) {
+        return head.header("content-type").equals(PROTOBUF);
+    }
+
+    private CallAttempt decode(HttpWire.Head head, ByteString body) {
+        if (head.status() == OK) {
+            return new CallAttempt.Responded(body);
+        }
+        RejectedException error;
+        try {
+            error = RejectedException.of(
+                    com.google.rpc.Status.parseFrom(body), tls.flatMap(TlsDialer::certificateProblem));
+        } catch (InvalidProtocolBufferException _) {
+            return failed(
+                    Kind.UNKNOWN_OUTCOME, "responded with HTTP %d and an unreadable body".formatted(head.status()));
+        }
+        return switch (error.code()) {
+            case UNAVAILABLE -> nodeError(Kind.UNAVAILABLE, error);
+            case UNKNOWN, DEADLINE_EXCEEDED -> nodeError(Kind.UNKNOWN_OUTCOME, error);
+            default -> new CallAttempt.Rejected(error);
+        };
+    }
+
+    private CallAttempt nodeError(Kind kind, RejectedException error) {
+        String firstLine = error.getMessage().strip().lines().findFirst().orElseThrow();
+        return new CallAttempt.Failed(new EndpointFailure(endpoint, kind, firstLine, Optional.of(error.code())));
+    }
+
+    private CallAttempt unexpectedStatus(int status) {
+        if (status == UPGRADE_REQUIRED) {
+            return new CallAttempt.Failed(TlsFailure.required().at(endpoint));
+        }
+        // A server error may come from a proxy whose node is restarting.
+        return status >= SERVER_ERROR
+                ? failed(Kind.UNREACHABLE, wrongPortHint("responded with HTTP " + status))
+                : wrongPort("responded with HTTP " + status);
+    }
+
+    private CallAttempt wrongPort(String problem) {
+        return failed(Kind.MISCONFIGURED, wrongPortHint(problem));
+    }
+
+    private static String wrongPortHint(String problem) {
+        return problem + ": is this a node's HTTP API port (default 7403)?";
+    }
+
+    private CallAttempt failed(Kind kind, String message) {
+        return new CallAttempt.Failed(new EndpointFailure(endpoint, kind, message));
+    }
+
+    private static String noResponse(Duration timeout) {
+        long millis = timeout.toMillis();
+        return "no response within " + (millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms");
+    }
+
+    private static byte[] chunked(ByteString message) {
+        ByteString body = message.isEmpty()
+                ? ByteString.EMPTY
+                : ascii(Integer.toHexString(message.size()) + "\r\n")
+                        .concat(message)
+                        .concat(ascii("\r\n"));
+        return body.concat(ascii("0\r\n\r\n")).toByteArray();
+    }
+
+    private static ByteString ascii(String text) {
+        return ByteString.copyFrom(HttpWire.ascii(text));
+    }
+
+    /** Makes the exchange in progress, and any later one, fail immediately. */
+    void abort() {
+        transport.abort();
+    }
+
+    @Override
+    public void close() {
+        transport.close();
+    }
+}

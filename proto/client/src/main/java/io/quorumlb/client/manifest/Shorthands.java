@@ -1,0 +1,170 @@
+package io.quorumlb.client.manifest;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.quorumlb.proto.v1.EmptyPolicy;
+import io.quorumlb.proto.v1.Gateway;
+import io.quorumlb.proto.v1.HealthMonitor;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.MonitorType;
+import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.Segment;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.stream.Collectors;
+
+/** The {@link Shorthand}s of manifest fields. */
+final class Shorthands {
+    private static final String PORTS = "(?:([0-9]{1,5})(?:-([0-9]{1,5}))?|all)";
+
+    private Shorthands() {}
+
+    /** Returns the shorthand that a field accepts under its own name, if it has one. */
+    static Optional<Shorthand> of(FieldDescriptor field) {
+        if (field.getName().endsWith("_millis")) {
+            return Optional.of(duration(field));
+        }
+        if (field.getName().endsWith("_percent")) {
+            return Optional.of(percent(field));
+        }
+        return switch (field.getContainingType().getName() + "." + field.getName()) {
+            case "Pool.algorithm", "PoolUpgrade.algorithm" -> Optional.of(algorithm(field));
+            case "Pool.monitor" -> Optional.of(monitorType());
+            case "Segment.prefix" -> Optional.of(ipv6Prefix());
+            case "Segment.gateways" -> Optional.of(gateway());
+            case "Listener.vip" -> Optional.of(vipWithPorts());
+            case "Listener.port" -> Optional.of(ports());
+            case "Listener.when_empty" -> Optional.of(fallbackPool());
+            default -> Optional.empty();
+        };
+    }
+
+    /**
+     * Returns the duration shorthand. Zero is accepted only for fields with presence; elsewhere it would select the
+     * default.
+     */
+    static Shorthand duration(FieldDescriptor field) {
+        var duration = new Shorthand(
+                field.hasPresence() ? "([0-9]{1,7})(ms|s|m|h)|0" : "([1-9][0-9]{0,6})(ms|s|m|h)",
+                "a duration: use an integer%s followed by ms, s, m or h, for example 2s"
+                        .formatted(field.hasPresence() ? "" : " above 0"),
+                (text, message) -> message.setField(field, ScalarText.parse(field, Long.toString(millis(text)))));
+        return field.hasPresence() ? duration.orUnquoted("{\"const\": 0}") : duration;
+    }
+
+    private static long millis(Matcher text) {
+        if (text.group(1) == null) {
+            return 0;
+        }
+        return Long.parseLong(text.group(1))
+                * switch (text.group(2)) {
+                    case "ms" -> 1;
+                    case "s" -> 1_000;
+                    case "m" -> 60_000;
+                    default -> 3_600_000;
+                };
+    }
+
+    /** Returns the shorthand for bytes given as UTF-8 text. */
+    static Shorthand text(FieldDescriptor field) {
+        return new Shorthand(
+                        "[\\s\\S]*",
+                        "a string",
+                        (text, message) -> message.setField(field, ByteString.copyFromUtf8(text.group())))
+                .orUnquoted("{\"type\": [\"number\", \"boolean\"]}");
+    }
+
+    /** Returns the shorthand for bytes given in hexadecimal. */
+    static Shorthand hex(FieldDescriptor field) {
+        return new Shorthand(
+                        "(?:[0-9a-fA-F][0-9a-fA-F]){0,1024}",
+                        "up to 1024 pairs of hexadecimal digits, for example 0a1b",
+                        (text, message) -> message.setField(
+                                field, ByteString.copyFrom(HexFormat.of().parseHex(text.group()))))
+                .orUnquoted("{\"type\": \"number\"}");
+    }
+
+    private static Shorthand percent(FieldDescriptor field) {
+        return new Shorthand(
+                "([0-9]{1,3}) ?%",
+                "a percentage such as 50%",
+                (text, message) -> message.setField(field, Integer.parseInt(text.group(1))));
+    }
+
+    private static Shorthand algorithm(FieldDescriptor field) {
+        String numbers = field.getEnumType().getValues().stream()
+                .skip(1)
+                .map(value -> ScalarText.shortName(value).substring(1))
+                .collect(Collectors.joining("|"));
+        return new Shorthand(
+                        numbers,
+                        numbers.replace("|", " or "),
+                        (text, message) -> message.setField(field, ScalarText.parse(field, "v" + text.group())))
+                .orUnquoted("{\"enum\": [%s]}".formatted(numbers.replace("|", ", ")));
+    }
+
+    private static Shorthand monitorType() {
+        FieldDescriptor type = HealthMonitor.getDescriptor().findFieldByName("type");
+        String types = MonitorType.getDescriptor().getValues().stream()
+                .skip(1)
+                .map(ScalarText::shortName)
+                .collect(Collectors.joining("|"));
+        return new Shorthand(
+                types,
+                "one of " + types.replace("|", ", "),
+                (text, pool) ->
+                        ((Pool.Builder) pool).getMonitorBuilder().setField(type, ScalarText.parse(type, text.group())));
+    }
+
+    private static Shorthand ipv6Prefix() {
+        return new Shorthand(
+                "[0-9a-fA-F]*:[0-9a-fA-F:.]*/[0-9]+",
+                "an IPv6 prefix",
+                (text, segment) -> ((Segment.Builder) segment).setPrefix6(text.group()));
+    }
+
+    private static Shorthand gateway() {
+        return new Shorthand(
+                "([^=]+)=(.+)",
+                "NODE=ADDRESS",
+                (text, segment) -> ((Segment.Builder) segment)
+                        .addGateways(Gateway.newBuilder().setNode(text.group(1)).setAddress(text.group(2))));
+    }
+
+    private static Shorthand vipWithPorts() {
+        return new Shorthand(
+                "(?:([0-9]+\\.[0-9.]+)|\\[([0-9a-fA-F:.]+)\\]):" + PORTS, "ADDRESS:PORT", (text, message) -> {
+                    var listener = (Listener.Builder) message;
+                    listener.setVip(text.group(1) == null ? text.group(2) : text.group(1));
+                    setPorts(text, 3, listener);
+                });
+    }
+
+    private static Shorthand ports() {
+        return new Shorthand(
+                PORTS,
+                "a range such as 8000-8100, or all",
+                (text, listener) -> setPorts(text, 1, (Listener.Builder) listener));
+    }
+
+    private static void setPorts(Matcher text, int firstGroup, Listener.Builder listener) {
+        if (text.group(firstGroup) == null) {
+            listener.setAllPorts(true);
+            return;
+        }
+        listener.setPort(Integer.parseInt(text.group(firstGroup)));
+        if (text.group(firstGroup + 1) != null) {
+            listener.setPortLast(Integer.parseInt(text.group(firstGroup + 1)));
+        }
+    }
+
+    private static Shorthand fallbackPool() {
+        return new Shorthand(
+                "pool=(.+)",
+                "pool=NAME",
+                (text, listener) -> ((Listener.Builder) listener)
+                        .setWhenEmpty(EmptyPolicy.EMPTY_POLICY_FALLBACK_POOL)
+                        .setFallbackPool(text.group(1)));
+    }
+}

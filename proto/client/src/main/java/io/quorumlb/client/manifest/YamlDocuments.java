@@ -1,0 +1,174 @@
+package io.quorumlb.client.manifest;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.NodeEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+
+/**
+ * Builds trees from YAML events and resolves aliases. Depth and size are limited as if every alias were expanded, so
+ * callers can walk a tree naively. The library's composer limits neither; it only counts aliases.
+ */
+final class YamlDocuments {
+    private static final int DEPTH_MAX = 64;
+    private static final int NODES_MAX = 1_500_000;
+    private static final int CHARACTERS_MAX = 16 << 20;
+    private static final Pattern UNQUOTED_ADDRESS = Pattern.compile(": +(\\[[0-9a-fA-F:.]+]:[0-9]+)");
+
+    private final Iterator<Event> events;
+    private final Map<String, Anchored> anchors = new HashMap<>();
+    private final Consumer<YamlProblem> problems;
+    private long nodes;
+    private long characters;
+    private int line = 1;
+
+    /** The greatest depth reached inside the node that is being built. */
+    private int deepest;
+
+    /** An anchored node, and how much each alias of it adds to the document. */
+    private record Anchored(YamlNode node, long nodes, long characters, int height) {}
+
+    /** Aborts parsing at the current line. */
+    private static final class ParseAbort extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        ParseAbort(String message) {
+            super(message, null, false, false);
+        }
+    }
+
+    private YamlDocuments(String text, Consumer<YamlProblem> problems) {
+        LoadSettings settings = LoadSettings.builder()
+                .setCodePointLimit(Math.max(1, text.length()))
+                .build();
+        this.events = new Parse(settings).parseString(text).iterator();
+        this.problems = problems;
+    }
+
+    /**
+     * Parses a text up to its end or its first syntax error.
+     *
+     * @param documents receives the root of each complete document
+     * @param problems receives each error
+     */
+    static void parse(String text, Consumer<YamlNode> documents, Consumer<YamlProblem> problems) {
+        var parser = new YamlDocuments(text, problems);
+        try {
+            while (parser.events.hasNext()) {
+                if (parser.next().getEventId() == Event.ID.DocumentStart) {
+                    parser.anchors.clear();
+                    documents.accept(parser.node(parser.next(), 0));
+                }
+            }
+        } catch (MarkedYamlEngineException e) {
+            problems.accept(unquotedAddress(text, YamlProblem.of(e)));
+        } catch (YamlEngineException | ParseAbort e) {
+            problems.accept(new YamlProblem(parser.line, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /**
+     * Replaces the parser's unhelpful message for an unquoted [fd00::2]:80, which is a list followed by a syntax error.
+     */
+    private static YamlProblem unquotedAddress(String text, YamlProblem problem) {
+        Matcher address = UNQUOTED_ADDRESS.matcher(
+                text.lines().skip(problem.line() - 1L).findFirst().orElse(""));
+        return address.find()
+                ? new YamlProblem(
+                        problem.line(),
+                        "a string that begins with [ must be quoted: \"%s\"".formatted(address.group(1)))
+                : problem;
+    }
+
+    private YamlNode node(Event event, int depth) {
+        if (event instanceof AliasEvent alias) {
+            return resolve(alias.getAlias().getValue(), depth);
+        }
+        long nodesBefore = nodes;
+        long charactersBefore = characters;
+        int deepestOutside = deepest;
+        deepest = depth;
+        count(1, event instanceof ScalarEvent scalar ? scalar.getValue().length() : 0, depth);
+        Optional<String> anchor = ((NodeEvent) event).getAnchor().map(Anchor::getValue);
+        // An alias inside its own anchor must not find an earlier node of that name.
+        anchor.ifPresent(anchors::remove);
+        YamlNode node = build(event, depth);
+        if (anchor.isPresent()) {
+            anchors.put(
+                    anchor.get(),
+                    new Anchored(node, nodes - nodesBefore, characters - charactersBefore, deepest - depth));
+        }
+        deepest = Math.max(deepest, deepestOutside);
+        return node;
+    }
+
+    private YamlNode build(Event start, int depth) {
+        int startLine = line;
+        if (start instanceof ScalarEvent scalar) {
+            scalar.getTag()
+                    .ifPresent(tag -> problems.accept(
+                            new YamlProblem(startLine, "tag %s is not supported: remove it".formatted(tag))));
+            return new YamlNode.Scalar(scalar.getValue(), scalar.isPlain(), startLine);
+        }
+        int column = start.getStartMark().map(Mark::getColumn).orElse(0);
+        if (start.getEventId() == Event.ID.SequenceStart) {
+            List<YamlNode> items = new ArrayList<>();
+            for (Event event = next(); event.getEventId() != Event.ID.SequenceEnd; event = next()) {
+                items.add(node(event, depth + 1));
+            }
+            return new YamlNode.Sequence(List.copyOf(items), startLine, column);
+        }
+        List<YamlNode.Entry> entries = new ArrayList<>();
+        for (Event event = next(); event.getEventId() != Event.ID.MappingEnd; event = next()) {
+            entries.add(new YamlNode.Entry(node(event, depth + 1), node(next(), depth + 1)));
+        }
+        return new YamlNode.Mapping(List.copyOf(entries), startLine, column);
+    }
+
+    private YamlNode resolve(String name, int depth) {
+        Anchored anchored = anchors.get(name);
+        if (anchored == null) {
+            throw new ParseAbort(
+                    "alias *%1$s has no anchor: define &%1$s earlier in the same document, outside this value"
+                            .formatted(name));
+        }
+        count(anchored.nodes(), anchored.characters(), depth + anchored.height());
+        return anchored.node();
+    }
+
+    private void count(long moreNodes, long moreCharacters, int depth) {
+        nodes += moreNodes;
+        characters += moreCharacters;
+        deepest = Math.max(deepest, depth);
+        if (depth > DEPTH_MAX) {
+            throw new ParseAbort(
+                    "values are nested more than %d levels deep, aliases included: flatten them".formatted(DEPTH_MAX));
+        }
+        if (nodes > NODES_MAX || characters > CHARACTERS_MAX) {
+            throw new ParseAbort(
+                    "with its aliases expanded, the file exceeds %d values or %d MiB: use fewer aliases, or split it"
+                            .formatted(NODES_MAX, CHARACTERS_MAX >> 20));
+        }
+    }
+
+    private Event next() {
+        Event event = events.next();
+        line = event.getStartMark().map(mark -> mark.getLine() + 1).orElse(line);
+        return event;
+    }
+}
