@@ -1,4 +1,4 @@
-# The site that `make up` builds: two networks, the same four members in three pools.
+# The lab configuration that `make up` applies: two segments, and the same four servers in three pools.
 segments:
 - name: p2
   prefix: 10.20.0.0/24

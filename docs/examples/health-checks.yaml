@@ -1,4 +1,4 @@
-# HTTPS, gRPC and TLS health checks; members named like their hosts.
+# HTTPS, gRPC and TLS health checks. Members are named after their hosts.
 segments:
 - name: backend
   prefix: 10.42.0.0/24

@@ -1,4 +1,4 @@
-# A load balancer with an IPv4 and an IPv6 VIP, and labels to select objects by: lbctl member list -l rack=7
+# A load balancer with an IPv4 and an IPv6 VIP. Labels select objects: lbctl member list -l rack=7
 # Top-level keys that begin with x- are ignored; they can hold anchors.
 x-pool: &pool
   labels: {team: shop, tier: web}

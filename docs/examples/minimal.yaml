@@ -1,4 +1,4 @@
-# One network, one pool of two members, one port. Omitted fields have the defaults of lbctl's flags.
+# One segment, one pool with two members, one listener. Omitted fields use the defaults of lbctl's flags.
 segments:
 - name: www
   prefix: 10.41.0.0/24

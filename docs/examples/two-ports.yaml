@@ -1,4 +1,4 @@
-# The same servers on two ports that fail separately: one list of members, two health checks.
+# A linked pool: the same servers on two ports, with one member list and a health check for each port.
 segments:
 - name: portal
   prefix: 10.44.0.0/24
