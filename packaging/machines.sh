@@ -2,7 +2,7 @@
 # Sourced by `test` and `test-upgrade`: bare Debian machines, containers of systemd-nspawn. Not a program.
 
 source "$(dirname "${BASH_SOURCE[0]}")/../cluster-compose/lib.sh"
-ROOTS=${QUORUMLB_ROOTS:-/var/cache/quorumlb-roots} MANUAL=$ROOT/docs/install.md KEYS=/usr/share/keyrings/debian-archive-keyring.gpg
+ROOTS=${QUORUMLB_ROOTS:-/var/cache/quorumlb-roots} KEYS=/usr/share/keyrings/debian-archive-keyring.gpg
 # What the packages depend on is fetched before, as the machines have no way out.
 FETCHED='openvswitch-switch bird2 nftables ethtool iproute2 procps python3'
 
@@ -39,13 +39,13 @@ root() {
   logged "$at.log" root_at make_root "$1" "$at" "${3:-}" || die "making it failed; log: $at.log"
 }
 
-# manual HEADING NUMBER: a block below a heading of the manual
+# manual PAGE HEADING NUMBER: prints a code block below a heading of a page in docs/
 manual() {
-  awk -v heading=" $1" -v wanted="$2" '
+  awk -v heading=" $2" -v wanted="$3" '
     /^```/ { inside = !inside; blocks += here && inside; next }
     !inside && /^#/ { here = substr($0, length($0) - length(heading) + 1) == heading }
     here && inside && blocks == wanted { print; found = 1 }
-    END { exit !found }' "$MANUAL" || die "$MANUAL does not have block $2 below '$1'"
+    END { exit !found }' "$ROOT/docs/$1" || die "docs/$1 has no code block $3 below '$2'"
 }
 
 ((EUID == 0)) || die "needs root, to start machines"

@@ -46,7 +46,7 @@ tests:
           - exp_labels: {severity: warning, job: quorumlb, node: n2}
             exp_annotations:
               summary: "Node n2 takes no traffic: the other nodes do not hear it. The other nodes have its part."
-              runbook_url: https://wiki.example.com/lb/runbook#quorumlb-node-out-of-service
+              runbook_url: https://wiki.example.com/lb/runbook#quorumlbnodeoutofservice
       # One sentence is enough.
       - {eval_time: 19m, alertname: QuorumlbNotWatched}
 
@@ -68,7 +68,7 @@ tests:
           - exp_labels: {severity: critical, job: quorumlb, listener: web, vip: 10.99.0.10}
             exp_annotations:
               summary: "Nobody serves web (10.99.0.10): 'lbctl status' says why."
-              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-service-down
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbservicedown
       - {<<: *told, eval_time: 8m}
 
   - name: a contained defect raises one alert for the cluster
@@ -85,7 +85,7 @@ tests:
           - exp_labels: {severity: critical, job: quorumlb}
             exp_annotations:
               summary: An internal error keeps a pool, a listener or a task from being updated. Run lbctl doctor.
-              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-defect-contained
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbdefectcontained
 
   - name: a probe that keeps throwing raises both of its alerts
     external_url: http://prometheus.example.com:9090
@@ -104,11 +104,11 @@ tests:
           - exp_labels: {severity: warning, job: quorumlb, instance: a}
             exp_annotations:
               summary: "A probe or another I/O operation of node n1 failed with an internal error: see event=effect-failed in its log."
-              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-effect-fails
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbeffectfails
       - eval_time: 3m
         alertname: QuorumlbMembersUnobserved
         exp_alerts:
           - exp_labels: {severity: critical, job: quorumlb, pool_name: web}
             exp_annotations:
               summary: "Pool web has members without fresh health check results (2): one that dies keeps its traffic."
-              runbook_url: http://prometheus.example.com:9090/user/runbook.md#quorumlb-members-unobserved
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbmembersunobserved

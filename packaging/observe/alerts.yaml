@@ -1,5 +1,5 @@
 # Prometheus' rules for quorumlb. The job that scrapes a cluster's nodes has a name that begins with quorumlb, one job for each cluster.
-# What each alert asks for: docs/runbook.md, "Watch it with Prometheus".
+# Remedies: docs/operations/alerts.md. Setup: docs/operations/monitoring.md.
 # runbook_url begins with the external label quorumlb_runbook, or else with the copy that Prometheus serves (--web.user-assets).
 groups:
   - name: quorumlb
@@ -23,7 +23,7 @@ groups:
           summary: >-
             Nobody serves {{ $labels.listener }} ({{ $labels.vip }}):
             {{ with printf "quorumlb_service_reason{job=%q,listener=%q,vip=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.listener $labels.vip | query }}{{ . | first | label "reason" }}{{ else }}'lbctl status' says why{{ end }}.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-service-down'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbservicedown'
 
       # A node that is out has an alert of its own; until it is back only services that lack members have one, too.
       - alert: QuorumlbServiceDegraded
@@ -41,7 +41,7 @@ groups:
           summary: >-
             {{ $labels.listener }} ({{ $labels.vip }}) is served, but not by all:
             {{ with printf "quorumlb_service_reason{job=%q,listener=%q,vip=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.listener $labels.vip | query }}{{ . | first | label "reason" }}{{ else }}'lbctl status' says why{{ end }}.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-service-degraded'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbservicedegraded'
 
       - alert: QuorumlbMembersUnobserved
         expr: min by (job, pool_name) (quorumlb_pool_members_unobserved and on (job, instance) quorumlb:informed) > 0
@@ -50,7 +50,7 @@ groups:
         annotations:
           summary: >-
             Pool {{ $labels.pool_name }} has members without fresh health check results ({{ $value }}): one that dies keeps its traffic.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-members-unobserved'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbmembersunobserved'
 
       - alert: QuorumlbDefectContained
         expr: max by (job) (quorumlb_defects) > 0
@@ -58,7 +58,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: An internal error keeps a pool, a listener or a task from being updated. Run lbctl doctor.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-defect-contained'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbdefectcontained'
 
       - alert: QuorumlbEffectFails
         expr: sum by (job, instance) (increase(quorumlb_events_total{code="effect-failed"}[10m])) > 0
@@ -68,7 +68,7 @@ groups:
           summary: >-
             A probe or another I/O operation of node {{ with printf "quorumlb_node_identity{job=%q,instance=%q}" $labels.job $labels.instance | query }}{{ . | first | label "node" }}{{ else }}{{ $labels.instance }}{{ end }}
             failed with an internal error: see event=effect-failed in its log.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-effect-fails'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbeffectfails'
 
       # An operator knows of a node in maintenance.
       - alert: QuorumlbNodeOutOfService
@@ -83,7 +83,7 @@ groups:
             Node {{ $labels.node }} takes no traffic:
             {{ with printf "quorumlb_node_reason{job=%q,node=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.node | query }}{{ . | first | label "reason" }}{{ else }}'lbctl cluster status' says why{{ end }}.
             The other nodes have its part.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-node-out-of-service'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbnodeoutofservice'
 
       # Also where another session still exports the VIPs, which no other alert shows.
       - alert: QuorumlbBgpSessionDown
@@ -95,7 +95,7 @@ groups:
         annotations:
           summary: >-
             BGP session {{ $labels.session }} of node {{ $labels.node }} is not Established: the node gets no traffic through it.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-bgp-session-down'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbbgpsessiondown'
 
       # Where no node answers there is no role to ask for: then the targets are what is left.
       - alert: QuorumlbNoQuorum
@@ -107,7 +107,7 @@ groups:
           summary: >-
             The nodes of {{ $labels.job }} have no leader: nothing can change, and a member that dies keeps its traffic.
             {{ with printf "up{job=%q} == 0" $labels.job | query }}No answer from{{ range . }} {{ .Labels.instance }}{{ end }}.{{ else }}All answer, so look at the network between them.{{ end }}
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-no-quorum'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbnoquorum'
 
       - alert: QuorumlbDigestDiffers
         expr: max by (job, node) (quorumlb_node_other_tables and on (job, instance) quorumlb:informed) > 0
@@ -117,7 +117,7 @@ groups:
           summary: >-
             Node {{ $labels.node }} and the cluster do not agree on a slot table:
             {{ with printf "quorumlb_node_reason{job=%q,node=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.node | query }}{{ . | first | label "reason" }}{{ else }}'lbctl cluster status' has the digests{{ end }}.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-digest-differs'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbdigestdiffers'
 
       # Who shows a certificate that has ended cannot be scraped any more, and who has no room stops: the last word of either counts for a while.
       - alert: QuorumlbCertificateEnds
@@ -137,7 +137,7 @@ groups:
             The certificate that {{ $labels.seen_by }} see of node
             {{ with printf "last_over_time(quorumlb_node_identity{job=%q,instance=%q}[2d])" $labels.job $labels.instance | query }}{{ . | first | label "node" }}{{ else }}{{ $labels.instance }}{{ end }}
             {{ if gt $value 0.0 }}ends in {{ printf "%.1f" $value }} days{{ else }}has ended: they refuse the node{{ end }}.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-certificate-ends'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbcertificateends'
 
       - alert: QuorumlbDiskNearlyFull
         expr: |
@@ -153,7 +153,7 @@ groups:
           summary: >-
             Node {{ with printf "last_over_time(quorumlb_node_identity{job=%q,instance=%q}[1h])" $labels.job $labels.instance | query }}{{ . | first | label "node" }}{{ else }}{{ $labels.instance }}{{ end }}
             has {{ humanize1024 $value }}B left in the file system of {{ $labels.path }}: without room it stops.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-disk-nearly-full'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbdisknearlyfull'
 
       # Against the middle one of the nodes' clocks: Prometheus' own may be the one that is wrong.
       - alert: QuorumlbClockOff
@@ -168,7 +168,7 @@ groups:
           summary: >-
             The clock of node {{ with printf "quorumlb_node_identity{job=%q,instance=%q}" $labels.job $labels.instance | query }}{{ . | first | label "node" }}{{ else }}{{ $labels.instance }}{{ end }}
             is {{ printf "%.0f" $value }} s off those of the others: times in logs and of repeated writes do not fit together.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-clock-off'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbclockoff'
 
       # Not for a node that the others call out of service, nor where nobody answers: these have their alerts.
       - alert: QuorumlbNotWatched
@@ -186,4 +186,4 @@ groups:
           summary: >-
             Prometheus gets no metrics of {{ with $labels.instance }}{{ . }}, although the other nodes hear it{{ else }}any node of quorumlb: no job has a name that begins so{{ end }}.
             Nobody watches its disk, its clock and its certificates.
-          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/runbook.md") }}#quorumlb-not-watched'
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbnotwatched'

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.testing.Repository;
+import io.quorumlb.testing.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,21 +21,18 @@ import picocli.CommandLine.MissingParameterException;
 
 /** Checks that every lbctl command line in the documentation parses. */
 class DocumentedCommandsTest {
-    private static final Path MANUALS = Repository.path("docs");
-    private static final List<String> PAGES =
-            List.of("install.md", "runbook.md", "site.md", "network.md", "configuration.md", "dev.md", "api.md");
     /**
-     * At the start of a line, behind a backquote, another command or that of a container; a comment, a file or the next command ends
-     * it, and so does a gap for more words.
+     * Matches a command at the start of a line or after a backquote, another command or docker exec. It ends at a comment,
+     * a redirection or the next command.
      */
     private static final Pattern COMMAND =
             Pattern.compile("(?m)(^ *|`|&& |docker exec (?:-it )?[a-z0-9-]+ )lbctl (?!help |\\.\\.\\.)([^`\n#<>&|;]+)");
 
-    /** As the value of an option it is one. */
+    /** A trailing ellipsis, unless it is the value of an option. */
     private static final Pattern MORE = Pattern.compile("(?<! --[a-z-]{1,20}) \\.\\.\\.\\s*$");
 
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
-    /** What stands for something else, and an example of that. */
+    /** Sample values for the placeholders in the docs. */
     private static final SortedMap<String, String> EXAMPLES = new TreeMap<>();
 
     static {
@@ -57,11 +54,13 @@ class DocumentedCommandsTest {
 
     private static Stream<Arguments> commands() throws IOException {
         List<Arguments> commands = new ArrayList<>();
-        for (String page : PAGES) {
-            COMMAND.matcher(Files.readString(MANUALS.resolve(page)).replace("\\\n", ""))
+        List<Path> pages = new ArrayList<>(Manual.pages());
+        pages.addAll(Manual.pages("reference", "api"));
+        for (Path page : pages) {
+            COMMAND.matcher(Files.readString(page).replace("\\\n", ""))
                     .results()
                     .map(found -> Arguments.of(
-                            page,
+                            page.getFileName().toString(),
                             MORE.matcher(found.group(2)).replaceFirst("").strip(),
                             found.group(1).equals("`") ? Mention.IN_A_SENTENCE : Mention.TO_COPY))
                     .forEach(commands::add);
@@ -69,7 +68,7 @@ class DocumentedCommandsTest {
         return commands.stream();
     }
 
-    /** A sentence may name a command without all that it takes. */
+    /** Prose may name a command without its required arguments. */
     enum Mention {
         TO_COPY,
         IN_A_SENTENCE
@@ -77,7 +76,7 @@ class DocumentedCommandsTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("commands")
-    void aCommandOfTheManualsParses(String page, String command, Mention mention) {
+    void documentedCommandParses(String page, String command, Mention mention) {
         List<String> words = WORD.matcher(command)
                 .results()
                 .map(word -> Stream.of(1, 2, 3)
@@ -91,7 +90,7 @@ class DocumentedCommandsTest {
             LBCTL.parseArgs(words.toArray(String[]::new));
         } catch (MissingParameterException e) {
             assertEquals(Mention.IN_A_SENTENCE, mention, e::getMessage);
-            // What is missing hides what is wrong.
+            // A missing parameter hides an unknown option.
             words.stream()
                     .filter(word -> word.startsWith("-"))
                     .forEach(option -> assertTrue(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ShippedBirdConfigurationTest {
     private static final Path NODE = Repository.path("packaging/quorumlb-node/share/quorumlb-node/bird.conf");
-    private static final Path PAGE = Repository.path("docs", "install.md");
+    private static final Path PAGE = Repository.path("docs/configuration/bgp.md");
     private static final Pattern ROUTER = Pattern.compile("(?s)```\n(router id .*?)```");
 
     @TempDir

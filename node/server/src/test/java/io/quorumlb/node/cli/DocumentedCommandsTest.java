@@ -9,6 +9,7 @@ import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Manual;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,9 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the lbnode commands in the docs parse, and that the package's example configuration is valid. */
 class DocumentedCommandsTest {
-    private static final Path MANUALS = Repository.path("docs");
-    private static final List<String> PAGES =
-            List.of("install.md", "runbook.md", "network.md", "configuration.md", "dev.md");
     private static final Path EXAMPLE = Repository.path("packaging/quorumlb-node/share/quorumlb-node/node.yaml");
     /** At the start of a line, or between backquotes. */
     private static final Pattern COMMAND = Pattern.compile("(?m)(?:^ *|`)lbnode ([^`\n#]+)");
@@ -35,8 +33,8 @@ class DocumentedCommandsTest {
 
     private static List<String> commands(Pattern pattern) throws IOException {
         List<String> commands = new ArrayList<>();
-        for (String page : PAGES) {
-            pattern.matcher(Files.readString(MANUALS.resolve(page))
+        for (Path page : Manual.pages()) {
+            pattern.matcher(Files.readString(page)
                             .replace("\\\n", "")
                             .replace("$N", "1"))
                     .results()

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -121,13 +122,17 @@ class AlertsTest {
     }
 
     @Test
-    void everyAlertLeadsToAPlaceInTheRunbook() throws IOException {
-        String runbook = Files.readString(Repository.path("docs/runbook.md"));
+    void everyAlertLinksToItsOwnSection() throws IOException {
+        String page = Files.readString(Repository.path("docs/operations/alerts.md"));
         String rules = Files.readString(OBSERVE.resolve("alerts.yaml"));
-        List<String> places =
-                RUNBOOK.matcher(rules).results().map(found -> found.group(1)).toList();
-        assertEquals(rules.split("- alert: ", -1).length - 1, places.size());
-        places.forEach(place -> assertTrue(runbook.contains("<a id=\"%s\">".formatted(place)), place));
+        List<String> alerts = firstGroups(Pattern.compile("- alert: (\\w+)"), rules);
+        assertEquals(alerts, firstGroups(Pattern.compile("(?m)^## (.*)"), page));
+        assertEquals(
+                alerts.stream().map(alert -> alert.toLowerCase(Locale.ROOT)).toList(), firstGroups(RUNBOOK, rules));
+    }
+
+    private static List<String> firstGroups(Pattern pattern, String text) {
+        return pattern.matcher(text).results().map(found -> found.group(1)).toList();
     }
 
     @Test

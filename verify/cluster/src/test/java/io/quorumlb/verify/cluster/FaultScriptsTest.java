@@ -33,7 +33,7 @@ final class FaultScriptsTest {
     @MethodSource("scripts")
     void theRunbookSaysWhatHappens(Path script) throws IOException {
         boolean fault = Files.readString(script).contains("\ntell ");
-        String runbook = Files.readString(LabScript.ROOT.resolve("docs/runbook.md"));
+        String runbook = Files.readString(LabScript.ROOT.resolve("docs/operations/failures.md"));
         assertTrue(
                 !fault
                         || runbook.contains("| `" + script.getFileName())

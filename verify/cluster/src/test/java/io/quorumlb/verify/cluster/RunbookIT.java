@@ -17,15 +17,33 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Types the commands of docs/runbook.md on a node, from the top to the end, for a pool of its own. */
+/** Runs the commands in the manual's task pages on a node, in order, against a scratch pool. */
 @ClusterTest
 @Tag("long")
 @Order(9)
 final class RunbookIT {
-    private static final Path PAGE = LabScript.ROOT.resolve("docs/runbook.md");
+    /** In execution order: the pages that remove members and listeners come late. */
+    private static final List<String> PAGES = List.of(
+            "operations/status",
+            "operations/troubleshooting",
+            "operations/troubleshooting-nodes",
+            "operations/alerts",
+            "configuration/access",
+            "configuration/certificates",
+            "operations/history",
+            "configuration/health-checks",
+            "configuration/manifests",
+            "configuration/pools",
+            "configuration/listeners",
+            "operations/members",
+            "operations/nodes",
+            "operations/failures",
+            "operations/backup",
+            "operations/recovery");
+
     private static final Path SITE = LabScript.ROOT.resolve("docs/examples/compose.yaml");
     /** A line to copy, or what stands between backquotes. */
-    private static final Pattern COMMAND = Pattern.compile("(?m)^(lbctl .*)$|`((?:lbctl|ovs-ofctl) [^`\n]+)`");
+    private static final Pattern COMMAND = Pattern.compile("(?m)^ *(lbctl .*)$|`((?:lbctl|ovs-ofctl) [^`\n]+)`");
 
     /** Files and contexts of these commands are there, and go with it. */
     private static final String HERE = "mkdir -p /run/runbook && cd /run/runbook && ";
@@ -74,7 +92,11 @@ final class RunbookIT {
 
     private static SequencedSet<String> commands() throws IOException {
         SequencedSet<String> commands = new LinkedHashSet<>();
-        COMMAND.matcher(Files.readString(PAGE)).results().forEach(found -> {
+        var text = new StringBuilder();
+        for (String page : PAGES) {
+            text.append(Files.readString(LabScript.ROOT.resolve("docs/" + page + ".md")));
+        }
+        COMMAND.matcher(text).results().forEach(found -> {
             String command = found.group(1) == null ? found.group(2) : found.group(1);
             for (Word word : WORDS) {
                 command = word.words().matcher(command).replaceAll(word.here().replace("$", "\\$"));

@@ -1,0 +1,33 @@
+package io.quorumlb.testing;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Locates the user manual, for tests that check its commands. */
+public final class Manual {
+    private static final List<String> SECTIONS = List.of("getting-started", "concepts", "configuration", "operations");
+
+    private Manual() {}
+
+    /** Returns the README and every page of the manual, in a stable order. */
+    public static List<Path> pages() throws IOException {
+        List<Path> pages = new ArrayList<>(List.of(Repository.path("README.md"), Repository.path("docs/limitations.md")));
+        for (String section : SECTIONS) {
+            pages.addAll(pages(section, ""));
+        }
+        return pages;
+    }
+
+    /** Returns the pages in a directory of {@code docs} whose names start with a prefix, sorted by name. */
+    public static List<Path> pages(String directory, String prefix) throws IOException {
+        try (Stream<Path> files = Files.list(Repository.path("docs", directory))) {
+            return files.filter(file -> file.getFileName().toString().matches(prefix + ".*\\.md"))
+                    .sorted()
+                    .toList();
+        }
+    }
+}

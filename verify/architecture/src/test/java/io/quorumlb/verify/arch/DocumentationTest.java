@@ -1,0 +1,149 @@
+package io.quorumlb.verify.arch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.testing.Repository;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Checks the links, reachability and length of the Markdown pages, and the references to them in other files. */
+class DocumentationTest {
+    private static final int WORDS_MAX = 2_700;
+
+    private static final Path DOCS = Repository.path("docs");
+
+    /** Build output, runtime state, and recorded fixtures, which are never edited. */
+    private static final Set<String> SKIPPED = Set.of(".git", ".state", "target", "node_modules", "released");
+
+    private static final int SOURCE_BYTES_MAX = 200_000;
+
+    /** A path from the root of the checkout. Other directories named "docs", as in URLs, do not match. */
+    private static final Pattern PAGE_REFERENCE = Pattern.compile("(?<![\\w.]/)\\b(docs/[\\w/.-]+\\.md)(?:#([\\w-]+))?");
+
+    private static final Map<Path, MarkdownPage> pages = new TreeMap<>();
+    private static final List<Path> sources = new ArrayList<>();
+
+    @BeforeAll
+    static void readCheckout() throws IOException {
+        Files.walkFileTree(Repository.ROOT, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+                boolean skipped = !directory.equals(Repository.ROOT)
+                        && SKIPPED.contains(directory.getFileName().toString());
+                return skipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                if (file.toString().endsWith(".md")) {
+                    pages.put(file, MarkdownPage.parse(file, Files.readString(file)));
+                } else if (attributes.isRegularFile() && attributes.size() <= SOURCE_BYTES_MAX) {
+                    sources.add(file);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        assertTrue(pages.containsKey(DOCS.resolve("README.md")), "the documentation index was not found");
+    }
+
+    @Test
+    void relativeLinksAndAnchorsResolve() {
+        List<String> broken = new ArrayList<>();
+        pages.forEach((file, page) -> page.links().stream()
+                .filter(link -> !resolves(link))
+                .forEach(link -> broken.add(describe(file, link))));
+        assertEquals("", String.join("\n", broken));
+    }
+
+    @Test
+    void pagesNamedInSourceFilesExist() throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (Path source : sources) {
+            // Latin-1 decodes any bytes, so binary files need no special case.
+            String text = Files.readString(source, StandardCharsets.ISO_8859_1);
+            if (text.contains("docs/")) {
+                PAGE_REFERENCE
+                        .matcher(text)
+                        .results()
+                        .map(found -> new MarkdownPage.Link(
+                                Repository.path(found.group(1)), found.group(2) == null ? "" : found.group(2)))
+                        .filter(link -> !resolves(link))
+                        .forEach(link -> broken.add(describe(source, link)));
+            }
+        }
+        assertEquals("", String.join("\n", broken));
+    }
+
+    @Test
+    void everyPageIsReachableFromTheIndex() {
+        var unreached = new TreeSet<>(pages.keySet());
+        unreached.removeIf(file -> !file.startsWith(DOCS));
+        var queue = new ArrayDeque<>(List.of(DOCS.resolve("README.md")));
+        while (!queue.isEmpty()) {
+            Path file = queue.remove();
+            MarkdownPage page = pages.get(file);
+            if (page != null && unreached.remove(file)) {
+                page.links().forEach(link -> queue.add(link.target()));
+            }
+        }
+        assertEquals(Set.of(), unreached);
+    }
+
+    @Test
+    void handWrittenPagesAreShort() {
+        Map<Path, Long> tooLong = new TreeMap<>();
+        pages.forEach((file, page) -> {
+            if (!page.generated() && page.words() > WORDS_MAX) {
+                tooLong.put(Repository.ROOT.relativize(file), page.words());
+            }
+        });
+        assertEquals(Map.of(), tooLong, "split pages with more than " + WORDS_MAX + " words");
+    }
+
+    @Test
+    void parserFollowsGitHubRules() {
+        MarkdownPage page = MarkdownPage.parse(DOCS.resolve("a/page.md"), """
+                # Check `node.yaml`: step 1
+                ## Again
+                ## Again
+                <a id="explicit"></a> [up](../README.md#concepts), [here](#again), [web](https://example.com), `[code](x)`
+                ```
+                # comment [not a link](y)
+                ```
+                """);
+        assertEquals(Set.of("check-nodeyaml-step-1", "again", "again-1", "explicit"), page.anchors());
+        assertEquals(
+                List.of(
+                        new MarkdownPage.Link(DOCS.resolve("README.md"), "concepts"),
+                        new MarkdownPage.Link(DOCS.resolve("a/page.md"), "again")),
+                page.links());
+    }
+
+    private static boolean resolves(MarkdownPage.Link link) {
+        MarkdownPage page = pages.get(link.target());
+        return link.anchor().isEmpty()
+                ? Files.exists(link.target())
+                : page != null && page.anchors().contains(link.anchor());
+    }
+
+    private static String describe(Path file, MarkdownPage.Link link) {
+        return "%s -> %s#%s"
+                .formatted(Repository.ROOT.relativize(file), Repository.ROOT.relativize(link.target()), link.anchor());
+    }
+}
