@@ -15,7 +15,8 @@ public final class Manual {
 
     /** Returns the README and every page of the manual, in a stable order. */
     public static List<Path> pages() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(Repository.path("README.md"), Repository.path("docs/limitations.md")));
+        List<Path> pages =
+                new ArrayList<>(List.of(Repository.path("README.md"), Repository.path("docs/limitations.md")));
         for (String section : SECTIONS) {
             pages.addAll(pages(section, ""));
         }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
-import io.quorumlb.testing.OvsTools;
 import io.quorumlb.testing.Manual;
+import io.quorumlb.testing.OvsTools;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,9 +34,7 @@ class DocumentedCommandsTest {
     private static List<String> commands(Pattern pattern) throws IOException {
         List<String> commands = new ArrayList<>();
         for (Path page : Manual.pages()) {
-            pattern.matcher(Files.readString(page)
-                            .replace("\\\n", "")
-                            .replace("$N", "1"))
+            pattern.matcher(Files.readString(page).replace("\\\n", "").replace("$N", "1"))
                     .results()
                     .map(result -> result.group(1).strip())
                     .forEach(commands::add);

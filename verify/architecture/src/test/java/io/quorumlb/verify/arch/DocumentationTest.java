@@ -34,7 +34,8 @@ class DocumentationTest {
     private static final int SOURCE_BYTES_MAX = 200_000;
 
     /** A path from the root of the checkout. Other directories named "docs", as in URLs, do not match. */
-    private static final Pattern PAGE_REFERENCE = Pattern.compile("(?<![\\w.]/)\\b(docs/[\\w/.-]+\\.md)(?:#([\\w-]+))?");
+    private static final Pattern PAGE_REFERENCE =
+            Pattern.compile("(?<![\\w.]/)\\b(docs/[\\w/.-]+\\.md)(?:#([\\w-]+))?");
 
     private static final Map<Path, MarkdownPage> pages = new TreeMap<>();
     private static final List<Path> sources = new ArrayList<>();
