@@ -6,20 +6,17 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.log.LogStats;
 import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.access.ClientAccess;
 import io.quorumlb.node.api.ApiServer;
-import io.quorumlb.node.api.ControlEndpoint;
-import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.doctor.Doctor;
 import io.quorumlb.node.http.HttpEndpoint;
 import io.quorumlb.node.http.Pages;
@@ -27,27 +24,19 @@ import io.quorumlb.node.http.Request;
 import io.quorumlb.node.http.Response;
 import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
-import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.peer.PeerLinks;
-import io.quorumlb.node.peer.PeerStatistics;
+import io.quorumlb.node.runtime.Controller;
 import io.quorumlb.node.shell.EffectPerformer;
-import io.quorumlb.node.shell.Inbox;
-import io.quorumlb.node.shell.NodeLoop;
-import io.quorumlb.node.shell.PacketTracing;
-import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.telemetry.NodeMeters;
 import io.quorumlb.node.webui.WebUi;
-import io.quorumlb.node.wire.CountersCodec;
-import io.quorumlb.node.wire.MembershipCodec;
-import io.quorumlb.node.wire.ProbesCodec;
-import io.quorumlb.node.wire.TraceCodec;
+import io.quorumlb.ovs.pipeline.TrackedConnections;
 import io.quorumlb.proto.v1.DevServiceGrpc;
-import io.quorumlb.proto.v1.Examination;
-import io.quorumlb.proto.v1.NodeTrace;
-import io.quorumlb.proto.v1.TracedPacket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -55,7 +44,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,13 +54,16 @@ import org.slf4j.LoggerFactory;
 final class DevController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DevController.class);
     private static final Ipv4Address LOOPBACK = Ipv4Address.parse("127.0.0.1");
+    /** The simulated switch and Raft log count nothing. */
+    private static final Controller.AdapterCounters NO_COUNTERS = new Controller.AdapterCounters(
+            () -> 0,
+            () -> 0,
+            () -> new TrackedConnections(new TreeMap<>()),
+            () -> new LogStats(0, Duration.ZERO, 0, Duration.ZERO, 0, 0, 0));
 
     private final DevNode node;
     private final NodeSettings settings;
-    private final Inbox inbox = new Inbox();
-    private final StateWatch watch;
-    private final ChangeJournal journal = new ChangeJournal();
-    private final PeerStatistics peerCounters = new PeerStatistics(_ -> {});
+    private final Controller controller;
 
     /** The open components, closed in reverse order. */
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
@@ -80,7 +71,7 @@ final class DevController implements AutoCloseable {
     private DevController(DevNode node, NodeSettings settings) {
         this.node = node;
         this.settings = settings;
-        this.watch = new StateWatch(NodeState.initial(settings, now()));
+        this.controller = new Controller(settings, System::nanoTime, _ -> {});
     }
 
     /**
@@ -109,21 +100,22 @@ final class DevController implements AutoCloseable {
         ClientAccess access = opened(ClientAccess.open(new AccessSettings.Loopback(), settings.self(), _ -> {}));
         ReplicatedLog log = opened(node.logs().open(settings.self(), this::onLogEvent));
         PeerLinks links = opened(new PeerLinks(
-                settings, peers(), _ -> InsecureChannelCredentials.create(), peerCounters, System::nanoTime));
-        EffectPerformer performer = opened(new EffectPerformer(ports(log, links), inbox::deliver));
-        DevMeters meters = opened(new DevMeters(watch, inbox, peerCounters, performer));
-        var tracing = new PacketTracing(watch, (intent, tuple) -> DevTrace.of(node.devSwitch(), intent, tuple));
-        ServerServiceDefinition control = ServerInterceptors.intercept(
-                access.guarded(new ControlEndpoint(
-                        watch,
-                        log,
-                        links,
-                        journal,
-                        packet -> trace(tracing, packet),
-                        access::rejectedCalls,
-                        this::examine,
-                        System::nanoTime)),
-                node.freezeGate());
+                settings,
+                peers(),
+                _ -> InsecureChannelCredentials.create(),
+                controller.peerStatistics(),
+                System::nanoTime));
+        EffectPerformer performer = opened(controller.performer(ports(log, links)));
+        NodeMeters meters = opened(controller.meters(Path.of(System.getProperty("java.io.tmpdir")), NO_COUNTERS));
+        Controller.Endpoints endpoints = controller.endpoints(
+                log,
+                links,
+                access,
+                (intent, tuple) -> DevTrace.of(node.devSwitch(), intent, tuple),
+                () -> Doctor.examineStateOnly(controller.state(), controller.now()),
+                from -> !node.faults().partitioned(from, settings.self()));
+        ServerServiceDefinition control =
+                ServerInterceptors.intercept(access.guarded(endpoints.control()), node.freezeGate());
         ServerServiceDefinition dev = access.guarded(node.service());
         opened(ApiServer.start(
                 new ApiServer.Addresses(
@@ -134,21 +126,8 @@ final class DevController implements AutoCloseable {
                         List.of(control, dev, access.guarded(ProtoReflectionServiceV1.newInstance())),
                         InsecureServerCredentials.create(),
                         ApiServer.BindScope.LOOPBACK),
-                new ApiServer.PeerConfig(
-                        new PeerEndpoint(
-                                () -> settings,
-                                this::onGossip,
-                                log,
-                                links.relayCalls(),
-                                wanted -> CountersCodec.toWire(watch.current(), wanted, now()),
-                                packet -> trace(tracing, packet),
-                                member -> ProbesCodec.toWire(watch.current(), member, now()),
-                                access::rejectedCalls,
-                                this::examine,
-                                () -> MembershipCodec.toWire(watch.current()),
-                                peerCounters),
-                        InsecureServerCredentials.create()),
-                watch,
+                new ApiServer.PeerConfig(endpoints.peer(), InsecureServerCredentials.create()),
+                controller.watch(),
                 NodeState::ready));
         var loopback = new TreeSet<>(List.of(LOOPBACK));
         opened(HttpEndpoint.start(loopback, node.ports().json(node.number()), json(control, dev)));
@@ -157,30 +136,26 @@ final class DevController implements AutoCloseable {
                 node.ports().http(node.number()),
                 new Pages(
                         meters::scrape,
-                        () -> Optional.of(watch.current().notReadyReason()).filter(reason -> !reason.isEmpty()))));
-        // Opening the components is slow, and the loop must not mistake that for a pause.
-        watch.publish(NodeState.initial(settings, now()));
-        var loop = new NodeLoop(inbox, watch, frozen(performer), meters::stepTook, System::nanoTime);
+                        () -> Optional.of(controller.state().notReadyReason()).filter(reason -> !reason.isEmpty()))));
+
         Thread thread =
-                Thread.ofPlatform().daemon().name("loop-" + settings.self()).start(() -> run(loop));
+                Thread.ofPlatform().daemon().name("loop-" + settings.self()).start(() -> run(performer, meters));
         opened(thread::interrupt);
     }
 
-    private void run(NodeLoop loop) {
+    private void run(EffectPerformer performer, NodeMeters meters) {
         try {
-            loop.run();
+            controller.run(
+                    effect -> {
+                        node.freezeGate().awaitThaw();
+                        performer.accept(effect);
+                    },
+                    meters::recordStep);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             LOG.error("node {} stopped after an internal error", settings.self(), e);
         }
-    }
-
-    private Consumer<NodeEffect> frozen(EffectPerformer performer) {
-        return effect -> {
-            node.freezeGate().awaitThaw();
-            performer.accept(effect);
-        };
     }
 
     private Function<Request, Response> json(ServerServiceDefinition control, ServerServiceDefinition dev) {
@@ -211,40 +186,32 @@ final class DevController implements AutoCloseable {
     }
 
     private void onLogEvent(LogEvent event) {
-        switch (event) {
-            case LogEvent.Advanced(long index, var state) -> {
-                // Attach to new segments first, so that the node can reach their members.
-                node.network()
-                        .update(state.model())
-                        .ifPresent(segments -> inbox.deliver(new NodeEvent.AttachmentsChanged(segments)));
-                inbox.deliver(new NodeEvent.LogAdvanced(index, state));
-                journal.advanced(index, state);
-            }
-            case LogEvent.LeadershipChanged(var leadership) ->
-                inbox.deliver(new NodeEvent.LeadershipChanged(leadership));
-            case LogEvent.DiskLatencyChanged(var pace) -> inbox.deliver(new NodeEvent.DiskSpeedChanged(pace));
-            case LogEvent.Failed(var _, String reason) -> throw new IllegalStateException("the log failed: " + reason);
+        if (event instanceof LogEvent.Advanced(long _, var state)) {
+            // Attach to new segments first, so that the node can reach their members.
+            node.network()
+                    .update(state.model())
+                    .ifPresent(segments -> controller.deliver(new NodeEvent.AttachmentsChanged(segments)));
         }
-    }
-
-    private void onGossip(NodeId from, GossipMessage message) {
-        if (!node.faults().partitioned(from, settings.self())) {
-            inbox.deliver(new NodeEvent.GossipReceived(from, message));
-        }
+        controller.onLogEvent(event, failed -> {
+            throw new IllegalStateException("the Raft log failed: " + failed.reason());
+        });
     }
 
     private EffectPerformer.Ports ports(ReplicatedLog log, PeerLinks links) {
         var prober = new DevProber(
-                settings.self(), node.faults(), () -> watch.current().cluster().model());
+                settings.self(),
+                node.faults(),
+                () -> controller.state().cluster().model());
         return new EffectPerformer.Ports(
                 prober::probe,
-                look -> new ProbeAttempt.Sent<>(node.reaches(look.node())),
+                probe -> new ProbeAttempt.Sent<>(node.reaches(probe.node())),
                 gossip -> links.send(gossip.to(), gossip.message()),
                 log,
                 node.devSwitch(),
                 () -> Optional.of(node.network().view()),
-                questions -> {
-                    inbox.deliver(new NodeEvent.NeighbourUpdates(node.network().resolve(questions)));
+                requests -> {
+                    controller.deliver(
+                            new NodeEvent.NeighbourUpdates(node.network().resolve(requests)));
                     return List.of();
                 },
                 _ -> {},
@@ -253,28 +220,14 @@ final class DevController implements AutoCloseable {
                 _ -> {});
     }
 
-    private NodeTrace trace(PacketTracing tracing, TracedPacket packet) {
-        return TraceCodec.toWire(
-                tracing.trace(TraceCodec.fromWire(packet)),
-                watch.current().cluster().model());
-    }
-
-    private Examination examine() {
-        return Doctor.examineStateOnly(watch.current(), now());
-    }
-
-    private static MonotonicTime now() {
-        return new MonotonicTime(System.nanoTime());
-    }
-
     /** Delivers an event to the node's loop. */
     void deliver(NodeEvent event) {
-        inbox.deliver(event);
+        controller.deliver(event);
     }
 
     /** Returns the node's state. */
     StateWatch watch() {
-        return watch;
+        return controller.watch();
     }
 
     @Override

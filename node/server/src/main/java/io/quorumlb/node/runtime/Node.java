@@ -19,47 +19,25 @@ import io.quorumlb.node.access.ClientAccess;
 import io.quorumlb.node.announce.BirdAnnouncer;
 import io.quorumlb.node.announce.BirdExports;
 import io.quorumlb.node.api.ApiServer;
-import io.quorumlb.node.api.ControlEndpoint;
 import io.quorumlb.node.api.write.FencedLog;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
-import io.quorumlb.node.core.install.TrafficCounters;
 import io.quorumlb.node.core.network.state.Attachment;
-import io.quorumlb.node.core.report.LastCommit;
-import io.quorumlb.node.core.report.NodeHealthEvaluator;
-import io.quorumlb.node.core.report.PoolHealthEvaluator;
-import io.quorumlb.node.core.report.PoolMembers;
-import io.quorumlb.node.core.report.ReportBuilder;
-import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.doctor.Doctor;
 import io.quorumlb.node.doctor.MembershipFindings;
 import io.quorumlb.node.peer.FormerNodes;
 import io.quorumlb.node.peer.PeerAccess;
-import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.peer.PeerLinks;
-import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.probe.DatapathProbe;
 import io.quorumlb.node.probe.Prober;
 import io.quorumlb.node.setup.NetworkReconciler;
 import io.quorumlb.node.shell.EffectPerformer;
-import io.quorumlb.node.shell.Inbox;
-import io.quorumlb.node.shell.NodeLoop;
-import io.quorumlb.node.shell.PacketTracing;
-import io.quorumlb.node.state.ChangeJournal;
-import io.quorumlb.node.state.StateWatch;
-import io.quorumlb.node.telemetry.NodeCounters;
-import io.quorumlb.node.telemetry.NodeEnvironment;
 import io.quorumlb.node.telemetry.NodeMeters;
-import io.quorumlb.node.wire.CountersCodec;
-import io.quorumlb.node.wire.MembershipCodec;
-import io.quorumlb.node.wire.ProbesCodec;
-import io.quorumlb.node.wire.TraceCodec;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.BridgeTypes;
 import io.quorumlb.ovs.install.CookieOwner;
@@ -74,8 +52,6 @@ import io.quorumlb.ovs.ovsdb.DatabaseClient;
 import io.quorumlb.ovs.ovsdb.DatabaseWatcher;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.proto.v1.Examination;
-import io.quorumlb.proto.v1.NodeTrace;
-import io.quorumlb.proto.v1.TracedPacket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -84,7 +60,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -95,7 +70,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Wires the components of a node and runs its loop on the calling thread. */
+/** Connects a {@link Controller} to this host's Raft log, switch, network and BIRD, and runs it on the calling thread. */
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger("node");
     private static final Duration DATABASE_SILENCE_MAX = Duration.ofSeconds(10);
@@ -106,16 +81,14 @@ public final class Node {
     private final ClusterBootstrap bootstrap;
     private final NodeSettings settings;
     private final LogDirectory logDirectory;
-    private final Inbox inbox = new Inbox();
+
     private final FormerNodes formerNodes = new FormerNodes();
     private final AtomicReference<Consumer<RejectedPeer>> rejectedPeerSink = new AtomicReference<>(_ -> {});
-    private final PeerStatistics peerCounters =
-            new PeerStatistics(peer -> rejectedPeerSink.get().accept(peer));
+
     private final AtomicReference<CertificateReport> certificates = new AtomicReference<>(CertificateReport.NONE);
     private final AtomicReference<Optional<RaftLogFailedException>> end = new AtomicReference<>(Optional.empty());
     private final Thread loopThread = Thread.currentThread();
-    private final StateWatch watch;
-    private final ChangeJournal journal = new ChangeJournal();
+    private final Controller controller;
 
     private Node(
             NodeConfiguration configuration,
@@ -126,7 +99,8 @@ public final class Node {
         this.bootstrap = bootstrap;
         this.logDirectory = logDirectory;
         this.settings = settings;
-        this.watch = new StateWatch(NodeState.initial(settings, now()));
+        this.controller = new Controller(
+                settings, BootTime::nanos, peer -> rejectedPeerSink.get().accept(peer));
     }
 
     /**
@@ -141,11 +115,11 @@ public final class Node {
     public static void run(NodeConfiguration configuration, long incarnation) throws IOException, InterruptedException {
         NodeConfiguration effective;
         LogDirectory logDirectory;
-        try (var startWait = new StartupGate(configuration)) {
-            startWait.awaitWritableDisk();
+        try (var gate = new StartupGate(configuration)) {
+            gate.awaitWritableDisk();
             effective = configuration.withBootstrapNodes(bootstrap(configuration));
-            RestoredIdentity.await(effective, effective.settings(incarnation), startWait);
-            logDirectory = ClusterAdmission.await(effective, effective.settings(incarnation), startWait);
+            RestoredIdentity.await(effective, effective.settings(incarnation), gate);
+            logDirectory = ClusterAdmission.await(effective, effective.settings(incarnation), gate);
         }
         // Read again: a node that has just joined has learned the cluster's identity.
         ClusterBootstrap bootstrap = bootstrap(configuration);
@@ -176,35 +150,38 @@ public final class Node {
                         end -> updateCertificates(known -> known.withClients(end)));
                 var peers = peers(access);
                 var log = RatisLog.open(
-                        raft, peers.raftTls(raft.peers()), peerCounters::recordRejection, this::onLogEvent);
+                        raft,
+                        peers.raftTls(raft.peers()),
+                        controller.peerStatistics()::recordRejection,
+                        this::onLogEvent);
                 var links = new PeerLinks(
                         settings,
                         configuration.peerAddresses(settings.membership()),
                         peers::channelCredentials,
-                        peerCounters,
+                        controller.peerStatistics(),
                         BootTime::nanos);
                 var datapath = new OvsDatapath(
                         bridge,
                         new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
                         configuration.dataplane().conntrackZones(),
-                        new SwitchWatcher(() -> inbox.deliver(new NodeEvent.FlowsModified()), reason -> {
+                        new SwitchWatcher(() -> controller.deliver(new NodeEvent.FlowsModified()), reason -> {
                             reconciler.pollFaster();
-                            inbox.deliver(new NodeEvent.SwitchLost(reason));
+                            controller.deliver(new NodeEvent.SwitchLost(reason));
                         }),
-                        () -> watch.current().intent());
+                        () -> controller.state().intent());
                 var _ = DatabaseClient.open(
                         configuration.ovs().rundir().resolve("db.sock"),
                         configuration.ovs().bridge(),
                         DATABASE_SILENCE_MAX,
                         new DatabaseWatcher(
-                                database -> inbox.deliver(new NodeEvent.DatabaseRead(database)),
-                                reason -> inbox.deliver(new NodeEvent.DatabaseFailed(reason))));
+                                database -> controller.deliver(new NodeEvent.DatabaseRead(database)),
+                                reason -> controller.deliver(new NodeEvent.DatabaseFailed(reason))));
                 var doctor = Doctor.start(
-                        watch::current, doctorInputs(access, peers), InstantSource.system(), BootTime::nanos);
-                var _ = new RemovalDetector(configuration, watch, peers, this::stopAsRemoved);
+                        controller::state, doctorInputs(access, peers), InstantSource.system(), BootTime::nanos);
+                var _ = new RemovalDetector(configuration, controller.watch(), peers, this::stopAsRemoved);
                 var _ = DataplaneCheck.start(configuration, bridge);
                 var _ = new PortOffloads(configuration.networkPorts(), () -> BridgeTypes.read(bridge)).start()) {
-            run(log, links, datapath, access, peers, new PacketTracing(watch, new PacketTracer(bridge)::trace), doctor);
+            run(log, links, datapath, access, peers, new PacketTracer(bridge), doctor);
         } catch (RaftStartException e) {
             throw new RaftLogFailedException(e.fault(), String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
@@ -221,118 +198,71 @@ public final class Node {
             OvsDatapath datapath,
             ClientAccess access,
             PeerAccess peers,
-            PacketTracing tracing,
+            PacketTracer tracer,
             Doctor doctor)
             throws IOException, InterruptedException {
-        var performerRef = new AtomicReference<Optional<EffectPerformer>>(Optional.empty());
+
         List<String> interfaces = Stream.concat(Stream.of(settings.uplink()), settings.segments().values().stream())
                 .map(Attachment::interfaceName)
                 .toList();
         peers.rejectReplacedHosts(() -> {
-            NodeState state = watch.current();
+            NodeState state = controller.state();
             return state.log().caughtUp() && !state.log().isLeaderless()
                     ? state.cluster().nodes().members()
                     : Map.of();
         });
         Supplier<Examination> examiner =
-                () -> MembershipFindings.extend(doctor.examine(), watch.current(), log.members(), now());
+                () -> MembershipFindings.extend(doctor.examine(), controller.state(), log.members(), controller.now());
         var kernel = new KernelNetwork(interfaces);
-        var fenced = new FencedLog(log, watch::current);
-        var endpoint = new ControlEndpoint(
-                watch,
-                fenced,
-                links,
-                journal,
-                packet -> trace(tracing, packet),
-                access::rejectedCalls,
-                examiner,
-                BootTime::nanos);
-        ServerServiceDefinition control = access.guarded(endpoint);
-        try (var meters = new NodeMeters(
-                        new NodeEnvironment(
-                                settings.self(),
-                                version().orElse(""),
-                                configuration.data().toFile(),
-                                InstantSource.system()),
-                        () -> Optional.of(ReportBuilder.report(watch.current(), now())),
-                        new NodeCounters(
-                                () -> peerCounters.counters().rejectedByReasonName(),
-                                () -> peerCounters.counters().sent(),
-                                () -> peerCounters.counters().sentBytes(),
-                                () -> peerCounters.counters().dropped(),
-                                inbox::dropped,
-                                () -> performerRef
-                                        .get()
-                                        .map(EffectPerformer::probesRejected)
-                                        .orElse(0L),
-                                () -> watch.current().rechecksSkipped(),
-                                () -> watch.current().neighbours(now()),
-                                () -> watch.current().neighbourChanges(),
-                                () -> TrafficCounters.view(watch.current(), now()),
-                                () -> performerRef
-                                        .get()
-                                        .map(EffectPerformer::framesFailed)
-                                        .orElse(0L),
+        var fenced = new FencedLog(log, controller::state);
+        Controller.Endpoints endpoints =
+                controller.endpoints(fenced, links, access, tracer::trace, examiner, _ -> true);
+        ServerServiceDefinition control = access.guarded(endpoints.control());
+        try (var meters = controller.meters(
+                        configuration.data(),
+                        new Controller.AdapterCounters(
                                 datapath::rejections,
                                 datapath::errorsForwarded,
-                                () -> PoolMembers.of(watch.current().cluster()),
-                                () -> ServiceHealthEvaluator.of(watch.current(), now()),
-                                () -> PoolHealthEvaluator.of(watch.current(), now()),
-                                () -> NodeHealthEvaluator.of(watch.current(), now()),
                                 datapath::trackedConnections,
-                                () -> performerRef
-                                        .get()
-                                        .map(EffectPerformer::events)
-                                        .orElseGet(TreeMap::new),
-                                log::figures,
-                                () -> LastCommit.millis(watch.current().cluster())));
+                                log::figures));
                 var neighbours = NeighbourResolver.start(
                         interfaces,
-                        updates -> inbox.deliver(new NodeEvent.NeighbourUpdates(updates)),
+                        updates -> controller.deliver(new NodeEvent.NeighbourUpdates(updates)),
                         kernel::logWatchState);
-                var performer = new EffectPerformer(
-                        ports(fenced, links, peers, datapath, meters, kernel, neighbours), inbox::deliver);
+                var performer =
+                        controller.performer(ports(fenced, links, peers, datapath, meters, kernel, neighbours));
                 var api = ApiServer.start(
                         new ApiServer.Addresses(
                                 InetAddress.ofLiteral(configuration.address().toString()),
                                 configuration.ports().api(),
                                 configuration.ports().peer()),
                         clients(control, access),
-                        new ApiServer.PeerConfig(
-                                new PeerEndpoint(
-                                        () -> watch.current().settings(),
-                                        (from, message) -> inbox.deliver(new NodeEvent.GossipReceived(from, message)),
-                                        fenced,
-                                        links.relayCalls(),
-                                        request -> CountersCodec.toWire(watch.current(), request, now()),
-                                        packet -> trace(tracing, packet),
-                                        member -> ProbesCodec.toWire(watch.current(), member, now()),
-                                        access::rejectedCalls,
-                                        examiner,
-                                        () -> MembershipCodec.toWire(watch.current()),
-                                        peerCounters),
-                                peers.serverCredentials()),
-                        watch,
+                        new ApiServer.PeerConfig(endpoints.peer(), peers.serverCredentials()),
+                        controller.watch(),
                         NodeState::ready);
                 var http = HttpPorts.start(
-                        configuration, access, peers, control, endpoint.offers(), meters::scrape, watch);
+                        configuration,
+                        access,
+                        peers,
+                        control,
+                        endpoints.control().offers(),
+                        meters::scrape,
+                        controller.watch());
                 var service = SystemdNotifier.of(System.getenv())) {
-            performerRef.set(Optional.of(performer));
-            LOG.info("node runs api={}:{} {}", configuration.address(), api.apiPort(), http);
-            // Opening the Raft log is slow, and the loop must not mistake that for a pause.
-            watch.publish(NodeState.initial(settings, now()));
+
+            LOG.info("node started api={}:{} {}", configuration.address(), api.apiPort(), http);
+
             service.ready();
-            Consumer<Duration> stepped = took -> {
+            controller.run(performer, took -> {
                 meters.recordStep(took);
-                service.onStep(now(), watch.current());
-            };
-            new NodeLoop(inbox, watch, performer, stepped, BootTime::nanos).run();
+                service.onStep(controller.now(), controller.state());
+            });
         }
     }
 
     private PeerAccess peers(ClientAccess access) throws IOException {
         rejectedPeerSink.set(peer -> {
-            if (!formerNodes.isExpected(peer, now())) {
+            if (!formerNodes.isExpected(peer, controller.now())) {
                 access.recordRejectedPeer(peer);
             }
         });
@@ -342,11 +272,11 @@ public final class Node {
                 settings.nodes(),
                 end -> updateCertificates(known ->
                         known.withPeers(end, configuration.peers().orElseThrow().tls())),
-                peerCounters::recordRejection);
+                controller.peerStatistics()::recordRejection);
     }
 
     private void updateCertificates(UnaryOperator<CertificateReport> change) {
-        inbox.deliver(new NodeEvent.CertificatesChecked(certificates.updateAndGet(change), Instant.now()));
+        controller.deliver(new NodeEvent.CertificatesChecked(certificates.updateAndGet(change), Instant.now()));
     }
 
     private static ApiServer.ClientConfig clients(ServerServiceDefinition control, ClientAccess access) {
@@ -395,12 +325,6 @@ public final class Node {
         return Optional.ofNullable(Node.class.getPackage().getImplementationVersion());
     }
 
-    private NodeTrace trace(PacketTracing tracing, TracedPacket packet) {
-        return TraceCodec.toWire(
-                tracing.trace(TraceCodec.fromWire(packet)),
-                watch.current().cluster().model());
-    }
-
     private EffectPerformer.Ports ports(
             ReplicatedLog log,
             PeerLinks links,
@@ -434,7 +358,7 @@ public final class Node {
 
     /** Connects to the membership in the current state, which may be newer than that of the effect. */
     private void connect(PeerLinks links, PeerAccess peers) {
-        ClusterMembership roster = watch.current().settings().membership();
+        ClusterMembership roster = controller.state().settings().membership();
         peers.setNodes(configuration.raftAddresses(roster));
         links.updatePeers(configuration.peerAddresses(roster));
     }
@@ -452,9 +376,9 @@ public final class Node {
 
     /** Gossips the failure and stops the node, which would otherwise look alive with a closed Raft log. */
     private void stopAfterLogFailure(LogFault fault, String reason) {
-        inbox.deliver(new NodeEvent.LogFailed(reason));
+        controller.deliver(new NodeEvent.LogFailed(reason));
         end.set(Optional.of(new RaftLogFailedException(fault, reason)));
-        Thread.ofVirtual().name("farewell").start(() -> {
+        Thread.ofVirtual().name("shutdown").start(() -> {
             LockSupport.parkNanos(SHUTDOWN_GRACE.toNanos());
             loopThread.interrupt();
         });
@@ -469,22 +393,13 @@ public final class Node {
     }
 
     private void onLogEvent(LogEvent event) {
-        switch (event) {
-            case LogEvent.Advanced(long index, var state) -> {
-                formerNodes.applied(state.nodes());
-                inbox.deliver(new NodeEvent.LogAdvanced(index, state));
-                journal.advanced(index, state);
-            }
-            case LogEvent.LeadershipChanged(var leadership) ->
-                inbox.deliver(new NodeEvent.LeadershipChanged(leadership));
-            case LogEvent.DiskLatencyChanged(var pace) -> inbox.deliver(new NodeEvent.DiskSpeedChanged(pace));
-            case LogEvent.Failed(LogFault fault, String reason) ->
-                RemovalDetector.removalReason(watch.current())
-                        .ifPresentOrElse(this::stopAsRemoved, () -> stopAfterLogFailure(fault, reason));
+        if (event instanceof LogEvent.Advanced(long _, var state)) {
+            formerNodes.applied(state.nodes());
         }
-    }
-
-    private static MonotonicTime now() {
-        return new MonotonicTime(BootTime.nanos());
+        controller.onLogEvent(
+                event,
+                failed -> RemovalDetector.removalReason(controller.state())
+                        .ifPresentOrElse(
+                                this::stopAsRemoved, () -> stopAfterLogFailure(failed.fault(), failed.reason())));
     }
 }
