@@ -30,9 +30,9 @@
     <module>proto/client</module>
     <module>lbctl</module>
     <module>verify/contracts</module>
-    <module>verify/architecture</module>
     <module>verify/simulation</module>
     <module>verify/benchmarks</module>
+    <module>verify/architecture</module>
   </modules>
 
   <properties>

@@ -165,7 +165,7 @@ final class RatisServers {
     private static RaftStartException portFailure(RaftSettings settings, Throwable cause) {
         return new RaftStartException(
                 LogFault.OTHER,
-                ("Raft cannot listen on %s:%d (%s): stop the process that uses the port, or configure an address of this host and a free port")
+                "Raft cannot listen on %s:%d (%s): stop the process that uses the port, or configure an address of this host and a free port"
                         .formatted(settings.host(), settings.port(), cause.getMessage()),
                 cause);
     }
@@ -195,7 +195,7 @@ final class RatisServers {
         }
         return new RaftStartException(
                 LogFault.STORED,
-                ("cannot read the Raft log in %s: %s. Run 'lbnode reset' here and restart the node, then run 'lbctl node replace %s' on another node: the node then copies the state from the others")
+                "cannot read the Raft log in %s: %s. Run 'lbnode reset' here and restart the node, then run 'lbctl node replace %s' on another node: the node then copies the state from the others"
                         .formatted(settings.directory(), causes.getLast().getMessage(), settings.self()),
                 thrown);
     }

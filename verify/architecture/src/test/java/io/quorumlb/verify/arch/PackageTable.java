@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Which package may use which; docs/architecture.md shows the same to people. A new package comes with its row. */
+/** The allowed dependencies of every package. docs/internals/packages.md is generated from it. A new package needs a row. */
 final class PackageTable {
     static final String ROOT = "io.quorumlb.";
 
@@ -20,7 +20,7 @@ final class PackageTable {
     private static final String PROTOBUF = "com.google.protobuf";
     private static final String SLF4J = "org.slf4j";
 
-    /** What all decisions of a node may use. */
+    /** The packages outside node.core that the core may use. */
     private static final String[] OUTSIDE_CORE = {
         "consensus.monitor",
         "consensus.model",
@@ -163,7 +163,7 @@ final class PackageTable {
                         "net",
                         "proto.v1")
                 .with(PROTOBUF, GRPC, NETTY, SLF4J);
-        // Of the JDK beyond java.*: who is at the other end of a unix socket.
+        // jdk.net provides the peer credentials of a unix socket.
         shell("node.connection", "consensus.model", "linux").with(PROTOBUF, GRPC, NETTY, SLF4J, "jdk.net");
         shell(
                         "node.access",
@@ -282,7 +282,16 @@ final class PackageTable {
         lbctl("client", "context", "file", "output", "run");
         lbctl("session", "client", "context", "option", "output", "run");
         for (String commands : List.of(
-                "cluster", "config", "dev", "history", "listener", "member", "pool", "segment", "simulate", "site")) {
+                "cluster",
+                "config",
+                "dev",
+                "history",
+                "listener",
+                "member",
+                "pool",
+                "segment",
+                "simulate",
+                "manifest")) {
             lbctl(commands, "client", "context", "file", "option", "output", "run", "session");
         }
         lbctl("node", "ca", "client", "context", "file", "option", "output", "run", "session");
@@ -294,12 +303,12 @@ final class PackageTable {
     private PackageTable() {}
 
     /**
-     * What one package may use beside itself and the JDK.
+     * The dependencies that one package may use beside itself and the JDK.
      *
-     * @param pure true if it may use the listed parts of the JDK only
-     * @param everything true for the one place that sees all of ours
-     * @param packages packages of ours, with those below them
-     * @param libraries prefixes of foreign packages
+     * @param pure true if it may use only the side-effect-free parts of the JDK
+     * @param everything true for a wiring package, which may use all of the project's packages
+     * @param packages the project's packages, each with its subpackages
+     * @param libraries package prefixes of libraries
      */
     record Row(boolean pure, boolean everything, SortedSet<String> packages, List<String> libraries) {
         boolean uses(String packageName) {
@@ -326,7 +335,7 @@ final class PackageTable {
         return row;
     }
 
-    /** A package of the command line client; the names are of others there. */
+    /** Adds a package of lbctl. The names are relative to lbctl. */
     private static void lbctl(String name, String... uses) {
         String[] packages = Arrays.stream(uses).map(used -> "lbctl." + used).toArray(String[]::new);
         shell("lbctl." + name, with(packages, new String[] {"text", "backup", "disk", "maglev", "net", "proto.v1"}))
@@ -337,7 +346,7 @@ final class PackageTable {
         return Stream.concat(Arrays.stream(some), Arrays.stream(others)).toArray(String[]::new);
     }
 
-    /** A package below the core; the first names are of others there. */
+    /** Adds a subpackage of the core. The names are relative to node.core. */
     private static void core(String name, String... uses) {
         String[] packages = Arrays.stream(uses).map(used -> "node.core." + used).toArray(String[]::new);
         var _ = pure("node.core." + name, with(packages, OUTSIDE_CORE));

@@ -64,7 +64,8 @@ final class Product {
                         .toList();
                 return new ClassFileImporter()
                         .importPaths(built).stream()
-                                .filter(type -> type.getPackageName().startsWith("io.quorumlb"))
+                                .filter(type ->
+                                        ours(type) && !type.getPackageName().endsWith(".jmh_generated"))
                                 .toList();
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot list the modules", e);
