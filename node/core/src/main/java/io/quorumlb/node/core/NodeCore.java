@@ -3,34 +3,23 @@ package io.quorumlb.node.core;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
-import io.quorumlb.node.core.gateway.GatewayArp;
 import io.quorumlb.node.core.gateway.GatewayAssignment;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
 import io.quorumlb.node.core.gossip.GossipExchange;
-import io.quorumlb.node.core.health.MaintenanceWithdrawal;
 import io.quorumlb.node.core.health.ProbeScheduler;
-import io.quorumlb.node.core.health.ServiceReadiness;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.install.FlowRepair;
 import io.quorumlb.node.core.install.HashFingerprint;
 import io.quorumlb.node.core.install.SwitchConfigCheck;
 import io.quorumlb.node.core.install.TrafficCounters;
-import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
 import io.quorumlb.node.core.leader.GenerationProposer;
-import io.quorumlb.node.core.leader.HandoverEnds;
-import io.quorumlb.node.core.leader.LeaderStepDown;
-import io.quorumlb.node.core.leader.MembershipChanges;
-import io.quorumlb.node.core.leader.PoolUpgrades;
 import io.quorumlb.node.core.leader.ServiceGrants;
-import io.quorumlb.node.core.leader.SlotFunctionChoice;
 import io.quorumlb.node.core.network.AddressClaims;
-import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.raft.CommittedStateCheck;
 import io.quorumlb.node.core.raft.RaftLogFollower;
-import io.quorumlb.node.core.raft.ReplicatedClockDriver;
 import io.quorumlb.node.core.report.state.CertificateState;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -44,6 +33,8 @@ import java.util.List;
 /**
  * The node's decision logic: a pure function from state, events and time to the next state and its effects. An
  * exception in an event handler or a task is {@linkplain Containment contained}.
+ *
+ * <p>A step detects a process pause, handles its events in order, and then runs each {@link StepPhase}.
  */
 public final class NodeCore {
     private NodeCore() {}
@@ -67,33 +58,13 @@ public final class NodeCore {
      */
     public static Step step(NodeState state, List<NodeEvent> events, MonotonicTime now, Duration paused) {
         var step = new StepContext(state, now);
+        // Pauses come first: the events may have been queued during one and must not be taken as fresh.
         RaftLogFollower.detectPause(step, paused);
         GossipExchange.detectStall(step);
         events.forEach(event -> receiveContained(step, event));
-        Containment.task(step, "peer failure detection", GossipExchange::processSuspicions);
-        Containment.task(step, "read barrier", RaftLogFollower::tick);
-        Containment.task(step, "state digest check", CommittedStateCheck::tick);
-        Containment.task(step, "network polling", NetworkPolling::tick);
-        Containment.task(step, "neighbour resolution", NeighbourResolution::tick);
-        Containment.task(step, "probe scheduling", ProbeScheduler::tick);
-        Containment.task(step, "readiness check", ServiceReadiness::tick);
-        Containment.task(step, "leader step-down", LeaderStepDown::tick);
-        Containment.task(step, "member timers", ReplicatedClockDriver::tick);
-        Containment.task(step, "planning", GenerationProposer::tick);
-        Containment.task(step, "pool upgrade", PoolUpgrades::tick);
-        Containment.task(step, "handover", HandoverEnds::tick);
-        Containment.task(step, "service grants", ServiceGrants::tick);
-        Containment.task(step, "feature level", FeatureLevelUpgrade::tick);
-        Containment.task(step, "membership", MembershipChanges::tick);
-        Containment.task(step, "slot function choice", SlotFunctionChoice::tick);
-        Containment.task(step, "datapath probe", PeerPathProbe::tick);
-        Containment.task(step, "gateway assignment", GatewayAssignment::tick);
-        Containment.task(step, "hash fingerprint", HashFingerprint::tick);
-        Containment.task(step, "flow installation", FlowReconciler::tick);
-        Containment.task(step, "gateway announcement", GatewayArp::tick);
-        Containment.task(step, "maintenance", MaintenanceWithdrawal::tick);
-        Containment.task(step, "route announcement", RouteAnnouncement::tick);
-        Containment.task(step, "gossip", GossipExchange::tick);
+        for (StepPhase phase : StepPhase.values()) {
+            phase.run(step);
+        }
         return step.finish();
     }
 
@@ -114,17 +85,17 @@ public final class NodeCore {
             }
             case NodeEvent.ProbeFinished(int memberId, long number, ProbeResult result) ->
                 ProbeScheduler.onProbeFinished(step, memberId, number, result);
-            case NodeEvent.ProbeNotSent(int memberId, long number, String trouble) ->
-                ProbeScheduler.onProbeNotSent(step, memberId, number, trouble);
+            case NodeEvent.ProbeNotSent(int memberId, long number, String error) ->
+                ProbeScheduler.onProbeNotSent(step, memberId, number, error);
             case NodeEvent.EffectFailed(String effect, String error) -> Containment.effectFailed(step, effect, error);
-            case NodeEvent.PeerProbeNotSent(String trouble) -> NetworkPolling.onSendFailure(step, trouble);
+            case NodeEvent.PeerProbeNotSent(String error) -> NetworkPolling.onSendFailure(step, error);
             case NodeEvent.GossipReceived(var from, var message) -> GossipExchange.onMessage(step, from, message);
             case NodeEvent.LogAdvanced(long index, var cluster) -> RaftLogFollower.onLogAdvanced(step, index, cluster);
             case NodeEvent.LeadershipChanged(var leadership) -> RaftLogFollower.onLeadershipChanged(step, leadership);
             case NodeEvent.DiskSpeedChanged(var pace) -> RaftLogFollower.onDiskSpeedChanged(step, pace);
             case NodeEvent.LogFailed(String reason) -> RaftLogFollower.onLogFailed(step, reason);
             case NodeEvent.BarrierFinished(boolean caughtUp) -> RaftLogFollower.onBarrierFinished(step, caughtUp);
-            case NodeEvent.ProposalFinished(Command command, var outcome) -> proposalFinished(step, command, outcome);
+            case NodeEvent.ProposalFinished(Command command, var outcome) -> onProposalFinished(step, command, outcome);
             case NodeEvent.SwitchRead(var snapshot, long flowMods) -> {
                 TrafficCounters.onSwitchRead(step, snapshot);
                 FlowReconciler.onSwitchRead(step, snapshot, flowMods);
@@ -149,12 +120,12 @@ public final class NodeCore {
             case NodeEvent.FingerprintFailed(long number, String reason) ->
                 HashFingerprint.onFailed(step, number, reason);
             case NodeEvent.StateDigestComputed(var digest) -> CommittedStateCheck.onDigestComputed(step, digest);
-            case NodeEvent.PeerPathProbed(var node, boolean answers) ->
-                PeerPathProbe.onProbeResult(step, node, answers);
+            case NodeEvent.PeerPathProbed(var node, boolean responded) ->
+                PeerPathProbe.onProbeResult(step, node, responded);
             case NodeEvent.AttachmentsChanged(var segments) -> step.settings = step.settings.withSegments(segments);
             case NodeEvent.NetworkRead(NetworkView view) -> NetworkPolling.onNetworkRead(step, view);
-            case NodeEvent.NeighbourUpdates(var sightings) -> AddressClaims.onUpdates(step, sightings);
-            case NodeEvent.NeighbourRequestsNotSent(var questions) -> AddressClaims.onRequestsNotSent(step, questions);
+            case NodeEvent.NeighbourUpdates(var updates) -> AddressClaims.onUpdates(step, updates);
+            case NodeEvent.NeighbourRequestsNotSent(var requests) -> AddressClaims.onRequestsNotSent(step, requests);
             case NodeEvent.CertificatesChecked(var seen, var wall) -> {
                 CertificateState certificates = CertificateState.of(seen, wall);
                 step.dirty |= !step.certificates.equals(certificates);
@@ -165,7 +136,7 @@ public final class NodeCore {
         }
     }
 
-    private static void proposalFinished(StepContext step, Command command, ProposeOutcome outcome) {
+    private static void onProposalFinished(StepContext step, Command command, ProposeOutcome outcome) {
         if (command instanceof Command.CommitGeneration commit) {
             GenerationProposer.onProposalFinished(step, commit, outcome);
         } else if (command instanceof Command.SetService set) {

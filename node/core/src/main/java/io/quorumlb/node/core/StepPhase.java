@@ -1,0 +1,112 @@
+package io.quorumlb.node.core;
+
+import io.quorumlb.node.core.forwarding.RouteAnnouncement;
+import io.quorumlb.node.core.gateway.GatewayArp;
+import io.quorumlb.node.core.gateway.GatewayAssignment;
+import io.quorumlb.node.core.gateway.PeerPathProbe;
+import io.quorumlb.node.core.gossip.GossipExchange;
+import io.quorumlb.node.core.health.MaintenanceWithdrawal;
+import io.quorumlb.node.core.health.ProbeScheduler;
+import io.quorumlb.node.core.health.ServiceReadiness;
+import io.quorumlb.node.core.install.FlowReconciler;
+import io.quorumlb.node.core.install.HashFingerprint;
+import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
+import io.quorumlb.node.core.leader.GenerationProposer;
+import io.quorumlb.node.core.leader.HandoverEnds;
+import io.quorumlb.node.core.leader.LeaderStepDown;
+import io.quorumlb.node.core.leader.MembershipChanges;
+import io.quorumlb.node.core.leader.PoolUpgrades;
+import io.quorumlb.node.core.leader.ServiceGrants;
+import io.quorumlb.node.core.leader.SlotFunctionChoice;
+import io.quorumlb.node.core.network.NeighbourResolution;
+import io.quorumlb.node.core.network.NetworkPolling;
+import io.quorumlb.node.core.raft.CommittedStateCheck;
+import io.quorumlb.node.core.raft.RaftLogFollower;
+import io.quorumlb.node.core.raft.ReplicatedClockDriver;
+import io.quorumlb.node.core.state.Containment;
+import io.quorumlb.node.core.state.StepContext;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The phases of a step, in execution order. Each phase reads the results of the earlier ones, so an event usually
+ * produces its effects within one step.
+ */
+enum StepPhase {
+    /**
+     * Gathers the inputs from which all later phases decide. Peer suspicions come before probe scheduling, so that a
+     * suspicion triggers fast probes in the same step.
+     */
+    OBSERVE(
+            new Task("peer failure detection", GossipExchange::processSuspicions),
+            new Task("read barrier", RaftLogFollower::tick),
+            new Task("state digest check", CommittedStateCheck::tick),
+            new Task("network polling", NetworkPolling::tick),
+            new Task("neighbour resolution", NeighbourResolution::tick),
+            new Task("probe scheduling", ProbeScheduler::tick)),
+
+    /**
+     * Decides whether this node is fit to serve and to lead. It precedes {@link #PROPOSE} for two reasons: the leader
+     * can grant its own request to leave service at once, and step-down shares the scan timer that planning resets.
+     */
+    ASSESS(new Task("readiness check", ServiceReadiness::tick), new Task("leader step-down", LeaderStepDown::tick)),
+
+    /**
+     * Proposes Raft entries on the leader; followers only update the history that they would need as leader. A pool
+     * has one proposal in flight, so planning, which handles health and configuration, comes before pool upgrades and
+     * handovers. Pool upgrades share the timer that the handover task resets. The datapath probe precedes the gateway
+     * assignment, which uses its list of silent nodes.
+     */
+    PROPOSE(
+            new Task("member timers", ReplicatedClockDriver::tick),
+            new Task("planning", GenerationProposer::tick),
+            new Task("pool upgrade", PoolUpgrades::tick),
+            new Task("handover", HandoverEnds::tick),
+            new Task("service grants", ServiceGrants::tick),
+            new Task("feature level", FeatureLevelUpgrade::tick),
+            new Task("membership", MembershipChanges::tick),
+            new Task("slot function choice", SlotFunctionChoice::tick),
+            new Task("datapath probe", PeerPathProbe::tick),
+            new Task("gateway assignment", GatewayAssignment::tick)),
+
+    /**
+     * Brings the switch to the committed state. The fingerprint comes first, because no flow is installed until it is
+     * accepted.
+     */
+    PROGRAM(new Task("hash fingerprint", HashFingerprint::tick), new Task("flow installation", FlowReconciler::tick)),
+
+    /**
+     * Attracts or diverts traffic. It follows {@link #PROGRAM}, because a node advertises gateways and routes only for
+     * verified flows. Maintenance sets the withdrawal time that the route announcement acts on.
+     */
+    ANNOUNCE(
+            new Task("gateway announcement", GatewayArp::tick),
+            new Task("maintenance", MaintenanceWithdrawal::tick),
+            new Task("route announcement", RouteAnnouncement::tick)),
+
+    /**
+     * Gossips this node's record. It runs last, so that the report reflects every change of the step.
+     */
+    PUBLISH(new Task("gossip", GossipExchange::tick));
+
+    /**
+     * A periodic task. It runs in every step and checks its own timers.
+     *
+     * @param name identifies the task in defect reports
+     */
+    private record Task(String name, Consumer<StepContext> work) {}
+
+    @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable list of static method references.
+    private final List<Task> tasks;
+
+    StepPhase(Task... tasks) {
+        this.tasks = List.of(tasks);
+    }
+
+    /** Runs the phase's tasks in order. A task that throws is rolled back, and the others still run. */
+    void run(StepContext step) {
+        for (Task task : tasks) {
+            Containment.task(step, task.name(), task.work());
+        }
+    }
+}
