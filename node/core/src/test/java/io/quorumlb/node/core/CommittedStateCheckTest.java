@@ -9,9 +9,10 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.maglev.Digest;
-import io.quorumlb.node.core.query.Symptom;
-import io.quorumlb.node.core.query.Symptoms;
+import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.CommittedDigest;
+import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
@@ -26,10 +27,10 @@ class CommittedStateCheckTest {
 
     private final SimCluster cluster = SimCluster.converged();
 
-    private List<String> symptoms(NodeDriver node) {
-        return Symptoms.of(node.state(), cluster.now()).stream()
-                .filter(symptom -> symptom.kind() == Symptom.Kind.COMMITTED_STATE)
-                .map(Symptom::sentence)
+    private List<String> findings(NodeDriver node) {
+        return StateFindings.of(node.state(), cluster.now()).stream()
+                .filter(finding -> finding.code() == FindingCode.STATE_DIFFERS)
+                .map(DoctorFinding::problem)
                 .toList();
     }
 
@@ -50,7 +51,7 @@ class CommittedStateCheckTest {
     void nodesThatHoldTheSameSayNothing() {
         cluster.run(Duration.ofMinutes(2));
         for (NodeDriver node : cluster.nodes()) {
-            assertEquals(List.of(), symptoms(node));
+            assertEquals(List.of(), findings(node));
             assertTrue(node.state().committed().known().isPresent());
             long digests = node.wanted(NodeEffect.ComputeStateDigest.class).size();
             assertTrue(digests <= 2, () -> "a cluster at rest looks seldom: " + digests);
@@ -80,23 +81,23 @@ class CommittedStateCheckTest {
         ClusterState right = n2.state().cluster();
         n2.deliver(new NodeEvent.LogAdvanced(index, bitFlipped(right)));
         cluster.run(LOOKED);
-        assertEquals(1, symptoms(n2).size());
-        String sentence = symptoms(n2).getFirst();
+        assertEquals(1, findings(n2).size());
+        String sentence = findings(n2).getFirst();
         assertTrue(sentence.startsWith("what is committed differs: after log entry " + index), sentence);
         assertTrue(n2.report().problems().contains(sentence), n2.report()::toString);
         assertEquals(1, n2.said("what is committed differs").size());
-        assertEquals(List.of(), symptoms(cluster.node(ClusterFixture.N1)));
-        assertEquals(List.of(), symptoms(cluster.node(ClusterFixture.N3)));
+        assertEquals(List.of(), findings(cluster.node(ClusterFixture.N1)));
+        assertEquals(List.of(), findings(cluster.node(ClusterFixture.N3)));
 
         // The others have looked after the next entry, this one has not yet.
         n2.deliver(new NodeEvent.LogAdvanced(index, right));
         cluster.admin("be2", AdminState.DRAINED);
         cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N3);
         cluster.run(LOOKED);
-        assertEquals(List.of(sentence), symptoms(n2), "what cannot be compared says nothing");
+        assertEquals(List.of(sentence), findings(n2), "what cannot be compared says nothing");
         assertEquals(List.of(), n2.said("what is committed is the same"));
         cluster.run(Duration.ofMinutes(1).plus(LOOKED));
-        assertEquals(List.of(), symptoms(n2));
+        assertEquals(List.of(), findings(n2));
         assertEquals(1, n2.said("what is committed is the same").size());
     }
 }

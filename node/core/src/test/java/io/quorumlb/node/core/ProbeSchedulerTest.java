@@ -11,9 +11,10 @@ import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
-import io.quorumlb.node.core.query.Symptom;
-import io.quorumlb.node.core.query.Symptoms;
+import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.Observations;
+import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -135,9 +136,9 @@ class ProbeSchedulerTest {
         assertEquals(List.of(sentence), n1.said("cannot ask"), "once");
         assertEquals(List.of(sentence), n1.report().problems());
         assertEquals(
-                List.of(new Symptom(Symptom.Kind.CANNOT_ASK, ClusterFixture.N1, sentence)),
-                Symptoms.of(n1.state(), cluster.now()).stream()
-                        .filter(symptom -> symptom.kind() == Symptom.Kind.CANNOT_ASK)
+                List.of(new DoctorFinding(ClusterFixture.N1.value(), FindingCode.CANNOT_ASK, sentence)),
+                StateFindings.of(n1.state(), cluster.now()).stream()
+                        .filter(finding -> finding.code() == FindingCode.CANNOT_ASK)
                         .toList());
         n1.trouble = Optional.empty();
         cluster.run(Duration.ofSeconds(3));

@@ -1,11 +1,9 @@
 package io.quorumlb.node.doctor;
 
 import io.quorumlb.linux.ConntrackSysctl;
-import io.quorumlb.node.core.query.Symptoms;
-import io.quorumlb.node.core.report.Defects;
-import io.quorumlb.node.core.report.UnobservedMembers;
-import io.quorumlb.node.core.report.UnservedListeners;
+import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.CertificateReport;
+import io.quorumlb.node.core.report.state.DoctorFinding;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.AuditRecord;
@@ -134,17 +132,8 @@ public final class Doctor implements AutoCloseable {
     }
 
     private static List<DoctorFinding> ofState(NodeState now, MonotonicTime time) {
-        List<DoctorFinding> found = new ArrayList<>(HostChecks.of(Symptoms.of(now, time)));
+        List<DoctorFinding> found = new ArrayList<>(StateFindings.of(now, time));
         QuorumFindings.of(now, time).ifPresent(found::add);
-        found.addAll(RouteFindings.of(
-                now.settings().self().value(), now.announcement().report()));
-        found.addAll(HostChecks.ofService(UnservedListeners.of(now.cluster())));
-        Defects.describeAll(now)
-                .forEach(problem -> found.add(
-                        new DoctorFinding(now.settings().self().value(), FindingCode.DEFECT_CONTAINED, problem)));
-        new UnobservedMembers(now, time)
-                .describeAll()
-                .forEach(problem -> found.add(new DoctorFinding("", FindingCode.MEMBERS_UNOBSERVED, problem)));
         return found;
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlb.node.doctor;
 
+import io.quorumlb.node.core.report.state.DoctorFinding;
 import io.quorumlb.proto.v1.Finding;
 import io.quorumlb.proto.v1.FindingSeverity;
 

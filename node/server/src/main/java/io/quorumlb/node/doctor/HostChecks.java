@@ -2,8 +2,9 @@ package io.quorumlb.node.doctor;
 
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.Offload;
-import io.quorumlb.node.core.query.Symptom;
 import io.quorumlb.node.core.report.state.CertificateReport;
+import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.proto.v1.AuditRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +48,7 @@ final class HostChecks {
         checks.upcallHandler(host.missingUpcallHandler());
         if (host.differences() instanceof HostReading.Known<List<String>>(var differences)) {
             // An unreachable switch has its own finding.
-            differences.forEach(sentence -> checks.add(FindingCode.DATAPLANE_DIFFERS, sentence));
+            differences.forEach(message -> checks.add(FindingCode.DATAPLANE_DIFFERS, message));
         }
         if (host.zoneConflicts() instanceof HostReading.Known<List<String>>(var conflicts)) {
             // An unreachable database has its own finding.
@@ -64,45 +65,6 @@ final class HostChecks {
                 .filter(step -> Duration.between(step.seen(), host.now()).compareTo(RECENT) <= 0)
                 .ifPresent(checks::step);
         return Collections.unmodifiableList(checks.found);
-    }
-
-    /** Returns what is wrong by the node's own state. */
-    static List<DoctorFinding> of(List<Symptom> symptoms) {
-        return symptoms.stream()
-                .map(symptom -> new DoctorFinding(symptom.node().value(), code(symptom.kind()), symptom.sentence()))
-                .toList();
-    }
-
-    /** Returns what is wrong with the service of the whole cluster, which every node finds in the same words. */
-    static List<DoctorFinding> ofService(List<String> unservedListeners) {
-        return unservedListeners.stream()
-                .map(sentence -> new DoctorFinding("", FindingCode.POOL_EMPTY, sentence))
-                .toList();
-    }
-
-    private static FindingCode code(Symptom.Kind kind) {
-        return switch (kind) {
-            case SWITCH_UNREACHABLE -> FindingCode.SWITCH_UNREACHABLE;
-            case DATABASE_UNREACHABLE -> FindingCode.DATABASE_UNREACHABLE;
-            case BRIDGE_MISSING -> FindingCode.BRIDGE_MISSING;
-            case OPENFLOW_VERSION -> FindingCode.OPENFLOW_VERSION;
-            case IN_BAND -> FindingCode.IN_BAND;
-            case FAIL_MODE -> FindingCode.FAIL_MODE;
-            case SECOND_CONTROLLER -> FindingCode.SECOND_CONTROLLER;
-            case PORT_FAILED -> FindingCode.PORT_FAILED;
-            case PORT_MISSING -> FindingCode.PORT_MISSING;
-            case SWITCH_SETTING -> FindingCode.SWITCH_SETTING;
-            case ANNOUNCER -> FindingCode.ANNOUNCER;
-            case FOREIGN_FLOWS -> FindingCode.FOREIGN_FLOWS;
-            case FLOWS_ALTERED -> FindingCode.FLOWS_ALTERED;
-            case FLOWS_CONTESTED -> FindingCode.FLOWS_CONTESTED;
-            case SLOT_FUNCTION -> FindingCode.SLOT_FUNCTION;
-            case COMMITTED_STATE -> FindingCode.STATE_DIFFERS;
-            case SLOW_DISK -> FindingCode.DISK_SLOW;
-            case BLIND -> FindingCode.BLIND_NODE;
-            case CANNOT_ASK -> FindingCode.CANNOT_ASK;
-            case DEAF_LEADER -> FindingCode.DEAF_LEADER;
-        };
     }
 
     private void add(FindingCode code, String problem) {

@@ -3,6 +3,8 @@ package io.quorumlb.node.doctor;
 import io.quorumlb.consensus.log.RaftMembers;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.JoinProgress;
+import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.Examination;

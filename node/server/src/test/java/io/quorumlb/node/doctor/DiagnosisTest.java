@@ -1,7 +1,6 @@
 package io.quorumlb.node.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.TestObjects;
@@ -15,6 +14,8 @@ import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealth.State;
 import io.quorumlb.node.core.report.state.CertificateReport;
+import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.report.state.NodeRecord;
 import io.quorumlb.node.core.report.state.NodeReport;
@@ -26,8 +27,6 @@ import io.quorumlb.proto.v1.DiagnoseResponse;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.Finding;
 import io.quorumlb.proto.v1.UnexaminedNode;
-import io.quorumlb.testing.Repository;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +142,8 @@ class DiagnosisTest {
     @Test
     void whatAllNodesFindOfTheServiceIsSaidOnceAndOfTheCluster() {
         String sentence = "pool web has nobody for the clients of web-http: 0 of its 4 members take traffic";
-        List.of(N1, N2, N3).forEach(node -> local.put(node, HostChecks.ofService(List.of(sentence))));
+        List.of(N1, N2, N3)
+                .forEach(node -> local.put(node, List.of(new DoctorFinding("", FindingCode.POOL_EMPTY, sentence))));
         assertEquals(List.of(" pool-empty: " + sentence), found());
     }
 
@@ -277,22 +277,5 @@ class DiagnosisTest {
                         .setReason("no answer in time")
                         .build()),
                 Diagnosis.of(N1, view(), List.of(), List.of(answer)).getUnexaminedList());
-    }
-
-    @Test
-    void theRunbookHasEveryCodeWithItsRemedy() throws Exception {
-        String runbook = Files.readString(Repository.path("docs", "runbook.md"));
-        for (FindingCode code : FindingCode.values()) {
-            String row = "| `%s` | %s |".formatted(code.code(), code.severity().name());
-            String line = runbook.lines()
-                    .filter(candidate -> candidate.startsWith(row))
-                    .findFirst()
-                    .orElse("no row " + row);
-            assertTrue(line.endsWith("| " + code.remedy() + " |"), line);
-        }
-        long rows = runbook.lines()
-                .filter(line -> line.matches("\\| `[a-z-]+` \\| (ERROR|WARNING) \\|.*"))
-                .count();
-        assertEquals(FindingCode.values().length, rows);
     }
 }

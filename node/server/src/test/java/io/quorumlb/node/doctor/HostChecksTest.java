@@ -2,11 +2,9 @@ package io.quorumlb.node.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.Offload;
-import io.quorumlb.node.core.query.Symptom;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.doctor.HostEnvironment.ClockStep;
 import io.quorumlb.node.doctor.HostEnvironment.DiskSpace;
@@ -268,19 +266,5 @@ class HostChecksTest {
                         "n1 not-examined: net.ipv4.ip_forward is not known: denied",
                         "n1 not-examined: the room for the data directory is not known: gone"),
                 found(new HostReading.Unknown<>("not permitted")));
-    }
-
-    @Test
-    void everySymptomOfTheNodeIsAFindingOfItsOwn() {
-        List<Symptom> symptoms = new ArrayList<>();
-        for (Symptom.Kind kind : Symptom.Kind.values()) {
-            symptoms.add(new Symptom(kind, new NodeId("n2"), kind + " was found"));
-        }
-        List<DoctorFinding> judgements = HostChecks.of(symptoms);
-        assertEquals(
-                symptoms.size(),
-                judgements.stream().map(DoctorFinding::code).distinct().count());
-        assertEquals("n2", judgements.getFirst().node());
-        assertEquals("SWITCH_UNREACHABLE was found", judgements.getFirst().problem());
     }
 }

@@ -3,6 +3,8 @@ package io.quorumlb.node.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.log.RaftMembers;
+import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.FindingCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;

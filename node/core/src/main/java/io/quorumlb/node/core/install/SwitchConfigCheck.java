@@ -2,6 +2,7 @@ package io.quorumlb.node.core.install;
 
 import io.quorumlb.node.core.install.state.SwitchProblem;
 import io.quorumlb.node.core.install.state.SwitchSetup;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.StepContext;
@@ -27,13 +28,13 @@ public final class SwitchConfigCheck {
         checkVersion(step, before.database(), database);
         for (SwitchProblem problem : problems) {
             if (!before.problems().contains(problem)) {
-                step.logEvent(Severity.WARNING, problem.code(), "%s", problem.message());
+                step.logEvent(Severity.WARNING, problem.event(), "%s", problem.message());
                 step.dirty = true;
             }
         }
         for (SwitchProblem problem : before.problems()) {
-            if (problems.stream().noneMatch(still -> still.code().equals(problem.code()))) {
-                step.logEvent(Severity.INFO, problem.code(), "resolved: %s", problem.message());
+            if (problems.stream().noneMatch(still -> still.event().equals(problem.event()))) {
+                step.logEvent(Severity.INFO, problem.event(), "resolved: %s", problem.message());
                 step.dirty = true;
             }
         }
@@ -73,13 +74,15 @@ public final class SwitchConfigCheck {
 
     private static List<SwitchProblem> problems(NodeSettings settings, SwitchDatabase database) {
         if (database.bridge().isEmpty()) {
-            return List.of(new SwitchProblem("bridge-missing", "the configured bridge does not exist in OVSDB"));
+            return List.of(new SwitchProblem(
+                    "bridge-missing", FindingCode.BRIDGE_MISSING, "the configured bridge does not exist in OVSDB"));
         }
         List<SwitchProblem> problems = new ArrayList<>();
         SwitchDatabase.Bridge bridge = database.bridge().get();
         if (!bridge.failMode().equals(SECURE)) {
             problems.add(new SwitchProblem(
                     "fail-mode",
+                    FindingCode.FAIL_MODE,
                     ("bridge %s: fail_mode must be secure but is %s; without quorumlb's flows the bridge would forward like a hub. Changing it"
                                     + " clears all flows once, so take the node out of traffic and run: ovs-vsctl set-fail-mode %s"
                                     + " secure")
@@ -91,6 +94,7 @@ public final class SwitchConfigCheck {
         if (!bridge.controllers().isEmpty()) {
             problems.add(new SwitchProblem(
                     "second-controller",
+                    FindingCode.SECOND_CONTROLLER,
                     ("bridge %s has the OpenFlow controller %s configured, which may change quorumlb's flows. Removing it clears all"
                                     + " flows once, so take the node out of traffic and run: ovs-vsctl del-controller %s")
                             .formatted(bridge.name(), String.join(" ", bridge.controllers()), bridge.name())));
@@ -110,10 +114,13 @@ public final class SwitchConfigCheck {
         }
         if (!port.error().isEmpty()) {
             return Optional.of(new SwitchProblem(
-                    "port-failed", "Open vSwitch could not create port %s: %s".formatted(name, port.error())));
+                    "port-failed",
+                    FindingCode.PORT_FAILED,
+                    "Open vSwitch could not create port %s: %s".formatted(name, port.error())));
         }
         return port.linkState().equals("down")
-                ? Optional.of(new SwitchProblem("port-down", "the link of port %s is down".formatted(name)))
+                ? Optional.of(new SwitchProblem(
+                        "port-down", FindingCode.PORT_FAILED, "the link of port %s is down".formatted(name)))
                 : Optional.empty();
     }
 }

@@ -21,9 +21,10 @@ import java.util.stream.Collectors;
  *
  * @param staying the other voters that are able to continue
  * @param required the number of voters required for quorum
+ * @param voters the number of voters on which that quorum is based
  * @param missing one message for each other node that does not count
  */
-public record RemainingNodes(SortedSet<NodeId> staying, int required, List<String> missing) {
+public record RemainingNodes(SortedSet<NodeId> staying, int required, int voters, List<String> missing) {
     public RemainingNodes {
         staying = Collections.unmodifiableSortedSet(new TreeSet<>(staying));
         missing = List.copyOf(missing);
@@ -36,20 +37,22 @@ public record RemainingNodes(SortedSet<NodeId> staying, int required, List<Strin
     public static RemainingNodes without(NodeState state, NodeId node, MonotonicTime now) {
         SortedSet<NodeId> staying = new TreeSet<>();
         List<String> missing = new ArrayList<>();
-        ForwardingNodes carriers = ForwardingNodes.of(state, now);
+        ForwardingNodes forwarding = ForwardingNodes.of(state, now);
         for (NodeHealth status : NodeHealthEvaluator.of(state, now)) {
             if (!status.node().equals(node)) {
-                Optional<String> lacks = carriers.missingListener(status.node(), new TreeSet<>(List.of(node)));
+                Optional<String> missingListener =
+                        forwarding.missingListener(status.node(), new TreeSet<>(List.of(node)));
                 if (!status.serving()) {
                     missing.add("%s is not forwarding (%s)".formatted(status.node(), status.reason()));
-                } else if (lacks.isPresent()) {
-                    missing.add(lacks.get());
+                } else if (missingListener.isPresent()) {
+                    missing.add(missingListener.get());
                 } else if (state.settings().voters().contains(status.node())) {
                     staying.add(status.node());
                 }
             }
         }
-        return new RemainingNodes(staying, state.settings().majority(), missing);
+        return new RemainingNodes(
+                staying, state.settings().majority(), state.settings().voters().size(), missing);
     }
 
     /**
@@ -72,7 +75,7 @@ public record RemainingNodes(SortedSet<NodeId> staying, int required, List<Strin
                         "%s %s".formatted(voter, reachable ? "has not caught up with the Raft log" : "is unreachable"));
             }
         }
-        return new RemainingNodes(staying, voters.size() / 2 + 1, missing);
+        return new RemainingNodes(staying, voters.size() / 2 + 1, voters.size(), missing);
     }
 
     /** Returns a message if the remaining nodes would not form a quorum; empty if they would. */
@@ -80,13 +83,11 @@ public record RemainingNodes(SortedSet<NodeId> staying, int required, List<Strin
         if (staying.size() >= required) {
             return Optional.empty();
         }
-        String left = staying.isEmpty()
-                ? "without %s no other node would remain".formatted(node)
-                : "without %s only %s would remain, so this would lose quorum (%d required)"
-                        .formatted(
-                                node,
-                                staying.stream().map(NodeId::value).collect(Collectors.joining(" and ")),
-                                required);
-        return Optional.of(missing.isEmpty() ? left : left + ": " + String.join("; ", missing));
+        String remaining = staying.isEmpty()
+                ? "no other node"
+                : "only " + staying.stream().map(NodeId::value).collect(Collectors.joining(" and "));
+        String problem = "this would lose quorum (%d of %d required): without %s, %s would remain"
+                .formatted(required, voters, node, remaining);
+        return Optional.of(missing.isEmpty() ? problem : problem + "; " + String.join("; ", missing));
     }
 }

@@ -2,15 +2,16 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.TableMember;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** The eligible members of a pool and the time of each change, derived from the retained generations. */
 final class EligibilityHistory {
-    private final Set<Integer> serving = new HashSet<>();
+    private final SortedSet<Integer> serving = new TreeSet<>();
     private final Map<Integer, Long> changed = new HashMap<>();
     private long firstMillis;
     private long lastChangeMillis;
@@ -61,6 +62,11 @@ final class EligibilityHistory {
 
     boolean everServed() {
         return everServed;
+    }
+
+    /** Returns the IDs of the members that are eligible in the latest generation. */
+    SortedSet<Integer> eligible() {
+        return Collections.unmodifiableSortedSet(serving);
     }
 
     boolean anyEligible() {

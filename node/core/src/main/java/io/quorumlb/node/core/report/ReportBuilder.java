@@ -1,24 +1,18 @@
 package io.quorumlb.node.core.report;
 
-import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
-import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.forwarding.SwitchIntents;
 import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.install.state.SwitchSetup;
 import io.quorumlb.node.core.install.state.SwitchState;
-import io.quorumlb.node.core.network.AttachmentCheck;
-import io.quorumlb.node.core.network.NetworkPolling;
-import io.quorumlb.node.core.raft.state.LogHealth;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.report.state.InstallState;
@@ -33,7 +27,6 @@ import io.quorumlb.ovs.pipeline.SlotSets;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -72,7 +65,7 @@ public final class ReportBuilder {
                 state.certificates().known(),
                 state.settings().featureLevel(),
                 state.settings().disk(),
-                problems(state),
+                NodeProblems.of(state).messages(),
                 state.defectsInEffect());
     }
 
@@ -257,76 +250,5 @@ public final class ReportBuilder {
                         .formatted(missing.stream()
                                 .map(member -> member.address().toString())
                                 .toList());
-    }
-
-    private static List<String> problems(NodeState state) {
-        List<String> problems = new ArrayList<>();
-        if (!state.log().health().failure().isEmpty()) {
-            problems.add(NodeReport.stopped(state.log().health().failure()));
-        }
-        if (state.log().health().disk() != DiskLatency.WELL) {
-            problems.add(LogHealth.SLOW_DISK);
-        }
-        if (state.log().isLeaderless()) {
-            problems.add("no Raft leader: changes are blocked; forwarding continues with the last generation");
-        }
-        problems.addAll(Defects.describeAll(state));
-        problems.addAll(DataDirectoryIds.lost(state));
-        problems.addAll(UnservedListeners.of(state.cluster()));
-        state.datapath()
-                .snapshot()
-                .ifPresentOrElse(
-                        snapshot -> {
-                            if (!snapshot.foreign().isEmpty()) {
-                                problems.add("%d foreign flows in the bridge, first: %s"
-                                        .formatted(
-                                                snapshot.foreign().size(),
-                                                snapshot.foreign().getFirst().flow()));
-                            }
-                        },
-                        () -> problems.add("switch: " + state.datapath().dump().failure()));
-        state.datapath()
-                .repairs()
-                .contested()
-                .ifPresent(flow -> problems.add(
-                        "another program keeps changing quorumlb flows, including %s; find that controller or script and stop it"
-                                .formatted(flow)));
-        SwitchSetup setup = state.datapath().setup();
-        setup.problems().forEach(problem -> problems.add(problem.message()));
-        if (!setup.failure().isEmpty()) {
-            problems.add("cannot read OVSDB: " + setup.failure());
-        }
-        if (!state.announcement().problem().isEmpty()) {
-            problems.add("announcer: " + state.announcement().problem());
-        }
-        if (!state.committed().mismatch().isEmpty()) {
-            problems.add(state.committed().mismatch());
-        }
-        if (!state.fingerprint().problem().isEmpty()) {
-            problems.add("slot function: " + state.fingerprint().problem());
-        }
-        problems.addAll(AttachmentCheck.missing(
-                state.settings(),
-                state.cluster().model(),
-                state.network().view(),
-                state.datapath().snapshot()));
-        problems.addAll(RouteAnnouncement.problems(state));
-        problems.addAll(state.announcement().report().exportProblems());
-        NetworkPolling.sendFailure(state).ifPresent(problems::add);
-        problems.addAll(state.certificates().problems());
-        for (Segment segment : state.cluster().model().segments().values()) {
-            if (!state.settings().segments().containsKey(segment.name())) {
-                problems.add(
-                        "segment %s is missing from this node's configuration, so this node cannot reach its members"
-                                .formatted(segment.name()));
-            }
-        }
-        state.service().blind().values().forEach(blind -> problems.add(blind.message()));
-        if (!state.service().wantsOut().isEmpty()
-                && state.cluster().inService(state.settings().self())) {
-            problems.add("asked to leave service, but the leader has not granted it: "
-                    + state.service().wantsOut());
-        }
-        return problems;
     }
 }

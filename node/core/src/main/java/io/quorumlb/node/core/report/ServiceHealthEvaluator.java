@@ -9,8 +9,6 @@ import io.quorumlb.consensus.plan.Verdict;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
-import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.node.core.report.ServiceHealth.State;
 import io.quorumlb.node.core.state.NodeState;
@@ -22,7 +20,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -78,7 +75,8 @@ public final class ServiceHealthEvaluator {
             return pool.desired == 0 ? State.IDLE : State.DOWN;
         }
         if (pool.serving == 0 || cluster.empty(listener.poolId())) {
-            reasons.add(describeEmptyPolicy(listener));
+            reasons.add((pool.serving == 0 ? "no healthy members: " : "too few healthy members: ")
+                    + describeEmptyPolicy(listener));
             reasons.addAll(pool.out);
             if (!fallbackServes(listener)) {
                 return State.DOWN;
@@ -136,18 +134,18 @@ public final class ServiceHealthEvaluator {
     /** Describes the effect on clients while the pool is empty. */
     private static String describeEmptyPolicy(Listener listener) {
         return switch (listener.whenEmpty()) {
-            case EmptyPolicy.Drop _ -> "no healthy members: client packets are dropped";
-            case EmptyPolicy.Reject _ -> "no healthy members: client connections are rejected";
-            case EmptyPolicy.FailOpen _ -> "no healthy members: failing open to all enabled members";
+            case EmptyPolicy.Drop _ -> "client packets are dropped";
+            case EmptyPolicy.Reject _ -> "client connections are rejected";
+            case EmptyPolicy.FailOpen _ -> "failing open to all enabled members";
             case EmptyPolicy.FallbackPool(String pool) ->
                 "no healthy members: fallback pool %s is serving".formatted(pool);
-            case EmptyPolicy.Withdraw _ -> "no healthy members: the VIP is withdrawn";
+            case EmptyPolicy.Withdraw _ -> "the VIP is withdrawn";
         };
     }
 
     private PoolSummary pool(int id) {
-        List<PoolGeneration> history = cluster.history().getOrDefault(id, List.of());
-        SortedSet<Integer> serving = history.isEmpty() ? new TreeSet<>() : ids(history.getLast());
+        var history = EligibilityHistory.of(cluster.history().getOrDefault(id, List.of()));
+        SortedSet<Integer> serving = history.eligible();
         List<Member> desired = cluster.model().presentMembersOf(id).stream()
                 .filter(cluster::acceptsTraffic)
                 .toList();
@@ -183,8 +181,8 @@ public final class ServiceHealthEvaluator {
                         .count(),
                 out,
                 kept(id, serving),
-                since(history),
-                history.stream().anyMatch(generation -> !generation.eligible().isEmpty()));
+                history.sinceMillis(),
+                history.everServed());
     }
 
     /**
@@ -222,21 +220,6 @@ public final class ServiceHealthEvaluator {
     private static String names(List<Member> members) {
         return members.stream().limit(NAMES_MAX).map(Member::name).collect(Collectors.joining(", "))
                 + (members.size() > NAMES_MAX ? ", ..." : "");
-    }
-
-    private static SortedSet<Integer> ids(PoolGeneration generation) {
-        return generation.eligible().stream().map(TableMember::id).collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private static long since(List<PoolGeneration> history) {
-        long since = 0;
-        for (PoolGeneration generation : history.reversed()) {
-            if (!ids(generation).equals(ids(history.getLast()))) {
-                return since;
-            }
-            since = generation.committedMillis();
-        }
-        return since;
     }
 
     /** Names the port of a linked pool's member, because the source pool has the same server on another port. */

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.node.core.query.Symptom;
-import io.quorumlb.node.core.query.Symptom.Kind;
-import io.quorumlb.node.core.query.Symptoms;
+import io.quorumlb.node.core.query.StateFindings;
+import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -25,16 +25,16 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** A fault injected into a running cluster is reported by the affected node. */
-class SymptomsTest {
+class StateFindingsTest {
     private final SimCluster cluster = SimCluster.converged();
     private final NodeDriver n2 = cluster.node(ClusterFixture.N2);
 
-    private List<Symptom> symptoms(NodeId node) {
-        return Symptoms.of(cluster.node(node).state(), cluster.now());
+    private List<DoctorFinding> findings(NodeId node) {
+        return StateFindings.of(cluster.node(node).state(), cluster.now());
     }
 
-    private List<Kind> kinds(NodeId node) {
-        return symptoms(node).stream().map(Symptom::kind).toList();
+    private List<FindingCode> codes(NodeId node) {
+        return findings(node).stream().map(DoctorFinding::code).toList();
     }
 
     private static SwitchDatabase database(
@@ -62,26 +62,26 @@ class SymptomsTest {
                 both));
         assertEquals(
                 List.of(
-                        new Symptom(
-                                Kind.OPENFLOW_VERSION,
-                                ClusterFixture.N2,
+                        new DoctorFinding(
+                                ClusterFixture.N2.value(),
+                                FindingCode.OPENFLOW_VERSION,
                                 "bridge br-lb: protocols is OpenFlow13,OpenFlow14, must have OpenFlow15: this node speaks no other version")),
-                symptoms(ClusterFixture.N2));
+                findings(ClusterFixture.N2));
         for (String value : List.of("", "false")) {
             read(database(
                     Optional.of(bridge("secure", List.of(), List.of("OpenFlow15"), value)), new TreeMap<>(), both));
             assertEquals(
-                    List.of(new Symptom(
-                            Kind.IN_BAND,
-                            ClusterFixture.N2,
+                    List.of(new DoctorFinding(
+                            ClusterFixture.N2.value(),
+                            FindingCode.IN_BAND,
                             "bridge br-lb: other_config:disable-in-band is %s, must be true: the switch may add hidden flows of its own"
                                     .formatted(value.isEmpty() ? "not set" : value))),
-                    symptoms(ClusterFixture.N2));
+                    findings(ClusterFixture.N2));
         }
         read(database(Optional.of(bridge("secure", List.of(), List.of(), "true")), new TreeMap<>(), both));
         assertTrue(
-                symptoms(ClusterFixture.N2).getFirst().sentence().contains("protocols is not set"),
-                symptoms(ClusterFixture.N2)::toString);
+                findings(ClusterFixture.N2).getFirst().problem().contains("protocols is not set"),
+                findings(ClusterFixture.N2)::toString);
     }
 
     private void read(SwitchDatabase database) {
@@ -91,7 +91,7 @@ class SymptomsTest {
 
     @Test
     void aHealthyClusterHasNone() {
-        ClusterFixture.NODES.forEach(node -> assertEquals(List.of(), symptoms(node)));
+        ClusterFixture.NODES.forEach(node -> assertEquals(List.of(), findings(node)));
     }
 
     @Test
@@ -104,16 +104,16 @@ class SymptomsTest {
         n2.ovs.flows.put(key, new Flow(key, good.cookie(), List.of()));
         n2.deliver(new NodeEvent.FlowsModified());
         cluster.run(Duration.ofSeconds(10));
-        List<Symptom> found = symptoms(ClusterFixture.N2);
-        assertEquals(List.of(Kind.FLOWS_ALTERED), kinds(ClusterFixture.N2));
-        String sentence = found.getFirst().sentence();
+        List<DoctorFinding> found = findings(ClusterFixture.N2);
+        assertEquals(List.of(FindingCode.FLOWS_ALTERED), codes(ClusterFixture.N2));
+        String sentence = found.getFirst().problem();
         assertTrue(
                 sentence.matches("somebody changed our flows, the last time \\d s ago: altered .* was .*;"
                         + " put right since the controller's start: 0 deleted, 0 added, 1 altered"),
                 sentence);
-        assertEquals(List.of(), kinds(ClusterFixture.N1));
+        assertEquals(List.of(), codes(ClusterFixture.N1));
         MonotonicTime later = cluster.now().plus(Duration.ofHours(1));
-        assertEquals(List.of(), Symptoms.of(n2.state(), later));
+        assertEquals(List.of(), StateFindings.of(n2.state(), later));
     }
 
     @Test
@@ -127,7 +127,7 @@ class SymptomsTest {
             n2.deliver(new NodeEvent.FlowsModified());
             cluster.run(Duration.ofSeconds(3));
         }
-        assertEquals(List.of(Kind.FLOWS_ALTERED, Kind.FLOWS_CONTESTED), kinds(ClusterFixture.N2));
+        assertEquals(List.of(FindingCode.FLOWS_ALTERED, FindingCode.FLOWS_CONTESTED), codes(ClusterFixture.N2));
     }
 
     @Test
@@ -135,12 +135,12 @@ class SymptomsTest {
         var key = new FlowKey(PipelineTable.SLOTS.id(), 7, Match.of().with(Field.REG0, 9));
         n2.ovs.flows.put(key, new Flow(key, 0xdeadbeefL, List.of()));
         cluster.run(Duration.ofSeconds(5));
-        assertEquals(List.of(Kind.FOREIGN_FLOWS), kinds(ClusterFixture.N2));
-        String sentence = symptoms(ClusterFixture.N2).getFirst().sentence();
+        assertEquals(List.of(FindingCode.FOREIGN_FLOWS), codes(ClusterFixture.N2));
+        String sentence = findings(ClusterFixture.N2).getFirst().problem();
         assertTrue(sentence.startsWith("1 flows of others in the switch, first: "), sentence);
         n2.ovs.flows.remove(key);
         cluster.run(Duration.ofSeconds(5));
-        assertEquals(List.of(), kinds(ClusterFixture.N2));
+        assertEquals(List.of(), codes(ClusterFixture.N2));
     }
 
     @Test
@@ -148,7 +148,8 @@ class SymptomsTest {
         n2.ovs.reachable = false;
         n2.deliver(new NodeEvent.SwitchLost("connection closed"));
         cluster.run(Duration.ofSeconds(2));
-        assertTrue(kinds(ClusterFixture.N2).contains(Kind.SWITCH_UNREACHABLE), kinds(ClusterFixture.N2)::toString);
+        assertTrue(
+                codes(ClusterFixture.N2).contains(FindingCode.SWITCH_UNREACHABLE), codes(ClusterFixture.N2)::toString);
     }
 
     @Test
@@ -157,9 +158,9 @@ class SymptomsTest {
         cluster.run(Duration.ofSeconds(5));
         assertEquals(
                 List.of("port x-p2 of segment p2 is not in the switch"),
-                symptoms(ClusterFixture.N2).stream()
-                        .filter(symptom -> symptom.kind() == Kind.PORT_MISSING)
-                        .map(Symptom::sentence)
+                findings(ClusterFixture.N2).stream()
+                        .filter(finding -> finding.code() == FindingCode.PORT_MISSING)
+                        .map(DoctorFinding::problem)
                         .toList());
     }
 
@@ -168,25 +169,25 @@ class SymptomsTest {
         String[] both = {"n-handler-threads", "n-revalidator-threads"};
         var good = bridge("secure", List.of(), List.of("OpenFlow15"), "true");
         read(database(Optional.of(good), new TreeMap<>(), both));
-        assertEquals(List.of(), kinds(ClusterFixture.N2));
+        assertEquals(List.of(), codes(ClusterFixture.N2));
         read(database(Optional.of(good), new TreeMap<>(), "n-handler-threads"));
-        assertEquals(List.of(Kind.SWITCH_SETTING), kinds(ClusterFixture.N2));
+        assertEquals(List.of(FindingCode.SWITCH_SETTING), codes(ClusterFixture.N2));
         assertEquals(
                 "other_config:n-revalidator-threads is not set in Open vSwitch's database",
-                symptoms(ClusterFixture.N2).getFirst().sentence());
+                findings(ClusterFixture.N2).getFirst().problem());
         read(database(Optional.empty(), new TreeMap<>(), both));
-        assertEquals(List.of(Kind.BRIDGE_MISSING), kinds(ClusterFixture.N2));
+        assertEquals(List.of(FindingCode.BRIDGE_MISSING), codes(ClusterFixture.N2));
         var open = bridge("standalone", List.of("tcp:10.0.0.9:6653"), List.of("OpenFlow14", "OpenFlow15"), "true");
         read(database(Optional.of(open), new TreeMap<>(), both));
-        assertEquals(List.of(Kind.FAIL_MODE, Kind.SECOND_CONTROLLER), kinds(ClusterFixture.N2));
+        assertEquals(List.of(FindingCode.FAIL_MODE, FindingCode.SECOND_CONTROLLER), codes(ClusterFixture.N2));
         SortedMap<String, SwitchDatabase.Port> ports = new TreeMap<>();
         ports.put("x-p2", new SwitchDatabase.Port("", Optional.empty(), "no such device", "", ""));
         ports.put("x-p3", new SwitchDatabase.Port("", Optional.of(3), "", "down", ""));
         read(database(Optional.of(good), ports, both));
-        assertEquals(List.of(Kind.PORT_FAILED, Kind.PORT_FAILED), kinds(ClusterFixture.N2));
+        assertEquals(List.of(FindingCode.PORT_FAILED, FindingCode.PORT_FAILED), codes(ClusterFixture.N2));
         n2.deliver(new NodeEvent.DatabaseFailed("db.sock: no such file"));
         cluster.run(Duration.ofMillis(100));
-        assertEquals(Kind.DATABASE_UNREACHABLE, kinds(ClusterFixture.N2).getFirst());
+        assertEquals(FindingCode.DATABASE_UNREACHABLE, codes(ClusterFixture.N2).getFirst());
     }
 
     @Test
@@ -195,32 +196,35 @@ class SymptomsTest {
         n2.deliver(new NodeEvent.AnnouncementRead(false, "BIRD cannot be reached at bird.ctl"));
         cluster.run(Duration.ofMillis(100));
         assertEquals(
-                List.of(new Symptom(Kind.ANNOUNCER, ClusterFixture.N2, "BIRD cannot be reached at bird.ctl")),
-                symptoms(ClusterFixture.N2));
+                List.of(new DoctorFinding(
+                        ClusterFixture.N2.value(), FindingCode.ANNOUNCER, "BIRD cannot be reached at bird.ctl")),
+                findings(ClusterFixture.N2));
     }
 
     @Test
     void aBlindNodeIsToldByItselfAndByTheLeader() {
         NodeDriver n3 = cluster.node(ClusterFixture.N3);
         n3.answering.clear();
-        cluster.until(() -> kinds(ClusterFixture.N3).contains(Kind.BLIND), Duration.ofSeconds(10));
-        cluster.until(() -> kinds(ClusterFixture.N1).contains(Kind.BLIND), Duration.ofSeconds(10));
-        assertEquals(ClusterFixture.N3, symptoms(ClusterFixture.N1).getFirst().node());
-        assertEquals(List.of(), kinds(ClusterFixture.N2));
+        cluster.until(() -> codes(ClusterFixture.N3).contains(FindingCode.BLIND_NODE), Duration.ofSeconds(10));
+        cluster.until(() -> codes(ClusterFixture.N1).contains(FindingCode.BLIND_NODE), Duration.ofSeconds(10));
+        assertEquals(
+                ClusterFixture.N3.value(),
+                findings(ClusterFixture.N1).getFirst().node());
+        assertEquals(List.of(), codes(ClusterFixture.N2));
     }
 
     @Test
     void aLeaderThatHearsNobodyIsTold() {
         cluster.node(ClusterFixture.N1).muted.add(NodeEffect.TransferLeadership.class);
         cluster.cut.addAll(List.of("n1-n2", "n1-n3"));
-        cluster.until(() -> kinds(ClusterFixture.N1).contains(Kind.DEAF_LEADER), Duration.ofSeconds(10));
+        cluster.until(() -> codes(ClusterFixture.N1).contains(FindingCode.DEAF_LEADER), Duration.ofSeconds(10));
         assertEquals(
                 List.of("the leader hears 1 of 3 voters, a majority is 2"),
-                symptoms(ClusterFixture.N1).stream()
-                        .filter(symptom -> symptom.kind() == Kind.DEAF_LEADER)
-                        .map(Symptom::sentence)
+                findings(ClusterFixture.N1).stream()
+                        .filter(finding -> finding.code() == FindingCode.DEAF_LEADER)
+                        .map(DoctorFinding::problem)
                         .toList());
         cluster.cut.clear();
-        cluster.until(() -> !kinds(ClusterFixture.N1).contains(Kind.DEAF_LEADER), Duration.ofSeconds(10));
+        cluster.until(() -> !codes(ClusterFixture.N1).contains(FindingCode.DEAF_LEADER), Duration.ofSeconds(10));
     }
 }

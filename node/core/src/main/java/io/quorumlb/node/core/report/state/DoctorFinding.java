@@ -1,4 +1,4 @@
-package io.quorumlb.node.doctor;
+package io.quorumlb.node.core.report.state;
 
 /**
  * One problem that the doctor found.
@@ -7,4 +7,4 @@ package io.quorumlb.node.doctor;
  * @param code the kind of problem
  * @param problem a description with the observed value
  */
-record DoctorFinding(String node, FindingCode code, String problem) {}
+public record DoctorFinding(String node, FindingCode code, String problem) {}

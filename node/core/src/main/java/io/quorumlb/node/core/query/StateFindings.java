@@ -1,0 +1,110 @@
+package io.quorumlb.node.core.query;
+
+import io.quorumlb.node.core.install.state.RepairState;
+import io.quorumlb.node.core.leader.LeaderStepDown;
+import io.quorumlb.node.core.report.NodeProblems;
+import io.quorumlb.node.core.report.UnobservedMembers;
+import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.FindingCode;
+import io.quorumlb.node.core.report.state.RepairCounts;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.flow.SwitchDatabase;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Derives doctor findings from a node's state: its {@link NodeProblems}, and the conditions that are left out of its
+ * report because they depend on time or are only advice.
+ */
+public final class StateFindings {
+    /** Older flow repairs are no longer reported. */
+    private static final Duration RECENT = Duration.ofHours(1);
+
+    /** Without these limits Open vSwitch starts threads for every core and can starve other processes. */
+    private static final List<String> THREAD_SETTINGS = List.of("n-handler-threads", "n-revalidator-threads");
+
+    private static final String PROTOCOL = "OpenFlow15";
+    private static final String DISABLE_IN_BAND = "disable-in-band";
+
+    private final NodeState state;
+    private final List<DoctorFinding> found;
+
+    private StateFindings(NodeState state) {
+        this.state = state;
+        this.found = new ArrayList<>(NodeProblems.of(state).findings());
+    }
+
+    /** Returns the findings at the given time. */
+    public static List<DoctorFinding> of(NodeState state, MonotonicTime now) {
+        var findings = new StateFindings(state);
+        findings.checkRepairs(now);
+        state.datapath().setup().database().ifPresent(findings::checkDatabase);
+        findings.checkBgpSessions();
+        LeaderStepDown.gossipQuorumLoss(state, now)
+                .ifPresent(loss -> findings.add(FindingCode.DEAF_LEADER, "the leader " + loss));
+        new UnobservedMembers(state, now)
+                .describeAll()
+                .forEach(message -> findings.found.add(new DoctorFinding("", FindingCode.MEMBERS_UNOBSERVED, message)));
+        return List.copyOf(findings.found);
+    }
+
+    private void checkRepairs(MonotonicTime now) {
+        RepairState repairs = state.datapath().repairs();
+        RepairCounts counts = repairs.counts();
+        Duration ago = now.since(repairs.lastRepair());
+        if (counts.total() > 0 && ago.compareTo(RECENT) <= 0) {
+            add(
+                    FindingCode.FLOWS_ALTERED,
+                    ("another program changed quorumlb flows, last %d s ago: %s; repaired since the controller started:"
+                                    + " %d deleted, %d added, %d altered")
+                            .formatted(
+                                    ago.toSeconds(),
+                                    repairs.lastFound(),
+                                    counts.deleted(),
+                                    counts.added(),
+                                    counts.altered()));
+        }
+    }
+
+    private void checkDatabase(SwitchDatabase database) {
+        for (String name : THREAD_SETTINGS) {
+            if (!database.settings().containsKey(name)) {
+                add(FindingCode.SWITCH_SETTING, "other_config:%s is not set in OVSDB".formatted(name));
+            }
+        }
+        database.bridge().ifPresent(this::checkBridge);
+    }
+
+    private void checkBridge(SwitchDatabase.Bridge bridge) {
+        if (!bridge.protocols().contains(PROTOCOL)) {
+            add(
+                    FindingCode.OPENFLOW_VERSION,
+                    "bridge %s: protocols is %s, must include %s, the only version that the controller supports"
+                            .formatted(
+                                    bridge.name(),
+                                    bridge.protocols().isEmpty() ? "not set" : String.join(",", bridge.protocols()),
+                                    PROTOCOL));
+        }
+        String disabled = bridge.settings().getOrDefault(DISABLE_IN_BAND, "");
+        if (!disabled.equals("true")) {
+            add(
+                    FindingCode.IN_BAND,
+                    "bridge %s: other_config:%s is %s, must be true; otherwise the switch may add hidden in-band flows"
+                            .formatted(bridge.name(), DISABLE_IN_BAND, disabled.isEmpty() ? "not set" : disabled));
+        }
+    }
+
+    private void checkBgpSessions() {
+        state.announcement().report().sessions().stream()
+                .filter(session -> !session.established())
+                .forEach(session -> add(
+                        FindingCode.BGP_SESSION_DOWN,
+                        "BGP session %s is not Established: %s".formatted(session.name(), session.state())));
+    }
+
+    private void add(FindingCode code, String message) {
+        found.add(new DoctorFinding(state.settings().self().value(), code, message));
+    }
+}

@@ -1,0 +1,386 @@
+package io.quorumlb.node.core.report.state;
+
+/**
+ * Every kind of problem that {@code lbctl doctor} reports. {@code docs/reference/doctor-codes.md} is generated from this
+ * list. The codes are released names.
+ */
+public enum FindingCode {
+    NO_QUORUM(
+            "no-quorum",
+            Severity.ERROR,
+            "No node has been Raft leader for more than 3 s. Writes fail and failed members are not"
+                    + " removed. This finding is always listed first.",
+            "Start the missing controllers or repair the control network; forwarding continues meanwhile."
+                    + " If a majority of the voters is lost permanently, use 'lbnode recover'."),
+    POOL_EMPTY(
+            "pool-empty",
+            Severity.ERROR,
+            "A pool with listeners has no eligible members, or fewer than its minimum after it was empty."
+                    + " Listeners of disabled load balancers do not count.",
+            "Run 'lbctl member list --pool POOL' to see which members are out, and 'lbctl member explain"
+                    + " POOL/MEMBER' to see why. Meanwhile the listeners apply their empty-pool policy ('lbctl"
+                    + " listener list')."),
+    SERVICE_DOWN(
+            "service-down",
+            Severity.ERROR,
+            "A listener's pool has healthy members, but no node both exports its VIP over an Established"
+                    + " BGP session and has its slot table.",
+            "No node is forwarding traffic for these listeners. Run 'lbctl cluster status' to see each"
+                    + " node's reason."),
+    SWITCH_UNREACHABLE(
+            "switch-unreachable",
+            Severity.ERROR,
+            "The controller cannot connect to Open vSwitch or cannot read its flows.",
+            "Check that ovs-vswitchd is running and read its log. The service manager should restart it."),
+    SWITCH_UNHEARD(
+            "switch-unheard",
+            Severity.ERROR,
+            "The kernel datapath has no upcall handler for new packets, so the switch forwards nothing."
+                    + " This happens when Open vSwitch starts too early during boot.",
+            "Run 'lbnode setup' on the node. It restarts an Open vSwitch that started too early during" + " boot."),
+    BRIDGE_MISSING(
+            "bridge-missing",
+            Severity.ERROR,
+            "OVSDB has no bridge with the configured name.",
+            "Run 'lbnode setup' on the node to create the bridge, or correct ovs.bridge in node.yaml."),
+    OPENFLOW_VERSION(
+            "openflow-version",
+            Severity.ERROR,
+            "The bridge's `protocols` column does not include OpenFlow15.",
+            "Run 'ovs-vsctl set bridge BRIDGE protocols=OpenFlow15'. The controller supports no other" + " version."),
+    PORT_MISSING(
+            "port-missing",
+            Severity.ERROR,
+            "A configured port is missing from the bridge, or an internal port has no address.",
+            "Run 'lbnode setup' on the node to add the ports, interfaces and addresses. If node.yaml has"
+                    + " no 'links' section, add them manually."),
+    PORT_FAILED(
+            "port-failed",
+            Severity.ERROR,
+            "Open vSwitch could not create a port, or the port's link is down.",
+            "Run 'ovs-vsctl get interface PORT error', and check the port's device and link."),
+    FAIL_MODE(
+            "fail-mode",
+            Severity.ERROR,
+            "The bridge's `fail_mode` is not `secure`, so it would flood packets whenever quorumlb's"
+                    + " flows are missing.",
+            "Run 'lbctl node maintenance on NODE', then 'ovs-vsctl set-fail-mode BRIDGE secure'. The"
+                    + " change clears the bridge's flows once."),
+    SECOND_CONTROLLER(
+            "second-controller",
+            Severity.ERROR,
+            "The bridge is configured to connect to an OpenFlow controller, which may change quorumlb's" + " flows.",
+            "Run 'lbctl node maintenance on NODE', then 'ovs-vsctl del-controller BRIDGE'. The change"
+                    + " clears the bridge's flows once."),
+    FLOWS_CONTESTED(
+            "flows-contested",
+            Severity.ERROR,
+            "Another program keeps changing quorumlb's flows, and the node has had to repair them" + " repeatedly.",
+            "Find the other controller or script that writes to the bridge and stop it."),
+    SLOT_FUNCTION(
+            "slot-function",
+            Severity.ERROR,
+            "The switch does not support the committed slot function, its hash fingerprint differs from"
+                    + " the majority's, or the fingerprint could not be taken.",
+            "Install the same Open vSwitch version as on the other nodes, or choose another function with"
+                    + " 'lbctl cluster slot-function'."),
+    STATE_DIFFERS(
+            "state-differs",
+            Severity.ERROR,
+            "The node's committed state differs from the majority's at the same Raft index. The cause is"
+                    + " faulty memory, a faulty disk or a bug in its version.",
+            "Restart the node's controller, which reloads the state from disk. If the finding returns"
+                    + " after a minute, replace the node as after a disk loss ('lbctl node replace'). If it happens"
+                    + " twice on one host, test the host's memory."),
+    OFFLOAD_ON(
+            "offload-on",
+            Severity.ERROR,
+            "TX checksum offload is enabled on an internal port, which does not compute the checksums.",
+            "Run 'ethtool -K INTERFACE tx off'. Until then outgoing packets have wrong checksums, so"
+                    + " health checks and BGP fail."),
+    RECEIVE_OFFLOAD_ON(
+            "receive-offload-on",
+            Severity.ERROR,
+            "GRO or LRO is enabled on a port that the switch reads through a packet socket.",
+            "Run 'ethtool -K PORT gro off lro off rx-gro-hw off'. Until then the switch drops coalesced"
+                    + " segments and bulk TCP stalls. The controller normally turns these off itself; its log shows"
+                    + " why it could not."),
+    RECEIVE_OFFLOAD_FIXED(
+            "receive-offload-fixed",
+            Severity.ERROR,
+            "GRO or LRO is enabled on a port that the switch reads through a packet socket, and the"
+                    + " driver cannot disable it (`ethtool -k` shows `on [fixed]`).",
+            "Disable it outside the node (for virtio-net, set guest_tso4=off,guest_tso6=off in the"
+                    + " hypervisor), or use the kernel datapath. Until then the switch drops coalesced segments and"
+                    + " bulk TCP stalls."),
+    CONNTRACK_ZONES_SHARED(
+            "conntrack-zones-shared",
+            Severity.ERROR,
+            "Another bridge, such as OVN's, uses [conntrack zones](../configuration/conntrack.md#zones)"
+                    + " of this node.",
+            "Set dataplane.conntrackZones in node.yaml to a free range such as 40000-59999, and restart"
+                    + " the controller while no handover is running. Until then a drain can flush that bridge's"
+                    + " connections."),
+    GUARD_MISSING(
+            "guard-missing",
+            Severity.ERROR,
+            "A switch port has no nftables ingress guard, so the host's own network stack also receives"
+                    + " its packets.",
+            "Run 'lbnode setup' on the node to load the nftables rules. Until then the kernel responds to"
+                    + " clients as well as the switch. If node.yaml has a 'links' section, the controller normally"
+                    + " loads them itself; its log shows why it could not."),
+    IP_FORWARD_ON(
+            "ip-forward-on",
+            Severity.ERROR,
+            "IP forwarding is enabled in the kernel.",
+            "Run 'sysctl -w NAME=0'. Otherwise the kernel may route packets that only the switch should" + " forward."),
+    BIRD_DOWN(
+            "bird-down",
+            Severity.ERROR,
+            "BIRD's control socket does not respond.",
+            "Check that BIRD is running and read its log. The node receives no traffic without it. The"
+                    + " service manager should restart it."),
+    VIP_NOT_EXPORTED(
+            "vip-not-exported",
+            Severity.ERROR,
+            "BIRD has the route of a VIP, but no Established BGP session exports it.",
+            "Run 'birdc show protocols all' on the node and check the router. The node receives no"
+                    + " traffic for these VIPs until an Established session of their address family exports them."),
+    NO_LEADER(
+            "no-leader",
+            Severity.ERROR,
+            "A node has had no Raft leader for more than 3 s, although another node is the leader.",
+            "Check connectivity on the Raft port between this node and the leader. Meanwhile the node"
+                    + " forwards with the last tables it received."),
+    ANNOUNCER(
+            "announcer-trouble",
+            Severity.ERROR,
+            "BIRD did not carry out the controller's request to announce or withdraw routes.",
+            "Fix the error in the message. Until then the node's VIP routes may be missing or stale."),
+    DISK_NEARLY_FULL(
+            "disk-nearly-full",
+            Severity.ERROR,
+            "The data directory's file system has less than 10 % or 256 MiB free.",
+            "Free space on the data directory's file system. The controller stops when it is full."),
+    RAFT_VOTERS_DIFFER(
+            "raft-voters-differ",
+            Severity.ERROR,
+            "Raft's voters have differed from the committed membership for more than 10 s.",
+            "Start the named nodes and check their Raft ports; the leader's log names the failing step."
+                    + " Until then the Raft log may have fewer replicas than 'lbctl node list' shows."),
+    LOG_FAILED(
+            "log-failed",
+            Severity.ERROR,
+            "A node's controller exited because its Raft log failed permanently, and reported the reason"
+                    + " to its peers.",
+            "Fix the error in the message on that node. Its switch keeps forwarding, and the other nodes"
+                    + " continue without it."),
+    CERTIFICATE_ENDED(
+            "certificate-ended",
+            Severity.ERROR,
+            "The node's API or peer certificate has expired.",
+            "Replace the certificate and key files; no restart is needed. Until then clients or peers"
+                    + " reject connections to this node."),
+    CANNOT_ASK(
+            "cannot-ask",
+            Severity.ERROR,
+            "A local error keeps the node from probing members or other nodes: too many open files, no"
+                    + " address, no route, its own firewall, 2,000 probes in flight, or an internal error in the"
+                    + " named probe (a bug; report it). The node then has no vote on their health.",
+            "Fix the local error in the message: check the open-file limit (LimitNOFILE, ulimit -n),"
+                    + " memory, addresses, routes and the host firewall. Meanwhile the other nodes decide member"
+                    + " health. The finding clears one minute after the last error."),
+    DEFECT_CONTAINED(
+            "defect-contained",
+            Severity.ERROR,
+            "An internal error keeps a pool, a listener or one task of the node from being updated. See"
+                    + " [error containment](../internals/protocol/step.md#error-containment).",
+            "This is a bug: report it with this message. The pool or listener keeps its installed flows"
+                    + " but gets no updates; all others are unaffected. Revert its last change with 'lbctl undo', or"
+                    + " delete it."),
+    MEMBERS_UNOBSERVED(
+            "members-unobserved",
+            Severity.ERROR,
+            "Fewer than a majority of the nodes have a fresh health check result for these members, so"
+                    + " the cluster cannot decide their health.",
+            "Run 'lbctl member explain POOL/MEMBER' to see which nodes have no result, and fix the other"
+                    + " findings of those nodes. Until then a member that fails keeps receiving traffic."),
+    DEAF_LEADER(
+            "deaf-leader",
+            Severity.ERROR,
+            "The leader receives gossip from fewer than a majority of the voters.",
+            "Repair the leader's control network. Without gossip it cannot decide member health, and it"
+                    + " transfers leadership automatically."),
+    BLIND_NODE(
+            "blind-node",
+            Severity.ERROR,
+            "A node sees all members of a pool down while a majority sees them up.",
+            "Check this node's links and addresses on the members' segments. The other nodes reach the" + " members."),
+    SERVICE_DEGRADED(
+            "service-degraded",
+            Severity.WARNING,
+            "A listener is served, but a member or a node is missing. `lbctl status` shows it as" + " degraded.",
+            "Clients are still served. Fix the named member or node; 'lbctl member explain POOL/MEMBER'"
+                    + " shows each node's health check results."),
+    BGP_SESSION_DOWN(
+            "bgp-session-down",
+            Severity.WARNING,
+            "A BGP session in BIRD's configuration is not Established.",
+            "Run 'birdc show protocols all' on the node and check the router's side of the session. If"
+                    + " the session is unused, remove it from BIRD's configuration."),
+    DISK_SLOW(
+            "disk-slow",
+            Severity.WARNING,
+            "A write to the node's Raft log took more than 1 s.",
+            "Check for other writers on that disk (iotop) and for hardware errors (smartctl -a, dmesg). A"
+                    + " leader with a stalled disk transfers leadership. The finding clears one minute after the"
+                    + " last slow write."),
+    DATABASE_UNREACHABLE(
+            "database-unreachable",
+            Severity.WARNING,
+            "The controller cannot read OVSDB.",
+            "Check that ovsdb-server is running and read its log. Forwarding continues."),
+    DATAPLANE_DIFFERS(
+            "dataplane-differs",
+            Severity.WARNING,
+            "The bridge's datapath type or a port's type differs from the configuration.",
+            "Change the bridge and ports to match the 'dataplane' section of node.yaml, or correct that" + " section."),
+    SWITCH_SETTING(
+            "switch-setting",
+            Severity.WARNING,
+            "A thread count of Open vSwitch is not set in OVSDB, so it starts threads for every CPU core.",
+            "Run 'lbnode setup' on the node, or 'ovs-vsctl set Open_vSwitch . other_config:NAME=1'."),
+    CONNTRACK_SYSCTL(
+            "conntrack-sysctl",
+            Severity.WARNING,
+            "A [conntrack sysctl](../configuration/conntrack.md) that the kernel datapath depends on is" + " too low.",
+            "Run 'sysctl -w NAME=VALUE'. Otherwise connections break during a handover or on a shared"
+                    + " member port. The controller sets it unless /proc/sys is read-only, as in a container; its"
+                    + " log shows why it could not."),
+    WATCHDOG_MISSING(
+            "watchdog-missing",
+            Severity.WARNING,
+            "No watchdog monitors the node's route lease.",
+            "Run 'systemctl start quorumlb-watchdog'. Without it, a node whose controller dies keeps"
+                    + " attracting traffic with outdated tables."),
+    IN_BAND(
+            "in-band",
+            Severity.WARNING,
+            "The bridge's `other_config:disable-in-band` is not `true`.",
+            "Run 'ovs-vsctl set bridge BRIDGE other_config:disable-in-band=true'. Otherwise, once a"
+                    + " controller is configured, the switch adds hidden flows that take priority over quorumlb's."),
+    FLOWS_ALTERED(
+            "flows-altered",
+            Severity.WARNING,
+            "Another program deleted, added or altered quorumlb's flows. The message shows the" + " difference.",
+            "The flows are already repaired. Find the program that writes to the bridge. The finding"
+                    + " clears one hour after the last change."),
+    FOREIGN_FLOWS(
+            "foreign-flows",
+            Severity.WARNING,
+            "The bridge has flows without quorumlb's cookie.",
+            "Find the owner of these flows and delete them with 'ovs-ofctl del-flows'. quorumlb never"
+                    + " modifies them."),
+    CERTIFICATE_ENDS(
+            "certificate-ends",
+            Severity.WARNING,
+            "The node's API or peer certificate expires within 14 days.",
+            "Replace the certificate and key files before they expire; no restart is needed."),
+    SECRETS_READABLE(
+            "secrets-readable",
+            Severity.WARNING,
+            "A private key file or the token file is world-readable.",
+            "Run 'chmod o-r FILE'. If other users have accounts on this host, rotate these secrets."),
+    JOIN_INCOMPLETE(
+            "join-incomplete",
+            Severity.WARNING,
+            "A node was added, replaced or promoted and has not finished joining. The message gives the" + " cause.",
+            "Follow the step in the message. A join normally finishes within seconds of the node's start;"
+                    + " 'lbctl node remove' cancels it."),
+    PEER_REFUSED(
+            "peer-refused",
+            Severity.WARNING,
+            "The node rejected a connection to its `raft` or `peer` port: plaintext, no certificate, or"
+                    + " not that node's certificate.",
+            "If the source is a node of this cluster, fix its certificate or its peers.tls setting."
+                    + " Otherwise identify the source: only nodes should reach these ports. The finding clears one"
+                    + " hour after the last rejection."),
+    PEER_TLS(
+            "peer-tls",
+            Severity.WARNING,
+            "The migration to [TLS between nodes](../configuration/certificates.md#tls-between-nodes) has"
+                    + " started but not finished.",
+            "Apply the step in the message to one node at a time. After each node, wait until 'lbctl"
+                    + " cluster status' shows CONVERGED."),
+    CLOCK_STEP(
+            "clock-step",
+            Severity.WARNING,
+            "The wall clock jumped by more than 0.5 s relative to the monotonic clock.",
+            "Configure the time daemon to slew the clock instead of stepping it (chronyd without"
+                    + " makestep). Log timestamps around the step are wrong. The finding clears after one hour."),
+    CLOCK_DIFFERS(
+            "clock-differs",
+            Severity.WARNING,
+            "The wall clocks of two nodes differ by more than 1 s, beyond the request's round-trip time.",
+            "Synchronise all nodes with the same time servers. Until then the timestamps of logs and of"
+                    + " retried writes are inconsistent between nodes."),
+    MIXED_VERSIONS(
+            "mixed-versions",
+            Severity.WARNING,
+            "Nodes run different quorumlb versions or support different feature levels.",
+            "Upgrade all nodes to the same version. This finding is expected during a rolling upgrade."),
+    MIXED_SWITCHES(
+            "mixed-switches",
+            Severity.WARNING,
+            "Nodes run different Open vSwitch versions.",
+            "Install the same Open vSwitch version on all nodes."),
+    MIXED_SLOTS(
+            "mixed-slots",
+            Severity.ERROR,
+            "The nodes' switches hash the same packets to different slots.",
+            "Install the same Open vSwitch version on all nodes. Until then a connection that moves to"
+                    + " another node can reach a different member."),
+    NOT_EXAMINED(
+            "not-examined",
+            Severity.WARNING,
+            "A check could not run.",
+            "Fix the error in the message, usually by granting the controller CAP_NET_ADMIN, then run"
+                    + " 'lbctl doctor' again.");
+
+    private final String code;
+    private final Severity severity;
+    private final String meaning;
+    private final String remedy;
+
+    FindingCode(String code, Severity severity, String meaning, String remedy) {
+        this.code = code;
+        this.severity = severity;
+        this.meaning = meaning;
+        this.remedy = remedy;
+    }
+
+    /** The severity of a finding, most severe first. */
+    public enum Severity {
+        ERROR,
+        WARNING
+    }
+
+    /** Returns the name that scripts match: lower case with dashes. */
+    public String code() {
+        return code;
+    }
+
+    public Severity severity() {
+        return severity;
+    }
+
+    /** Returns the condition that causes the finding, as Markdown for the reference page. */
+    public String meaning() {
+        return meaning;
+    }
+
+    /** Returns the operator's next step, as plain text with commands in single quotes. */
+    public String remedy() {
+        return remedy;
+    }
+}
