@@ -43,19 +43,36 @@ public sealed interface Command {
     /** A change to configuration objects, alone or as part of a batch. */
     sealed interface Edit extends Command {}
 
+    /** A command that sets or cancels a timer of one member. */
+    sealed interface Timed extends Command {
+        /** Returns the name of the member's pool. */
+        String pool();
+
+        /** Returns the member's name. */
+        String member();
+    }
+
     /**
      * Several edits applied atomically as one revision. Their order matters only for resolving names; the configuration
      * is validated after the last edit.
      *
      * @param parts at most {@value #PARTS_MAX}; a larger batch is rejected
+     * @param timers applied after the edits, to members that existed before; at most one per member. Needs feature
+     *     level 2 unless empty
      */
-    record Batch(List<Edit> parts) implements Command {
+    record Batch(List<Edit> parts, List<Timed> timers) implements Command {
         /** The maximum number of edits in a batch. */
         public static final int PARTS_MAX = 20_000;
 
-        /** Copies the list. */
+        /** Copies the lists. */
         public Batch {
             parts = List.copyOf(parts);
+            timers = List.copyOf(timers);
+        }
+
+        /** Creates a batch without timer commands. */
+        public Batch(List<Edit> parts) {
+            this(parts, List.of());
         }
     }
 
@@ -361,18 +378,17 @@ public sealed interface Command {
      * @param durationMillis the duration on the replicated clock, within the limits of {@link MemberTimers.Hold}
      * @param reason free text
      */
-    record HoldMember(String pool, String member, Health health, long durationMillis, String reason)
-            implements Command {}
+    record HoldMember(String pool, String member, Health health, long durationMillis, String reason) implements Timed {}
 
     /** Ends a hold. */
-    record ReleaseMember(String pool, String member) implements Command {}
+    record ReleaseMember(String pool, String member) implements Timed {}
 
     /**
      * Drains a member, optionally with a deadline.
      *
      * @param deleteAfterMillis the delay on the replicated clock after which the member is deleted; empty to keep it
      */
-    record DrainMember(String pool, String member, OptionalLong deleteAfterMillis) implements Command {}
+    record DrainMember(String pool, String member, OptionalLong deleteAfterMillis) implements Timed {}
 
     /**
      * Enables a member and ramps it up to its full weight.
@@ -380,7 +396,7 @@ public sealed interface Command {
      * @param lengthMillis the duration of the ramp on the replicated clock
      * @param steps the number of steps, 1..{@value MemberTimers.Ramp#STEPS_MAX}
      */
-    record RampMember(String pool, String member, long lengthMillis, int steps) implements Command {}
+    record RampMember(String pool, String member, long lengthMillis, int steps) implements Timed {}
 
     /**
      * Raises an enabled member's weight and ramps up to it from the current ceiling.
@@ -389,7 +405,7 @@ public sealed interface Command {
      * @param lengthMillis the duration of the ramp on the replicated clock
      * @param steps the number of steps, 1..{@value MemberTimers.Ramp#STEPS_MAX}
      */
-    record RampWeight(String pool, String member, int weight, long lengthMillis, int steps) implements Command {}
+    record RampWeight(String pool, String member, int weight, long lengthMillis, int steps) implements Timed {}
 
     /**
      * Advances the replicated clock and fires the member timers that are due.

@@ -3,6 +3,7 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.machine.Outcome.Rejected;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.MemberTimers.DrainDeadline;
@@ -10,115 +11,188 @@ import io.quorumlb.consensus.revision.MemberTimers.Hold;
 import io.quorumlb.consensus.revision.MemberTimers.Ramp;
 import io.quorumlb.consensus.revision.Timers;
 import io.quorumlb.maglev.TableMember;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Applies the commands that set member timers: holds, drain deadlines and ramps. */
 final class MemberTimerCommands {
     private MemberTimerCommands() {}
 
-    static ApplyResult hold(ClusterState state, Command.HoldMember hold) {
-        Optional<Rejected> invalid = checkRange(
-                        "duration_millis", hold.durationMillis(), Hold.DURATION_MIN_MILLIS, Hold.DURATION_MAX_MILLIS)
-                .or(() -> hold.reason().length() > Hold.REASON_MAX
-                        ? Optional.of(Rejections.invalid(
-                                "reason",
-                                "reason has %d characters, at most %d are allowed"
-                                        .formatted(hold.reason().length(), Hold.REASON_MAX)))
-                        : Optional.empty());
-        if (invalid.isPresent()) {
-            return new ApplyResult(state, invalid.get());
-        }
-        return withMember(state, hold.pool(), hold.member(), member -> {
-            long until = MemberTimers.saturatedAdd(state.requests().clockMillis(), hold.durationMillis());
-            var held = Optional.of(new Hold(hold.health(), until, hold.reason()));
-            return changed(state, member, state.timers().of(member.id()).withHold(held));
-        });
+    /** The result of validating a command. */
+    private sealed interface Plan {}
+
+    private record Invalid(Rejected rejection) implements Plan {}
+
+    /** A valid command's effect: configuration edits, then a change to the member's timers. */
+    private record Step(Member member, List<Command.Edit> edits, UnaryOperator<MemberTimers> change) implements Plan {}
+
+    static ApplyResult apply(ClusterState state, Command.Timed command) {
+        return switch (plan(state, command)) {
+            case Invalid(var rejection) -> new ApplyResult(state, rejection);
+            case Step step -> {
+                int id = step.member().id();
+                ApplyResult edited = switch (step.edits().size()) {
+                    case 0 -> new ApplyResult(state, new Outcome.Done(id, state.revision()));
+                    case 1 -> Edits.apply(state, step.edits().getFirst());
+                    default -> Edits.apply(state, new Command.Batch(step.edits()));
+                };
+                yield withTimers(state, edited, List.of(step), id);
+            }
+        };
     }
 
-    static ApplyResult release(ClusterState state, Command.ReleaseMember release) {
-        return withMember(
-                state,
-                release.pool(),
-                release.member(),
-                member -> changed(state, member, state.timers().of(member.id()).withHold(Optional.empty())));
+    /** Applies a batch's edits and timer commands as one revision, or none of them. */
+    static ApplyResult apply(ClusterState state, Command.Batch batch, Runnable checkpoint) {
+        Optional<Rejected> tooMany = checkRange("timers", batch.timers().size(), 0, Command.Batch.PARTS_MAX);
+        if (tooMany.isPresent()) {
+            return new ApplyResult(state, tooMany.get());
+        }
+        List<Command.Edit> edits = new ArrayList<>(batch.parts());
+        SortedMap<Integer, Step> steps = new TreeMap<>();
+        for (Command.Timed command : batch.timers()) {
+            checkpoint.run();
+            var subject = new ObjectRef(ObjectKind.MEMBER, command.pool() + "/" + command.member());
+            switch (plan(state, command)) {
+                case Invalid(var rejection) -> {
+                    return new ApplyResult(state, subject.qualify(rejection));
+                }
+                case Step step -> {
+                    if (steps.put(step.member().id(), step) != null) {
+                        return new ApplyResult(
+                                state,
+                                subject.qualify(Rejections.invalid(
+                                        "name", "a batch may have only one timer command per member")));
+                    }
+                    edits.addAll(step.edits());
+                }
+            }
+        }
+        ApplyResult edited = Edits.apply(state, new Command.Batch(edits), checkpoint);
+        return withTimers(state, edited, List.copyOf(steps.values()), 0);
+    }
+
+    /** Changes the timers after the edits, so that both form one revision. A deleted member gets no timer. */
+    private static ApplyResult withTimers(ClusterState before, ApplyResult edited, List<Step> steps, int id) {
+        if (!(edited.outcome() instanceof Outcome.Done)) {
+            return edited;
+        }
+        ClusterState state = edited.state();
+        SortedMap<Integer, MemberTimers> members = new TreeMap<>(state.timers().members());
+        for (Step step : steps) {
+            state.model()
+                    .members()
+                    .find(step.member().id())
+                    .filter(member -> !member.retired())
+                    .ifPresent(member -> members.put(
+                            member.id(), step.change().apply(state.timers().of(member.id()))));
+        }
+        var timers = new Timers(members);
+        if (timers.equals(before.timers()) && state.revision() == before.revision()) {
+            return edited;
+        }
+        ClusterState next =
+                state.revision() == before.revision() ? state.withTimersRevision(timers) : state.with(timers);
+        return new ApplyResult(next, new Outcome.Done(id, next.revision()));
+    }
+
+    private static Plan plan(ClusterState state, Command.Timed command) {
+        return switch (command) {
+            case Command.HoldMember hold -> hold(state, hold);
+            case Command.ReleaseMember release ->
+                withMember(
+                        state,
+                        release,
+                        member -> new Step(member, List.of(), timers -> timers.withHold(Optional.empty())));
+            case Command.DrainMember drain -> drain(state, drain);
+            case Command.RampMember ramp -> ramp(state, ramp);
+            case Command.RampWeight ramp -> rampWeight(state, ramp);
+        };
+    }
+
+    private static Plan hold(ClusterState state, Command.HoldMember hold) {
+        Optional<Rejected> invalid = checkDuration("duration_millis", hold.durationMillis());
+        if (invalid.isPresent()) {
+            return new Invalid(invalid.get());
+        }
+        if (hold.reason().length() > Hold.REASON_MAX) {
+            return new Invalid(Rejections.invalid(
+                    "reason",
+                    "reason has %d characters, at most %d are allowed"
+                            .formatted(hold.reason().length(), Hold.REASON_MAX)));
+        }
+        var held = Optional.of(new Hold(hold.health(), after(state, hold.durationMillis()), hold.reason()));
+        return withMember(state, hold, member -> new Step(member, List.of(), timers -> timers.withHold(held)));
     }
 
     /** Drains a member at once and replaces any earlier deadline. */
-    static ApplyResult drain(ClusterState state, Command.DrainMember drain) {
-        Optional<Rejected> invalid = drain.deleteAfterMillis().isEmpty()
-                ? Optional.empty()
-                : checkRange(
-                        "deadline_millis",
-                        drain.deleteAfterMillis().getAsLong(),
-                        Hold.DURATION_MIN_MILLIS,
-                        Hold.DURATION_MAX_MILLIS);
+    private static Plan drain(ClusterState state, Command.DrainMember drain) {
+        Optional<Long> delay = drain.deleteAfterMillis().stream().boxed().findFirst();
+        Optional<Rejected> invalid = delay.flatMap(millis -> checkDuration("deadline_millis", millis));
         if (invalid.isPresent()) {
-            return new ApplyResult(state, invalid.get());
+            return new Invalid(invalid.get());
         }
-        return withMember(state, drain.pool(), drain.member(), member -> {
-            ApplyResult drained =
-                    Edits.apply(state, new Command.SetMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED));
-            return withTimerChange(
-                    state, drained, member, before -> before.withDrain(deadline(state, drain.deleteAfterMillis())));
-        });
+        Optional<DrainDeadline> deadline = delay.map(millis -> new DrainDeadline(after(state, millis)));
+        return withMember(
+                state,
+                drain,
+                member -> new Step(
+                        member,
+                        List.of(new Command.SetMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED)),
+                        timers -> timers.withDrain(deadline)));
     }
 
-    private static Optional<DrainDeadline> deadline(ClusterState state, OptionalLong afterMillis) {
-        return afterMillis.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new DrainDeadline(
-                        MemberTimers.saturatedAdd(state.requests().clockMillis(), afterMillis.getAsLong())));
+    private static long after(ClusterState state, long millis) {
+        return MemberTimers.saturatedAdd(state.requests().clockMillis(), millis);
     }
 
     /** Enables a member and raises its ceiling in steps, starting from a fraction of its weight. */
-    static ApplyResult ramp(ClusterState state, Command.RampMember ramp) {
+    private static Plan ramp(ClusterState state, Command.RampMember ramp) {
         Optional<Rejected> invalid = checkRamp(ramp.lengthMillis(), ramp.steps());
         if (invalid.isPresent()) {
-            return new ApplyResult(state, invalid.get());
+            return new Invalid(invalid.get());
         }
-        return withUnlinkedMember(state, ramp.pool(), ramp.member(), "enable", member -> {
+        return withUnlinkedMember(state, ramp, "enable", member -> {
             if (member.weight() < 2) {
-                return new ApplyResult(
-                        state,
-                        Rejections.invalid(
-                                "ramp_millis",
-                                "member '%s' has weight %d, which is too small to ramp: give the pool's members larger weights"
-                                        .formatted(member.name(), member.weight())));
+                return new Invalid(Rejections.invalid(
+                        "ramp_millis",
+                        "member '%s' has weight %d, which is too small to ramp: give the pool's members larger weights"
+                                .formatted(member.name(), member.weight())));
             }
             var started = new Ramp(state.requests().clockMillis(), ramp.lengthMillis(), ramp.steps(), 0, 0);
-            ApplyResult edited = Edits.apply(
-                    state,
-                    new Command.Batch(List.of(
+            return new Step(
+                    member,
+                    List.of(
                             new Command.SetMemberAdmin(ramp.pool(), ramp.member(), AdminState.ENABLED),
-                            new Command.SetMemberCeiling(
-                                    ramp.pool(), ramp.member(), started.ceiling(member.weight())))));
-            return withTimerChange(state, edited, member, before -> before.withRamp(Optional.of(started)));
+                            new Command.SetMemberCeiling(ramp.pool(), ramp.member(), started.ceiling(member.weight()))),
+                    timers -> timers.withRamp(Optional.of(started)));
         });
     }
 
     /** Raises a member's weight, then raises its ceiling in steps from the current value. */
-    static ApplyResult rampWeight(ClusterState state, Command.RampWeight ramp) {
+    private static Plan rampWeight(ClusterState state, Command.RampWeight ramp) {
         Optional<Rejected> invalid = checkRamp(ramp.lengthMillis(), ramp.steps())
                 .or(() -> checkRange("weight", ramp.weight(), 0, TableMember.WEIGHT_MAX));
         if (invalid.isPresent()) {
-            return new ApplyResult(state, invalid.get());
+            return new Invalid(invalid.get());
         }
-        return withUnlinkedMember(state, ramp.pool(), ramp.member(), "weight", member -> {
+        return withUnlinkedMember(state, ramp, "weight", member -> {
             Optional<Rejected> unable = checkRampable(member, ramp.weight());
             if (unable.isPresent()) {
-                return new ApplyResult(state, unable.get());
+                return new Invalid(unable.get());
             }
             var started =
                     new Ramp(state.requests().clockMillis(), ramp.lengthMillis(), ramp.steps(), 0, member.ceiling());
-            ApplyResult edited = Edits.apply(
-                    state,
-                    new Command.Batch(List.of(
+            return new Step(
+                    member,
+                    List.of(
                             new Command.SetMemberWeight(ramp.pool(), ramp.member(), ramp.weight()),
-                            new Command.SetMemberCeiling(ramp.pool(), ramp.member(), started.ceiling(ramp.weight())))));
-            return withTimerChange(state, edited, member, before -> before.withRamp(Optional.of(started)));
+                            new Command.SetMemberCeiling(ramp.pool(), ramp.member(), started.ceiling(ramp.weight()))),
+                    timers -> timers.withRamp(Optional.of(started)));
         });
     }
 
@@ -144,31 +218,11 @@ final class MemberTimerCommands {
     }
 
     private static Optional<Rejected> checkRamp(long rampMillis, int steps) {
-        return checkRange("ramp_millis", rampMillis, Hold.DURATION_MIN_MILLIS, Hold.DURATION_MAX_MILLIS)
-                .or(() -> checkRange("ramp_steps", steps, 1, Ramp.STEPS_MAX));
+        return checkDuration("ramp_millis", rampMillis).or(() -> checkRange("ramp_steps", steps, 1, Ramp.STEPS_MAX));
     }
 
-    /** Changes a member's timers after an edit, so that both form one revision. */
-    private static ApplyResult withTimerChange(
-            ClusterState before, ApplyResult edited, Member member, Function<MemberTimers, MemberTimers> change) {
-        if (!(edited.outcome() instanceof Outcome.Done)) {
-            return edited;
-        }
-        ClusterState state = edited.state();
-        Timers timers =
-                state.timers().with(member.id(), change.apply(state.timers().of(member.id())));
-        if (timers.equals(before.timers()) && state.revision() == before.revision()) {
-            return edited;
-        }
-        ClusterState next =
-                state.revision() == before.revision() ? state.withTimersRevision(timers) : state.with(timers);
-        return new ApplyResult(next, new Outcome.Done(member.id(), next.revision()));
-    }
-
-    private static ApplyResult changed(ClusterState state, Member member, MemberTimers timers) {
-        Timers next = state.timers().with(member.id(), timers);
-        ClusterState after = next.equals(state.timers()) ? state : state.withTimersRevision(next);
-        return new ApplyResult(after, new Outcome.Done(member.id(), after.revision()));
+    private static Optional<Rejected> checkDuration(String field, long millis) {
+        return checkRange(field, millis, Hold.DURATION_MIN_MILLIS, Hold.DURATION_MAX_MILLIS);
     }
 
     private static Optional<Rejected> checkRange(String field, long value, long min, long max) {
@@ -177,28 +231,30 @@ final class MemberTimerCommands {
                 : Optional.of(Rejections.invalid(field, "%s %d is outside %d..%d".formatted(field, value, min, max)));
     }
 
-    /** Applies the change, unless the member belongs to a linked pool. */
-    private static ApplyResult withUnlinkedMember(
-            ClusterState state, String poolName, String memberName, String verb, Function<Member, ApplyResult> change) {
+    /** Plans the change, unless the member belongs to a linked pool. */
+    private static Plan withUnlinkedMember(
+            ClusterState state, Command.Timed command, String verb, Function<Member, Plan> change) {
         return state.model()
-                .pool(poolName)
+                .pool(command.pool())
                 .filter(pool -> pool.follow().isPresent())
-                .map(pool ->
-                        new ApplyResult(state, LinkedPools.rejectMemberEdit(pool, poolName + "/" + memberName, verb)))
-                .orElseGet(() -> withMember(state, poolName, memberName, change));
+                .<Plan>map(pool ->
+                        new Invalid(LinkedPools.rejectMemberEdit(pool, command.pool() + "/" + command.member(), verb)))
+                .orElseGet(() -> withMember(state, command, change));
     }
 
-    private static ApplyResult withMember(
-            ClusterState state, String poolName, String memberName, Function<Member, ApplyResult> change) {
-        Optional<Pool> pool = state.model().pool(poolName);
+    private static Plan withMember(ClusterState state, Command.Timed command, Function<Member, Plan> change) {
+        Optional<Pool> pool = state.model().pool(command.pool());
         if (pool.isEmpty()) {
-            return ApplyResults.notFound(state, "member.pool", "pool '%s'".formatted(poolName));
+            return notFound("member.pool", "pool '%s'".formatted(command.pool()));
         }
-        return state.model().presentMembersOf(pool.get().id()).stream()
-                .filter(member -> member.name().equals(memberName))
-                .findFirst()
+        return state.model()
+                .member(pool.get().id(), command.member())
                 .map(change)
-                .orElseGet(() -> ApplyResults.notFound(
-                        state, "member.name", "member '%s' in pool '%s'".formatted(memberName, poolName)));
+                .orElseGet(() -> notFound(
+                        "member.name", "member '%s' in pool '%s'".formatted(command.member(), command.pool())));
+    }
+
+    private static Plan notFound(String field, String object) {
+        return new Invalid(Rejections.notFound(field, object));
     }
 }

@@ -72,6 +72,8 @@ public final class StateMachine {
     static ApplyResult dispatch(ClusterState state, Command command, Runnable checkpoint) {
         return switch (command) {
             case Command.Edit edit -> Edits.apply(state, edit);
+            case Command.Batch batch
+            when !batch.timers().isEmpty() -> MemberTimerCommands.apply(state, batch, checkpoint);
             case Command.Batch batch -> Edits.apply(state, batch, checkpoint);
             case Command.CompactPool(String pool, int movedMax) -> MemberEdits.compact(state, pool, movedMax);
             case Command.SetSlotFunction(var function) ->
@@ -86,11 +88,7 @@ public final class StateMachine {
             case Command.CommitGeneration commit -> GenerationCommits.commit(state, commit);
             case Command.Requested write -> IdempotentWrites.apply(state, write, checkpoint);
             case Command.OverrideGuards(String pool, var override) -> GenerationCommits.override(state, pool, override);
-            case Command.HoldMember hold -> MemberTimerCommands.hold(state, hold);
-            case Command.ReleaseMember release -> MemberTimerCommands.release(state, release);
-            case Command.DrainMember drain -> MemberTimerCommands.drain(state, drain);
-            case Command.RampMember ramp -> MemberTimerCommands.ramp(state, ramp);
-            case Command.RampWeight ramp -> MemberTimerCommands.rampWeight(state, ramp);
+            case Command.Timed timed -> MemberTimerCommands.apply(state, timed);
             case Command.AdvanceClock(long millis) -> MemberTimerExpiry.advanceClock(state, millis);
         };
     }

@@ -10,19 +10,24 @@ import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.MemberTimers.DrainDeadline;
 import io.quorumlb.consensus.revision.MemberTimers.Hold;
 import io.quorumlb.consensus.revision.Revision;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Plans the undo of a revision that set or released one member's hold, or set its drain deadline. A restored timer
- * keeps its original end time.
+ * Plans the undo of a revision that changed members' holds or drain deadlines. A restored timer keeps its original end
+ * time.
  */
 final class TimerUndo {
+    /** The first feature level at which a batch may have timer commands. */
+    private static final int BATCHED_SINCE = 2;
+
     private final ClusterState state;
     private final Revision revision;
     private final SortedMap<Long, Configuration> since;
@@ -42,20 +47,62 @@ final class TimerUndo {
         SortedSet<Integer> members =
                 new TreeSet<>(revision.reverseDelta().timers().old().keySet());
         members.addAll(revision.reverseDelta().timers().created());
-        if (revision.cause() != Revision.Cause.WRITE || members.size() != 1) {
+        boolean batched = state.featureLevel() >= BATCHED_SINCE;
+        if (revision.cause() != Revision.Cause.WRITE || (!batched && members.size() != 1)) {
             return Optional.empty();
         }
-        int id = members.first();
-        return state.model()
-                .members()
-                .find(id)
-                .filter(member -> !member.retired())
-                .flatMap(member -> plan(member, edits));
+        if (members.size() == 1) {
+            Optional<UndoPlan> single = present(members.first()).flatMap(member -> plan(member, edits));
+            if (single.isPresent() || !batched) {
+                return single;
+            }
+        }
+        return planBatch(members, edits);
+    }
+
+    private Optional<UndoPlan> planBatch(SortedSet<Integer> members, List<Command.Edit> edits) {
+        SortedMap<String, Command.Edit> adminEdits = new TreeMap<>();
+        for (Command.Edit edit : edits) {
+            if (!(edit instanceof Command.SetMemberAdmin set)) {
+                // The timers changed only as a side effect, for example of unlinking a pool.
+                return Optional.empty();
+            }
+            adminEdits.put(set.pool() + "/" + set.member(), edit);
+        }
+        List<UndoPlan> plans = members.stream()
+                .flatMap(id -> present(id).stream())
+                .flatMap(member -> {
+                    Command.Edit own = adminEdits.get(poolOf(member) + "/" + member.name());
+                    return plan(member, own == null ? List.of() : List.of(own)).stream();
+                })
+                .toList();
+        List<Command.Timed> timers = new ArrayList<>();
+        List<UndoPlan.Conflict> conflicts = new ArrayList<>();
+        for (UndoPlan plan : plans) {
+            if (plan instanceof UndoPlan.Possible(Command.Timed inverse)) {
+                timers.add(inverse);
+            } else if (plan instanceof UndoPlan.Blocked(var found)) {
+                conflicts.addAll(found);
+            }
+        }
+        if (!conflicts.isEmpty()) {
+            return Optional.of(new UndoPlan.Blocked(conflicts));
+        }
+        return plans.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new UndoPlan.Possible(new Command.Batch(edits, timers)));
+    }
+
+    private Optional<Member> present(int id) {
+        return state.model().members().find(id).filter(member -> !member.retired());
+    }
+
+    private String poolOf(Member member) {
+        return state.model().pools().find(member.poolId()).map(Pool::name).orElse("");
     }
 
     private Optional<UndoPlan> plan(Member member, List<Command.Edit> edits) {
-        String pool =
-                state.model().pools().find(member.poolId()).map(Pool::name).orElse("");
+        String pool = poolOf(member);
         MemberTimers original = timers(revision.number() - 1, member.id());
         MemberTimers reverted = timers(revision.number(), member.id());
         if (edits.isEmpty() && !original.hold().equals(reverted.hold())) {

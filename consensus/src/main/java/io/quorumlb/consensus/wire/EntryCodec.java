@@ -294,18 +294,26 @@ public final class EntryCodec {
     private static Batch toWire(Command.Batch batch) {
         return Batch.newBuilder()
                 .addAllEntries(batch.parts().stream().map(EntryCodec::toWire).toList())
+                .addAllTimers(batch.timers().stream().map(EntryCodec::toWire).toList())
                 .build();
     }
 
     private static Command.Batch fromWire(Batch message) {
-        return new Command.Batch(message.getEntriesList().stream()
-                .map(entry -> switch (command(entry)) {
-                    case Command.Edit edit when !entry.hasOrigin() -> edit;
-                    default ->
-                        throw new UnreadableEntryException(
-                                "batch.entries: %s is not a configuration edit".formatted(entry.getCommandCase()));
+        return new Command.Batch(
+                parts(message.getEntriesList(), Command.Edit.class, "batch.entries: %s is not a configuration edit"),
+                parts(message.getTimersList(), Command.Timed.class, "batch.timers: %s is not a timer command"));
+    }
+
+    private static <T extends Command> List<T> parts(List<LogEntry> entries, Class<T> type, String error) {
+        return entries.stream()
+                .map(entry -> {
+                    Command command = command(entry);
+                    if (entry.hasOrigin() || !type.isInstance(command)) {
+                        throw new UnreadableEntryException(error.formatted(entry.getCommandCase()));
+                    }
+                    return type.cast(command);
                 })
-                .toList());
+                .toList();
     }
 
     static MemberName name(String pool, String member) {
