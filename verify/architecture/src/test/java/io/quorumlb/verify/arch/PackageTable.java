@@ -37,6 +37,21 @@ final class PackageTable {
         "net"
     };
 
+    /** The state packages of the core's features and their helper types, relative to {@code node.core}. */
+    private static final String[] CORE_DATA = {
+        "forwarding.state",
+        "gateway.state",
+        "gossip.state",
+        "health.state",
+        "install.state",
+        "leader.state",
+        "network.state",
+        "raft.state",
+        "report.state",
+        "memo",
+        "time"
+    };
+
     private static final SortedMap<String, Row> ROWS = new TreeMap<>();
 
     static {
@@ -68,20 +83,28 @@ final class PackageTable {
         pure("ovs.packet", "ovs.flow", "maglev", "net");
         pure("ovs.hash", "maglev", "net");
         pure("ovs.pipeline", "ovs.flow", "ovs.hash", "maglev", "net").with("java.util.regex");
-        core("time");
-        core("state.probe", "time");
-        core("state.network", "state.record", "time");
-        core("state.record", "state.probe", "time");
-        core("state.dataplane", "state.network", "state.record", "time");
-        core("state", "state", "time");
-        core("network", "state", "time");
-        core("forwarding", "network", "state", "time");
-        core("report", "forwarding", "network", "state", "time");
-        core("install", "forwarding", "report", "state", "time");
-        core("leader", "forwarding", "install", "report", "state", "time");
-        core("health", "forwarding", "install", "network", "report", "state", "time");
-        core("gossip", "health", "report", "state", "time");
-        core("query", "leader", "network", "report", "state", "time");
+        coreData("time");
+        coreData("memo");
+        coreData("report.state");
+        coreData("health.state", "time");
+        coreData("raft.state", "report.state", "time");
+        coreData("gateway.state", "memo", "time");
+        coreData("forwarding.state", "report.state", "memo", "time");
+        coreData("gossip.state", "health.state", "report.state", "time");
+        coreData("network.state", "forwarding.state", "time");
+        coreData("leader.state", "gossip.state", "health.state", "time");
+        coreData("install.state", "network.state", "report.state", "memo", "time");
+        coreData("state", CORE_DATA);
+        coreLogic("network");
+        coreLogic("gateway", "network");
+        coreLogic("forwarding", "network");
+        coreLogic("report", "forwarding", "gateway", "network");
+        coreLogic("install", "forwarding", "report");
+        coreLogic("leader", "forwarding", "install", "report");
+        coreLogic("health", "forwarding", "install", "network", "report");
+        coreLogic("gossip", "health", "report");
+        coreLogic("raft", "gateway", "health", "install", "leader");
+        coreLogic("query", "leader", "network", "report");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 
         shell("text");
@@ -346,8 +369,13 @@ final class PackageTable {
         return Stream.concat(Arrays.stream(some), Arrays.stream(others)).toArray(String[]::new);
     }
 
-    /** Adds a subpackage of the core. The names are relative to node.core. */
-    private static void core(String name, String... uses) {
+    /** Adds a feature's logic package. It may use all state of the core and the logic of the named features. */
+    private static void coreLogic(String name, String... uses) {
+        coreData(name, with(with(uses, CORE_DATA), new String[] {"state"}));
+    }
+
+    /** Adds a package below {@code node.core}. All names are relative to that package. */
+    private static void coreData(String name, String... uses) {
         String[] packages = Arrays.stream(uses).map(used -> "node.core." + used).toArray(String[]::new);
         var _ = pure("node.core." + name, with(packages, OUTSIDE_CORE));
     }
