@@ -56,7 +56,7 @@ public final class OvsDatapath implements Datapath {
     private final SwitchWatcher watcher;
     private final AtomicBoolean changeNotified = new AtomicBoolean();
     private final PacketInHandler packetInHandler;
-    private final ConntrackZoneManager zoneManager;
+    private final ConntrackZoneControl zoneManager;
     private final ReentrantLock callLock = new ReentrantLock(true);
     private volatile @Nullable OpenFlowConnection connection;
     private volatile @Nullable UnixControl control;
@@ -94,7 +94,7 @@ public final class OvsDatapath implements Datapath {
             Supplier<Optional<SwitchIntent>> intent) {
         this.packetInHandler = new PacketInHandler(owner, intent);
         this.bridge = bridge;
-        this.zoneManager = new ConntrackZoneManager(bridge, zones);
+        this.zoneManager = new ConntrackZoneControl(bridge, zones);
         this.owner = owner;
         this.watcher = watcher;
         this.client = new OpenFlowClient(
@@ -196,7 +196,7 @@ public final class OvsDatapath implements Datapath {
                     open.putMeter(meter);
                 }
             }
-            ConntrackZoneManager.Change zones = zoneManager.begin(delta, this::control, open);
+            ConntrackZoneControl.Change zones = zoneManager.begin(delta, this::control, open);
             open.commit(delta, owner.value(), owner.mask());
             awaitRevalidation(open);
             zoneManager.end(zones, open);

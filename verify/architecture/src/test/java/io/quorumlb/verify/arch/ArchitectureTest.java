@@ -39,7 +39,7 @@ class ArchitectureTest {
 
     private static final List<String> ANNOTATIONS = List.of("org.jspecify.annotations", "java.lang.annotation");
 
-    private static final Pattern CLOCK_CHANCE_PLACE = Pattern.compile(
+    private static final Pattern NONDETERMINISTIC = Pattern.compile(
             "java\\.lang\\.(System\\.(currentTimeMillis|nanoTime"
                     + "|getenv|getProperty|getProperties|identityHashCode)|Math\\.random|Runtime\\..*|Thread.*|Process.*)"
                     + "|java\\.util\\.(Random|SplittableRandom|Timer|UUID\\.randomUUID|Locale\\.getDefault).*"
@@ -65,10 +65,10 @@ class ArchitectureTest {
             "io.quorumlb.node.dev.DevModeProvider",
             "io.quorumlb.node.runtime.LogQuota"));
 
-    private static final Pattern NAMES_THAT_SAY_NOTHING =
+    private static final Pattern VAGUE_NAMES =
             Pattern.compile(".*(Impl|(?<!Key|Trust|TrustAll)Manager|Helper|Utils?|Base)|Abstract.*");
 
-    private static void none(String rule, Stream<String> violations) {
+    private static void assertNone(String rule, Stream<String> violations) {
         assertEquals(List.of(), violations.distinct().sorted().toList(), rule);
     }
 
@@ -79,29 +79,29 @@ class ArchitectureTest {
     @Test
     void everyPackageHasARowAndEveryRowAPackage() {
         SortedSet<String> packages = new TreeSet<>();
-        Product.classes().forEach(type -> packages.add(Product.packageOf(type)));
+        ProductClasses.classes().forEach(type -> packages.add(ProductClasses.packageOf(type)));
         assertEquals(new TreeSet<>(PackageTable.rows().keySet()), packages);
     }
 
     @Test
     void packagesUseOnlyWhatTheirRowLists() {
-        none(
+        assertNone(
                 "a package may use only the dependencies in its PackageTable row",
-                Product.classes().stream()
-                        .flatMap(type -> Product.targets(type)
+                ProductClasses.classes().stream()
+                        .flatMap(type -> ProductClasses.targets(type)
                                 .filter(target -> !allowed(type, target))
                                 .map(target -> at(type, target.getName()))));
     }
 
     private static boolean allowed(JavaClass type, JavaClass target) {
-        String own = Product.packageOf(type);
+        String own = ProductClasses.packageOf(type);
         PackageTable.Row row = PackageTable.rows().get(own);
         String used = target.getPackageName();
         if (row == null || ANNOTATIONS.contains(used)) {
             return true;
         }
-        if (Product.ours(target)) {
-            String name = Product.packageOf(target);
+        if (ProductClasses.ours(target)) {
+            String name = ProductClasses.packageOf(target);
             return name.equals(own) || row.everything() || row.uses(name);
         }
         if (row.pure()) {
@@ -115,31 +115,32 @@ class ArchitectureTest {
 
     @Test
     void foreignMemoryOnlyInLinuxAndProcessesNowhere() {
-        none(
+        assertNone(
                 "only the linux package uses foreign memory, and no package starts processes",
-                Product.classes().stream()
-                        .flatMap(type -> Product.targets(type)
+                ProductClasses.classes().stream()
+                        .flatMap(type -> ProductClasses.targets(type)
                                 .map(JavaClass::getName)
                                 .filter(name -> name.startsWith("java.lang.ProcessBuilder")
                                         || (name.startsWith("java.lang.foreign.")
-                                                && !Product.packageOf(type).equals("linux")))
+                                                && !ProductClasses.packageOf(type)
+                                                        .equals("linux")))
                                 .map(name -> at(type, name))));
     }
 
     @Test
     void purePackagesReadNoClockChanceThreadOrEnvironment() {
-        none("pure packages use no clock, randomness, threads or environment", calls(CLOCK_CHANCE_PLACE));
+        assertNone("pure packages use no clock, randomness, threads or environment", calls(NONDETERMINISTIC));
     }
 
     @Test
     void purePackagesBuildNoCollectionsWhoseOrderDiffersBetweenProcesses() {
-        none(
+        assertNone(
                 "pure packages need a deterministic order: use TreeMap, TreeSet or List with Collections.unmodifiable*",
                 calls(UNORDERED));
     }
 
     private static Stream<String> calls(Pattern forbidden) {
-        return Product.pure().stream()
+        return ProductClasses.pure().stream()
                 .flatMap(type -> type.getAccessesFromSelf().stream()
                         .map(ArchitectureTest::called)
                         .filter(forbidden.asMatchPredicate())
@@ -152,13 +153,13 @@ class ArchitectureTest {
 
     @Test
     void interfacesAreSealedExceptThePorts() {
-        none(
+        assertNone(
                 "interfaces are sealed, except the ports and callbacks outside the core",
-                Product.classes().stream()
+                ProductClasses.classes().stream()
                         .filter(type -> type.isInterface() && !type.isAnnotation())
                         .filter(type -> !PORTS.contains(type.getName()))
-                        .filter(type ->
-                                PackageTable.isPure(Product.packageOf(type)) || (isPublic(type) && !isCallback(type)))
+                        .filter(type -> PackageTable.isPure(ProductClasses.packageOf(type))
+                                || (isPublic(type) && !isCallback(type)))
                         .filter(type -> !type.reflect().isSealed())
                         .map(JavaClass::getName));
     }
@@ -176,28 +177,29 @@ class ArchitectureTest {
 
     @Test
     void thereAreNoPackageCycles() {
-        slices().matching("io.quorumlb.(**)").should().beFreeOfCycles().check(Product.all());
+        slices().matching("io.quorumlb.(**)").should().beFreeOfCycles().check(ProductClasses.all());
     }
 
     @Test
     void noTwoClassesNeedEachOtherToStart() {
-        var starts = new ClassStarts(Product.classes());
-        none(
+        var initializers = new InitializerGraph(ProductClasses.classes());
+        assertNone(
                 "cyclic static initialisation reads null fields or deadlocks",
-                Product.classes().stream().flatMap(type -> starts.circle(type).stream()));
+                ProductClasses.classes().stream().flatMap(type -> initializers.findCycle(type).stream()));
     }
 
     @Test
     void aPublicTypeIsUsedByAnotherPackage() {
         SortedSet<String> used = new TreeSet<>();
-        Stream.concat(Product.classes().stream(), Product.tests().stream())
-                .forEach(type -> Stream.concat(Product.targets(type), Product.passed(type))
-                        .filter(Product::ours)
+        Stream.concat(ProductClasses.classes().stream(), ProductClasses.tests().stream())
+                .forEach(type -> Stream.concat(ProductClasses.targets(type), ProductClasses.passed(type))
+                        .filter(ProductClasses::ours)
                         .filter(target -> !target.getPackageName().equals(type.getPackageName()))
-                        .forEach(target -> used.add(Product.topLevel(target).getName())));
-        none(
+                        .forEach(target ->
+                                used.add(ProductClasses.topLevel(target).getName())));
+        assertNone(
                 "these types can be package-private",
-                Product.classes().stream()
+                ProductClasses.classes().stream()
                         .filter(type -> type.isTopLevelClass() && isPublic(type))
                         .filter(type -> !used.contains(type.getName()) && !PROVIDERS.contains(type.getName()))
                         .filter(type ->
@@ -207,9 +209,9 @@ class ArchitectureTest {
 
     @Test
     void staticFieldsAreFinalAndNothingHidesInThreads() {
-        none("static fields are final", fields(field -> isMutableStatic(field)));
-        none("no ThreadLocal", fields(field -> field.getRawType().isAssignableTo(ThreadLocal.class)));
-        none(
+        assertNone("static fields are final", fields(field -> isMutableStatic(field)));
+        assertNone("no ThreadLocal", fields(field -> field.getRawType().isAssignableTo(ThreadLocal.class)));
+        assertNone(
                 "records hold no arrays",
                 fields(field -> field.getOwner().isRecord()
                         && !field.getModifiers().contains(JavaModifier.STATIC)
@@ -222,7 +224,7 @@ class ArchitectureTest {
     }
 
     private static Stream<String> fields(Predicate<JavaField> wrong) {
-        return Product.classes().stream()
+        return ProductClasses.classes().stream()
                 .flatMap(type -> type.getFields().stream()
                         .filter(field -> !field.getModifiers().contains(JavaModifier.SYNTHETIC))
                         .filter(wrong)
@@ -231,22 +233,21 @@ class ArchitectureTest {
 
     @Test
     void namesSaySomething() {
-        none(
+        assertNone(
                 "these names are too vague",
-                Product.classes().stream()
-                        .filter(type -> NAMES_THAT_SAY_NOTHING
-                                        .matcher(type.getSimpleName())
-                                        .matches()
-                                || Arrays.stream(type.getPackageName().split("\\."))
-                                        .anyMatch(part -> part.equals("common") || part.equals("util")))
+                ProductClasses.classes().stream()
+                        .filter(type ->
+                                VAGUE_NAMES.matcher(type.getSimpleName()).matches()
+                                        || Arrays.stream(type.getPackageName().split("\\."))
+                                                .anyMatch(part -> part.equals("common") || part.equals("util")))
                         .map(JavaClass::getName));
     }
 
     @Test
     void testsNeitherSleepNorMockNorAreSwitchedOff() {
-        var tests = Product.tests();
+        var tests = ProductClasses.tests();
         assertTrue(tests.stream().anyMatch(type -> type.getName().equals(ArchitectureTest.class.getName())));
-        none(
+        assertNone(
                 "tests do not sleep",
                 tests.stream()
                         .flatMap(type -> type.getAccessesFromSelf().stream()
@@ -254,10 +255,10 @@ class ArchitectureTest {
                                         && (access.getTargetOwner().isEquivalentTo(Thread.class)
                                                 || access.getTargetOwner().isAssignableTo(TimeUnit.class)))
                                 .map(access -> at(type, "sleeps"))));
-        none(
+        assertNone(
                 "tests use no mocking library and no @Disabled",
                 tests.stream()
-                        .flatMap(type -> Product.targets(type)
+                        .flatMap(type -> ProductClasses.targets(type)
                                 .map(JavaClass::getName)
                                 .filter(name -> name.startsWith("org.mockito.")
                                         || name.startsWith("org.easymock.")

@@ -32,7 +32,7 @@ public final class OutageBench {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int kills = arguments.length == 0 ? 11 : Integer.parseInt(arguments[0]);
         var lost = new ArrayList<CountDownLatch>(List.of(new CountDownLatch(1)));
-        List<Long> seenToProven = new ArrayList<>();
+        List<Long> recoveryNanos = new ArrayList<>();
         try (VethSwitch ovs = Probes.site(Files.createTempDirectory("ovs-outage"));
                 var datapath = new OvsDatapath(
                         new OvsBridge(ovs.directory(), VethSwitch.BRIDGE),
@@ -52,11 +52,11 @@ public final class OutageBench {
                 }
                 long seen = System.nanoTime();
                 await(datapath);
-                seenToProven.add(System.nanoTime() - seen);
+                recoveryNanos.add(System.nanoTime() - seen);
                 restarting.join();
             }
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-            print(probes.stop(), killed, seenToProven);
+            print(probes.stop(), killed, recoveryNanos);
         }
     }
 
@@ -80,7 +80,7 @@ public final class OutageBench {
         }
     }
 
-    private static void print(Probes.Result result, List<Long> killed, List<Long> seenToProven) {
+    private static void print(Probes.Result result, List<Long> killed, List<Long> recoveryNanos) {
         List<Long> outages = new ArrayList<>();
         for (long at : killed) {
             long before = result.answers().stream()
@@ -103,8 +103,8 @@ public final class OutageBench {
                 PER_SECOND,
                 median(outages),
                 Collections.max(outages) / 1e6,
-                median(seenToProven),
-                Collections.max(seenToProven) / 1e6);
+                median(recoveryNanos),
+                Collections.max(recoveryNanos) / 1e6);
     }
 
     private static double median(List<Long> nanos) {

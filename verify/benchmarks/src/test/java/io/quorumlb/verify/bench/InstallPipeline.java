@@ -77,11 +77,11 @@ public final class InstallPipeline {
      */
     public static void main(String[] arguments) {
         try {
-            Site site = Site.read(System.in);
+            Plan layout = Plan.read(System.in);
             // Like a node, retry when the connection breaks.
             SlotFunction function =
                     SlotFunction.valueOf(arguments[2].toUpperCase(Locale.ROOT).replace('-', '_'));
-            for (int left = TRIES; !installed(site, function, Path.of(arguments[0]), arguments[1]); left--) {
+            for (int left = TRIES; !installed(layout, function, Path.of(arguments[0]), arguments[1]); left--) {
                 if (left == 1) {
                     throw new IOException("the connection to the switch failed " + TRIES + " times");
                 }
@@ -93,13 +93,13 @@ public final class InstallPipeline {
     }
 
     /** Returns false if the switch could not be reached. */
-    private static boolean installed(Site site, SlotFunction function, Path runDirectory, String bridge)
+    private static boolean installed(Plan layout, SlotFunction function, Path runDirectory, String bridge)
             throws IOException, DatapathException {
         var owner = new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK);
         try (var datapath =
                 new OvsDatapath(new OvsBridge(runDirectory, bridge), owner, SwitchWatcher.none(), Optional::empty)) {
             SwitchSnapshot before = datapath.readBack();
-            SwitchIntent intent = site.intent(before.ports()).withSlotFunction(function);
+            SwitchIntent intent = layout.intent(before.ports()).withSlotFunction(function);
             datapath.install(missing(before, intent));
             SwitchSnapshot after = datapath.readBack();
             if (!missing(after, intent).isEmpty()) {
@@ -121,9 +121,9 @@ public final class InstallPipeline {
     }
 
     /** The lines of the plan. */
-    private record Site(List<String[]> plan) {
-        static Site read(InputStream in) {
-            return new Site(new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))
+    private record Plan(List<String[]> plan) {
+        static Plan read(InputStream in) {
+            return new Plan(new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))
                     .lines()
                     .map(line -> line.split(" ", -1))
                     .toList());
@@ -144,15 +144,15 @@ public final class InstallPipeline {
                 int id = pools.size() + 1;
                 var members = new ArrayList<ServedMember>();
                 var keys = new TreeMap<Integer, MemberKey>();
-                for (int word = 2; word < pool.length; word += 2) {
+                for (int argument = 2; argument < pool.length; argument += 2) {
                     memberId++;
-                    MemberKey key = MemberKey.parse(pool[word + 1]);
+                    MemberKey key = MemberKey.parse(pool[argument + 1]);
                     members.add(new ServedMember(
                             memberId,
                             key.address(),
                             key.port(),
-                            pool[word],
-                            Optional.ofNullable(macs.get(pool[word]))));
+                            pool[argument],
+                            Optional.ofNullable(macs.get(pool[argument]))));
                     keys.put(memberId, key);
                 }
                 var generations = new ArrayList<PoolGeneration>();
@@ -165,11 +165,11 @@ public final class InstallPipeline {
                     }
                 }
                 SlotTable table = generations.getLast().build();
-                PreviousOwners elders = PreviousOwners.of(generations);
+                PreviousOwners previousOwners = PreviousOwners.of(generations);
                 MemberKey vip = MemberKey.parse(pool[1]);
                 listeners.add(TestIntents.listener(id, id, vip.address(), Traffic.port(Protocol.TCP, vip.port())));
                 pools.add(TestIntents.pool(id, generations.size(), table.digest(), table, members)
-                        .with(new Handover(elders.table(), elders.lost(), true)));
+                        .with(new Handover(previousOwners.table(), previousOwners.lost(), true)));
             }
             var nextHops = new TreeMap<IpFamily, MacAddress>();
             nextHops.put(IpFamily.IPV4, MacAddress.parse(uplink[4]));

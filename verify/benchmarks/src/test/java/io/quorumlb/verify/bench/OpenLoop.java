@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class OpenLoop {
     private static final byte[] REQUEST = "GET / HTTP/1.0\r\nHost: bench\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] ANSWER = "HTTP/1.1 204".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] RESPONSE = "HTTP/1.1 204".getBytes(StandardCharsets.US_ASCII);
     private static final int TIMEOUT_MILLIS = 5000;
 
     private final InetSocketAddress target;
@@ -63,8 +63,8 @@ public final class OpenLoop {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.connect(target, TIMEOUT_MILLIS);
             socket.getOutputStream().write(REQUEST);
-            byte[] answer = socket.getInputStream().readAllBytes();
-            if (Arrays.equals(Arrays.copyOf(answer, ANSWER.length), ANSWER)) {
+            byte[] response = socket.getInputStream().readAllBytes();
+            if (Arrays.equals(Arrays.copyOf(response, RESPONSE.length), RESPONSE)) {
                 nanos.add(System.nanoTime() - due);
             } else {
                 failed.incrementAndGet();

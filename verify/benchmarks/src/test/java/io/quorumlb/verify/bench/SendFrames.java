@@ -35,22 +35,22 @@ public final class SendFrames {
                 Integer.parseInt(arguments[4]));
         try (var requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (String line = requests.readLine(); line != null; line = requests.readLine()) {
-                String[] words = line.split(" ", -1);
+                String[] fields = line.split(" ", -1);
                 // One socket per request, so that its frame memory is freed with it.
                 try (var socket = new PacketSocket(arguments[0])) {
                     System.out.println(new SendFrames(socket, frames)
                             .send(
-                                    Frames.Kind.valueOf(words[0].toUpperCase(Locale.ROOT)),
-                                    Integer.parseInt(words[1]),
-                                    Integer.parseInt(words[2]),
-                                    Double.parseDouble(words[3]),
-                                    Long.parseLong(words[4])));
+                                    Frames.Kind.valueOf(fields[0].toUpperCase(Locale.ROOT)),
+                                    Integer.parseInt(fields[1]),
+                                    Integer.parseInt(fields[2]),
+                                    Double.parseDouble(fields[3]),
+                                    Long.parseLong(fields[4])));
                 }
             }
         }
     }
 
-    private String send(Frames.Kind kind, int first, int flows, double rate, long wanted) throws IOException {
+    private String send(Frames.Kind kind, int first, int flows, double rate, long total) throws IOException {
         MemorySegment memory = socket.frames(flows);
         var buffer = memory.asByteBuffer();
         for (int flow = 0; flow < flows; flow++) {
@@ -60,10 +60,10 @@ public final class SendFrames {
         long start = System.nanoTime();
         long offered = 0;
         long taken = 0;
-        while (offered < wanted) {
+        while (offered < total) {
             await(start + Math.round(offered * nanosPerFrame));
             int next = (int) (offered % flows);
-            int count = (int) Math.min(Math.min(PacketSocket.BATCH, flows - next), wanted - offered);
+            int count = (int) Math.min(Math.min(PacketSocket.BATCH, flows - next), total - offered);
             int sent = socket.send(memory, next, count);
             taken += sent;
             // Skip a frame that the kernel rejects; otherwise one connection would be sent repeatedly.

@@ -16,19 +16,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The shipped classes, without generated ones, and the test classes. */
-final class Product {
+final class ProductClasses {
     /** The package prefix of the generated protobuf classes. */
     private static final String GENERATED = PackageTable.ROOT + "proto.";
 
     /** The nested type that marks a generated record builder. */
-    private static final String COPIES = "$With";
+    private static final String BUILDER_SUFFIX = "$With";
 
     private static final JavaClasses ALL = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("io.quorumlb");
 
-    private Product() {}
+    private ProductClasses() {}
 
     static JavaClasses all() {
         return ALL;
@@ -37,7 +37,7 @@ final class Product {
     static List<JavaClass> classes() {
         return ALL.stream()
                 .filter(type -> !type.getPackageName().startsWith(GENERATED))
-                .filter(type -> !ALL.contain(topLevel(type).getName() + COPIES))
+                .filter(type -> !ALL.contain(topLevel(type).getName() + BUILDER_SUFFIX))
                 .filter(type -> !type.getSimpleName().equals("package-info"))
                 .toList();
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.ObjectMapper;
 
 /** Measures in the running lab how fast failed members and leaders are replaced, and how fast a write is verified. */
-final class Measure implements AutoCloseable {
+final class FailoverBench implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int USAGE = 64;
 
@@ -45,7 +45,7 @@ final class Measure implements AutoCloseable {
             }
         }
         List<Samples> all = new ArrayList<>();
-        try (var measure = new Measure()) {
+        try (var measure = new FailoverBench()) {
             measure.site.awaitConverged(Site.ALL, LIMIT);
             measure.commits(counts.getOrDefault("--commits", 0), all);
             measure.detections(counts.getOrDefault("--detections", 0), all);
@@ -113,27 +113,28 @@ final class Measure implements AutoCloseable {
 
     private void commits(int count, NodeApi node, String role, List<Samples> all) {
         List<Duration> written = new ArrayList<>();
-        List<Duration> proven = new ArrayList<>();
+        List<Duration> verified = new ArrayList<>();
         List<Duration> between = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
                 var since = Waiting.start();
                 long revision = node.weigh("be1", 2 - i % 2);
                 Duration committed = since.elapsed();
-                WaitForGenerationResponse proof = node.waitFor(revision, LIMIT);
+                WaitForGenerationResponse verification = node.waitFor(revision, LIMIT);
                 Duration end = since.elapsed();
-                if (!proof.getProven() || proof.getProvenByCount() != Site.NODES.size()) {
-                    throw new IllegalStateException("change %d was not verified by all nodes: %s".formatted(i, proof));
+                if (!verification.getProven() || verification.getProvenByCount() != Site.NODES.size()) {
+                    throw new IllegalStateException(
+                            "change %d was not verified by all nodes: %s".formatted(i, verification));
                 }
                 written.add(committed);
-                proven.add(end);
+                verified.add(end);
                 between.add(end.minus(committed));
             }
         } finally {
             node.weigh("be1", 1);
         }
         add(all, "weight set through the " + role + " -> committed", written);
-        add(all, "weight set through the " + role + " -> verified by all three", proven);
+        add(all, "weight set through the " + role + " -> verified by all three", verified);
         if (role.equals("leader")) {
             add(all, "write committed -> third verification", between);
         }

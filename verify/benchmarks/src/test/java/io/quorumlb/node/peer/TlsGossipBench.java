@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** Measures the latency and the CPU time that TLS adds to a gossip message. */
-public final class GossipCost implements AutoCloseable {
+public final class TlsGossipBench implements AutoCloseable {
     private static final int WARM_UP = 3000;
     private static final int MESSAGES = 5000;
     private static final int ROUNDS = 25;
@@ -32,7 +32,7 @@ public final class GossipCost implements AutoCloseable {
     private final LoopbackPeer peer;
     private final PeerLinks links;
 
-    private GossipCost(TestCa ca, PeerTls tls) throws Exception {
+    private TlsGossipBench(TestCa ca, PeerTls tls) throws Exception {
         sender = access(ca, N1, tls);
         receiver = access(ca, N2, tls);
         peer = LoopbackPeer.n2(receiver.serverCredentials());
@@ -57,14 +57,14 @@ public final class GossipCost implements AutoCloseable {
     /** Takes no arguments. */
     public static void main(String[] arguments) throws Exception {
         TestCa ca = TestCa.ofNodes(Files.createTempDirectory("quorumlb-gossip-"), List.of("n1", "n2", "n3"));
-        try (var plain = new GossipCost(ca, PeerTls.OFF);
-                var secured = new GossipCost(ca, PeerTls.REQUIRE)) {
+        try (var plain = new TlsGossipBench(ca, PeerTls.OFF);
+                var secured = new TlsGossipBench(ca, PeerTls.REQUIRE)) {
             measure("a heartbeat", GossipMessages.of(GossipMessages.beat(N1, 7, 1)), plain, secured);
             measure("500 members", GossipMessages.large(N3, 500), plain, secured);
         }
     }
 
-    private static void measure(String what, GossipMessage message, GossipCost plain, GossipCost secured)
+    private static void measure(String what, GossipMessage message, TlsGossipBench plain, TlsGossipBench secured)
             throws Exception {
         plain.send(message, WARM_UP);
         secured.send(message, WARM_UP);

@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
  * Manages the conntrack zones that a bridge's flows use. A zone is configured and flushed before the first flow uses it, and flushed
  * again after the last one. Zones outside the node's own range are never touched. Not thread-safe, except for {@link #count}.
  */
-final class ConntrackZoneManager {
+final class ConntrackZoneControl {
     private static final Duration COUNT_TIMEOUT = Duration.ofMillis(500);
-    private static final Logger LOG = LoggerFactory.getLogger(ConntrackZoneManager.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ConntrackZoneControl.class);
 
     private final OvsBridge bridge;
     private final ConntrackZones zones;
@@ -43,7 +43,7 @@ final class ConntrackZoneManager {
     /** Zones that this process has flushed since their use began. Flows that another client deleted get their entries back. */
     private final SortedSet<Integer> clean = new TreeSet<>();
 
-    ConntrackZoneManager(OvsBridge bridge, ConntrackZones zones) {
+    ConntrackZoneControl(OvsBridge bridge, ConntrackZones zones) {
         this.bridge = bridge;
         this.zones = zones;
     }

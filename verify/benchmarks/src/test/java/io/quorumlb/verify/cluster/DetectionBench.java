@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.ObjectMapper;
 
 /** Measures how long a failed member still receives new connections, as seen by the client. */
-final class Detections implements AutoCloseable {
+final class DetectionBench implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String MEMBER = "be1";
     private static final String FAULT_SECONDS = "5";
@@ -59,7 +59,7 @@ final class Detections implements AutoCloseable {
             }
         }
         List<Samples> all = new ArrayList<>();
-        try (var detections = new Detections()) {
+        try (var detections = new DetectionBench()) {
             for (Fault fault : Fault.values()) {
                 all.add(detections.measure(fault, times));
             }

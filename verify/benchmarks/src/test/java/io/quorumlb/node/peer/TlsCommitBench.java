@@ -15,13 +15,13 @@ import java.util.SortedMap;
  * Measures the cost of TLS per commit. A plain-text and a TLS cluster of three Raft logs each run in one process and
  * commit alternately, so that background load affects both alike.
  */
-public final class CommitsOverTls implements AutoCloseable {
+public final class TlsCommitBench implements AutoCloseable {
     private static final int WARM_UP = 500;
     private static final int COMMITS = 2000;
 
     private final List<LogNode> nodes = new ArrayList<>();
 
-    private CommitsOverTls(Path directory, TestCa ca, PeerTls tls) throws Exception {
+    private TlsCommitBench(Path directory, TestCa ca, PeerTls tls) throws Exception {
         SortedMap<NodeId, String> addresses = LogNode.addresses();
         for (NodeId node : addresses.keySet()) {
             String name = node.value();
@@ -36,8 +36,8 @@ public final class CommitsOverTls implements AutoCloseable {
     public static void main(String[] arguments) throws Exception {
         Path directory = Files.createTempDirectory("quorumlb-commits-");
         TestCa ca = TestCa.ofNodes(directory, List.of("n1", "n2", "n3"));
-        try (var plain = new CommitsOverTls(directory.resolve("plain"), ca, PeerTls.OFF);
-                var secured = new CommitsOverTls(directory.resolve("tls"), ca, PeerTls.REQUIRE)) {
+        try (var plain = new TlsCommitBench(directory.resolve("plain"), ca, PeerTls.OFF);
+                var secured = new TlsCommitBench(directory.resolve("tls"), ca, PeerTls.REQUIRE)) {
             long[] plainNanos = new long[COMMITS];
             long[] securedNanos = new long[COMMITS];
             for (int i = -WARM_UP; i < COMMITS; i++) {

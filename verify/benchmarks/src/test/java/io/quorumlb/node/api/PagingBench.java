@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** Measures the time to page through 10,000 members in 500 pools; run manually. */
-final class PagingMeasurement {
+final class PagingBench {
     private static final int POOLS = 500;
     private static final int EACH = 20;
     private static final int ROUNDS = 5;
 
-    private PagingMeasurement() {}
+    private PagingBench() {}
 
     /** Prints a line for each round. */
     public static void main(String[] args) throws IOException {
@@ -38,13 +38,13 @@ final class PagingMeasurement {
         try (StandaloneNode node = StandaloneNode.leading()) {
             var _ = node.api().apply(ApplyRequest.newBuilder().setSite(site).build());
             for (int round = 0; round < ROUNDS; round++) {
-                turn(node, "");
-                turn(node, "rack=7");
+                listAllPages(node, "");
+                listAllPages(node, "rack=7");
             }
         }
     }
 
-    private static void turn(StandaloneNode node, String selector) {
+    private static void listAllPages(StandaloneNode node, String selector) {
         long start = System.nanoTime();
         int pages = 0;
         int members = 0;

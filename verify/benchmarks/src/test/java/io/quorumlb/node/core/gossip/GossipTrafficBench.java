@@ -48,7 +48,7 @@ import java.util.TreeMap;
  * fail within three seconds. Time is virtual, and every message passes through the wire codec. Arguments: the member
  * count, the pool count, and {@code lead} to make one node the leader.
  */
-final class GossipMeasurement {
+final class GossipTrafficBench {
     private static final Duration TICK = Duration.ofMillis(20);
     private static final Duration DYING = Duration.ofSeconds(3);
     private static final HealthMonitor MONITOR =
@@ -68,7 +68,7 @@ final class GossipMeasurement {
     private int largest;
     private final List<Long> stepNanos = new ArrayList<>();
 
-    private GossipMeasurement(int memberCount, int poolCount) {
+    private GossipTrafficBench(int memberCount, int poolCount) {
         log.load(cluster(memberCount, poolCount));
         for (NodeId id : ClusterFixture.NODES) {
             var node = new NodeDriver(id, 1_790_000_000_000L, new FakeSwitch(ClusterFixture.PORTS), log, now);
@@ -141,7 +141,7 @@ final class GossipMeasurement {
         }
     }
 
-    private void forget() {
+    private void resetCounters() {
         bytes = 0;
         bytesBySecond.clear();
         messages = 0;
@@ -169,7 +169,7 @@ final class GossipMeasurement {
     public static void main(String[] arguments) {
         int memberCount = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
         int poolCount = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 200;
-        var measurement = new GossipMeasurement(memberCount, poolCount);
+        var measurement = new GossipTrafficBench(memberCount, poolCount);
         // Nodes wait until there is a leader. A leader outside the measured nodes costs no time.
         measurement.log.elect(List.of(arguments).contains("lead") ? ClusterFixture.N1 : new NodeId("elsewhere"));
         System.out.printf(
@@ -177,11 +177,11 @@ final class GossipMeasurement {
         Duration start = Duration.ofSeconds(10);
         measurement.run(start);
         measurement.print("first 10 s", start);
-        measurement.forget();
+        measurement.resetCounters();
         Duration rest = Duration.ofSeconds(20);
         measurement.run(rest);
         measurement.print("idle", rest);
-        measurement.forget();
+        measurement.resetCounters();
         measurement.halfDies(new Random(1));
     }
 

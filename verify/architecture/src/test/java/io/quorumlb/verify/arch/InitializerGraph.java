@@ -18,30 +18,30 @@ import java.util.TreeSet;
  * The dependencies between static initialisers. A lambda body counts as executed at once; overriding methods are not
  * followed.
  */
-final class ClassStarts {
+final class InitializerGraph {
     private final SortedMap<String, SortedSet<String>> needed = new TreeMap<>();
 
-    ClassStarts(Iterable<JavaClass> classes) {
+    InitializerGraph(Iterable<JavaClass> classes) {
         for (JavaClass type : classes) {
             needed.put(type.getName(), needed(type));
         }
     }
 
     /** Returns a cycle that starts and ends at this class, if there is one. */
-    Optional<String> circle(JavaClass type) {
+    Optional<String> findCycle(JavaClass type) {
         String start = type.getName();
-        SortedMap<String, String> ways = new TreeMap<>();
+        SortedMap<String, String> paths = new TreeMap<>();
         var next = new ArrayDeque<String>(Set.of(start));
         while (!next.isEmpty()) {
             String at = next.remove();
-            String way = ways.getOrDefault(at, start);
+            String path = paths.getOrDefault(at, start);
             for (String to : needed.getOrDefault(at, new TreeSet<>())) {
-                if (ways.putIfAbsent(to, way + " -> " + to) == null) {
+                if (paths.putIfAbsent(to, path + " -> " + to) == null) {
                     next.add(to);
                 }
             }
         }
-        return Optional.ofNullable(ways.get(start));
+        return Optional.ofNullable(paths.get(start));
     }
 
     private static SortedSet<String> needed(JavaClass type) {
@@ -61,14 +61,14 @@ final class ClassStarts {
     private static void follow(
             JavaAccess<?> access, JavaClass type, SortedSet<String> found, ArrayDeque<JavaCodeUnit> next) {
         Optional<? extends JavaMember> target = access.getTarget().resolveMember();
-        if (target.isEmpty() || !Product.ours(target.get().getOwner())) {
+        if (target.isEmpty() || !ProductClasses.ours(target.get().getOwner())) {
             return;
         }
         JavaMember member = target.get();
         JavaClass owner = member.getOwner();
-        boolean starts = member.getModifiers().contains(JavaModifier.STATIC)
+        boolean initializes = member.getModifiers().contains(JavaModifier.STATIC)
                 || member.getName().equals("<init>");
-        if (starts && !owner.equals(type) && owner.getStaticInitializer().isPresent()) {
+        if (initializes && !owner.equals(type) && owner.getStaticInitializer().isPresent()) {
             found.add(owner.getName());
         }
         if (member instanceof JavaCodeUnit unit) {

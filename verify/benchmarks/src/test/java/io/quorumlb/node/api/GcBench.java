@@ -24,14 +24,14 @@ import java.util.concurrent.TimeUnit;
 /**
  * Runs a node with 500 pools of 20 members under writes and long lists. {@code bench-gc} starts it once per collector.
  */
-final class ManyMembersNode {
+final class GcBench {
     private static final int POOLS = 500;
     private static final int MEMBERS = 20;
     private static final int SLOTS = 256;
     private static final Duration BUILT = Duration.ofMinutes(15);
     private static final int WRITES_PER_LIST = 10;
 
-    private ManyMembersNode() {}
+    private GcBench() {}
 
     /** Takes the number of writes and prints the CPU time and memory used. */
     public static void main(String[] arguments) throws Exception {
@@ -40,9 +40,9 @@ final class ManyMembersNode {
             node.hear(new Leadership.Leading(1));
             var _ = node.api()
                     .withDeadlineAfter(BUILT.toSeconds(), TimeUnit.SECONDS)
-                    .apply(ApplyRequest.newBuilder().setSite(site()).build());
-            boolean built = node.watch.await(ManyMembersNode::isBuilt, BUILT);
-            say(built ? "built" : "not built");
+                    .apply(ApplyRequest.newBuilder().setSite(manifest()).build());
+            boolean built = node.watch.await(GcBench::isBuilt, BUILT);
+            printUsage(built ? "built" : "not built");
             for (int i = 0; i < writes; i++) {
                 long revision = node.api()
                         .withDeadlineAfter(10, TimeUnit.MINUTES)
@@ -59,7 +59,7 @@ final class ManyMembersNode {
                             .listMembers(ListMembersRequest.getDefaultInstance());
                 }
             }
-            say("written");
+            printUsage("written");
         }
         System.exit(0);
     }
@@ -72,11 +72,11 @@ final class ManyMembersNode {
                                 .anyMatch(generation -> generation.members().size() == MEMBERS));
     }
 
-    private static Site site() {
-        var site =
+    private static Site manifest() {
+        var manifest =
                 Site.newBuilder().addSegments(Segment.newBuilder().setName("p2").setPrefix("10.20.0.0/16"));
         for (int pool = 0; pool < POOLS; pool++) {
-            site.addPools(Pool.newBuilder()
+            manifest.addPools(Pool.newBuilder()
                     .setName("p" + pool)
                     .setAlgorithm(HashAlgorithm.HASH_ALGORITHM_V2)
                     .setSlots(SLOTS)
@@ -86,7 +86,7 @@ final class ManyMembersNode {
                             .setTimeoutMillis(1_000)
                             .setRise(1)
                             .setFall(3)));
-            site.addListeners(Listener.newBuilder()
+            manifest.addListeners(Listener.newBuilder()
                     .setName("l" + pool)
                     .setPool("p" + pool)
                     .setVip("10.99.%d.%d".formatted(pool / 250, pool % 250 + 1))
@@ -94,7 +94,7 @@ final class ManyMembersNode {
                     .setPort(80));
             for (int member = 0; member < MEMBERS; member++) {
                 int host = 1000 + pool * MEMBERS + member;
-                site.addMembers(Member.newBuilder()
+                manifest.addMembers(Member.newBuilder()
                         .setName("m" + member)
                         .setPool("p" + pool)
                         .setSegment("p2")
@@ -103,10 +103,10 @@ final class ManyMembersNode {
                         .setWeight(100));
             }
         }
-        return site.build();
+        return manifest.build();
     }
 
-    private static void say(String phase) throws Exception {
+    private static void printUsage(String phase) throws Exception {
         var process = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         String memory = Files.readAllLines(Path.of("/proc/self/status")).stream()
                 .filter(line -> line.startsWith("VmRSS") || line.startsWith("VmHWM"))

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * Benchmarks three servers in one process: the time until a commit is acknowledged and until all have applied it, the
  * time of a read barrier, and the time from closing the leader to the next commit.
  */
-public final class CommitLatency {
+public final class CommitLatencyBench {
     private static final int WARM_UP = 300;
     private static final int COMMITS = 1000;
     private static final int FAILOVERS = 10;
@@ -37,13 +37,13 @@ public final class CommitLatency {
 
     private int number;
 
-    private CommitLatency() {}
+    private CommitLatencyBench() {}
 
     /** Takes the directory to work in; without one, a temporary directory. */
     public static void main(String[] arguments) throws Exception {
         Path directory =
                 arguments.length > 0 ? Path.of(arguments[0]) : Files.createTempDirectory("quorumlb-commit-latency-");
-        new CommitLatency().run(directory);
+        new CommitLatencyBench().run(directory);
     }
 
     private void run(Path directory) throws Exception {
@@ -69,9 +69,9 @@ public final class CommitLatency {
                     node.awaitState(leader.state());
                 }
                 everywhere[i] = System.nanoTime() - start;
-                long asked = System.nanoTime();
+                long barrierStart = System.nanoTime();
                 follower.barrier();
-                barriers[i] = System.nanoTime() - asked;
+                barriers[i] = System.nanoTime() - barrierStart;
             }
             print("commit at the leader", commits);
             print("applied on all three", everywhere);
