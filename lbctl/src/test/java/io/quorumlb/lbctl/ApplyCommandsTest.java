@@ -115,7 +115,7 @@ class ApplyCommandsTest {
                         .err());
         CommandResult.at(node, "diff -f " + file)
                 .endsWith(ExitCode.FAILURE)
-                .says("was made from revision 5, the configuration is at 7: 'lbctl apply' refuses it");
+                .says("was exported at revision 5 but the configuration is at 7, so 'lbctl apply' will reject it");
         assertEquals(5, asked().getSite().getRevision());
     }
 
@@ -127,8 +127,8 @@ class ApplyCommandsTest {
                 .endsWith(ExitCode.SUCCESS)
                 .out();
         assertTrue(
-                said.endsWith(
-                        "revision 7\nto go on with %s, write 'revision: 7' there in place of 5\n".formatted(file)),
+                said.endsWith("revision 7\nbefore applying %s again, set 'revision: 7' in it (currently 5)\n"
+                        .formatted(file)),
                 said);
     }
 
@@ -142,7 +142,7 @@ class ApplyCommandsTest {
     @Test
     void applyWithNothingToDoSaysSo() {
         node.answers("Apply", NOTHING);
-        CommandResult.at(node, "apply -f " + file).endsWith(ExitCode.SUCCESS).writes("nothing to change, revision 7\n");
+        CommandResult.at(node, "apply -f " + file).endsWith(ExitCode.SUCCESS).writes("no changes, revision 7\n");
     }
 
     @Test
@@ -153,11 +153,11 @@ class ApplyCommandsTest {
                 .writes("""
                         create segment p2
                         set member web/be1: weight 1 -> 2
-                        2 changes would be made at revision 7
+                        2 changes would be applied to revision 7
 
-                        pool web, generation 4, behind www
+                        pool web, generation 4, used by www
                         held: disruption-held: too many
-                        without guards: generation 5: be1 reweighted; 200 slots move, 3 of them needlessly, their connections stay with their members
+                        without guards: generation 5: be1 reweighted; 200 slots move (3 collateral), established connections are kept
                         MEMBER  SLOTS  AFTER  SHARE  SHARE AFTER  GAINED  LOST  COLLATERAL
                         be1       512    700  50.0%        68.4%     194     6           0
                         be2       512    324  50.0%        31.6%       6   194           3
@@ -187,7 +187,7 @@ class ApplyCommandsTest {
         assertTrue(
                 ran.out()
                         .endsWith(
-                                "\npool db, generation 4\nit goes, and its table\n\npool web, generation 9\nits table stays\n"),
+                                "\npool db, generation 4\nthe pool and its slot table are deleted\n\npool web, generation 9\nslot table unchanged\n"),
                 ran.out());
     }
 
@@ -200,7 +200,7 @@ class ApplyCommandsTest {
             other.answers("Apply", NOTHING);
             CommandResult.at(other, "diff --prune -f " + file)
                     .endsWith(ExitCode.SUCCESS)
-                    .writes("nothing to change, revision 7\n");
+                    .writes("no changes, revision 7\n");
         }
     }
 
@@ -238,8 +238,8 @@ class ApplyCommandsTest {
                         ExplainMemberResponse.newBuilder().setEffectiveWeight(1).build());
         CommandResult.at(node, "apply --wait serving --timeout 2500ms -f " + file)
                 .endsWith(ExitCode.UNKNOWN)
-                .says("web/be1 serves")
-                .says("no time was left to see whether web/be");
+                .says("web/be1 is serving on")
+                .says("timed out before checking whether web/be");
     }
 
     @Test
@@ -280,15 +280,15 @@ class ApplyCommandsTest {
         CommandResult.at(node, "apply").endsWith(ExitCode.USAGE).says("--file");
         CommandResult.at(node, "apply -f " + directory.resolve("nil"))
                 .endsWith(ExitCode.USAGE)
-                .says("--file %s: there is no such file".formatted(directory.resolve("nil")));
-        CommandResult.at(node, "apply -f " + directory).endsWith(ExitCode.USAGE).says("it is a folder");
+                .says("--file %s: no such file".formatted(directory.resolve("nil")));
+        CommandResult.at(node, "apply -f " + directory).endsWith(ExitCode.USAGE).says("is a directory");
         Path odd = directory.resolve("odd");
         Files.write(odd, new byte[] {'#', '\n', (byte) 0xfc});
-        CommandResult.at(node, "diff -f " + odd).endsWith(ExitCode.USAGE).says("line 2: byte 0xfc is no text in UTF-8");
+        CommandResult.at(node, "diff -f " + odd).endsWith(ExitCode.USAGE).says("line 2: byte 0xfc is not valid UTF-8");
         Files.writeString(odd, "pools:\n- nam: web\n");
         CommandResult.at(node, "diff -f " + odd)
                 .endsWith(ExitCode.USAGE)
-                .says("odd:2: pools[0]: field 'nam' is not known, did you mean 'name'?");
+                .says("odd:2: pools[0]: unknown field 'nam', did you mean 'name'?");
         CommandResult.at(node, "apply -f " + file + " --expected-revision -1")
                 .endsWith(ExitCode.USAGE)
                 .says("--expected-revision");
@@ -320,8 +320,8 @@ class ApplyCommandsTest {
         Files.writeString(Path.of(file), "listeners:\n- {name: a, vip: 10.99.0.1, protocol: tcp, port: 80}\n");
         CommandResult.at(node, "apply --prune " + file)
                 .endsWith(ExitCode.FAILURE)
-                .says("--prune would take 2 of 3 services from their clients: b, c. A file with a part of the site is"
-                        + " applied with the labels of that part, as in -l team=a; if they are to go: --allow-outage");
+                .says("--prune would delete 2 of 3 serving listeners: b, c. Apply a partial manifest"
+                        + " with its label selector, for example -l team=a. To delete them, add --allow-outage");
         assertEquals(1, node.requests().size());
         CommandResult.at(node, "apply --prune --allow-outage " + file).endsWith(ExitCode.SUCCESS);
         assertEquals(Protocol.PROTOCOL_TCP, asked().getSite().getListeners(0).getProtocol());
@@ -342,7 +342,7 @@ class ApplyCommandsTest {
             for (String command : List.of("apply", "diff")) {
                 CommandResult.at(node, command + " --prune -f " + file)
                         .endsWith(ExitCode.USAGE)
-                        .says("--prune would delete the whole configuration: add --allow-empty");
+                        .says("--prune would delete the whole configuration; add --allow-empty");
             }
         }
         assertEquals(List.of(), node.requests());
@@ -374,7 +374,7 @@ class ApplyCommandsTest {
     @Test
     void anExportThatDoesNotFitSaysSoAndOneThatNobodyReadsDoesNot() {
         assertEquals(
-                "lbctl: standard output cannot be written (is its disk full?): what is there is not whole\n",
+                "lbctl: cannot write to standard output (disk full?); the output is incomplete\n",
                 exported("No space left on device"));
         assertEquals("", exported("Broken pipe"));
     }

@@ -95,7 +95,7 @@ class BackupCommandsTest {
         CommandResult.at(node, "backup " + file)
                 .endsWith(ExitCode.SUCCESS)
                 .says("knows no leader")
-                .says("what may be a secret is left out");
+                .says("possible secrets were omitted");
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         BackupFile written = BackupFile.read(Files.readAllBytes(file), Optional.empty());
         ClusterSnapshot kept = ClusterSnapshot.parseFrom(written.state());
@@ -106,17 +106,15 @@ class BackupCommandsTest {
 
         CommandResult verified = CommandResult.line("backup --verify " + file).endsWith(ExitCode.SUCCESS);
         for (String part : new String[] {
-            "is a whole backup of cluster shop",
-            "from n2, at entry 4711, revision 88",
+            "is a complete backup of cluster shop",
+            "from n2, at Raft index 4711, revision 88",
             "0 segments, 1 pools, 1 members, 0 listeners",
-            "left out: pool web: header Authorization of its monitor"
+            "omitted: pool web: header Authorization of its monitor"
         }) {
             assertTrue(verified.out().contains(part), verified::toString);
         }
         CommandResult.line("backup -o json --verify " + file).endsWith(ExitCode.SUCCESS);
-        CommandResult.at(node, "backup " + file)
-                .endsWith(ExitCode.FAILURE)
-                .says("is there already; nothing was written");
+        CommandResult.at(node, "backup " + file).endsWith(ExitCode.FAILURE).says("already exists; nothing was written");
     }
 
     @Test
@@ -126,7 +124,9 @@ class BackupCommandsTest {
         Path words = Files.writeString(directory.resolve("words"), "correct horse\n");
         CommandResult.at(node, "backup %s --passphrase-file %s".formatted(file, words))
                 .endsWith(ExitCode.SUCCESS);
-        CommandResult.line("backup --verify " + file).endsWith(ExitCode.FAILURE).says("is encrypted: name the file");
+        CommandResult.line("backup --verify " + file)
+                .endsWith(ExitCode.FAILURE)
+                .says("is encrypted: pass the passphrase");
         BackupFile written = BackupFile.read(Files.readAllBytes(file), Optional.of(new Passphrase("correct horse")));
         assertEquals(STATE, ClusterSnapshot.parseFrom(written.state()));
     }
@@ -140,7 +140,7 @@ class BackupCommandsTest {
         Files.write(file, Arrays.copyOf(whole, whole.length - 5));
         CommandResult.line("backup --verify " + file)
                 .endsWith(ExitCode.FAILURE)
-                .says("is damaged: a part of it is missing");
+                .says("is damaged: the file is truncated");
     }
 
     @Test
@@ -162,7 +162,7 @@ class BackupCommandsTest {
                         .addNodes(NodeStatus.newBuilder().setNode("n3"))
                         .build());
         CommandResult ran = CommandResult.at(node, "cluster recover").endsWith(ExitCode.SUCCESS);
-        assertTrue(ran.out().contains("No majority for 12m00s"), ran::toString);
+        assertTrue(ran.out().contains("No quorum for 12m00s"), ran::toString);
         assertTrue(ran.out().contains("node n2 has the most"), ran::toString);
     }
 

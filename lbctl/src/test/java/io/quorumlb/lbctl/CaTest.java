@@ -84,12 +84,12 @@ class CaTest {
         byte[] authority = Files.readAllBytes(ca.resolve("ca.key"));
         CommandResult.line("ca init --ca " + ca)
                 .endsWith(ExitCode.FAILURE)
-                .says("ca.key is there already; nothing was written");
+                .says("ca.key already exists; nothing was written");
         assertArrayEquals(authority, Files.readAllBytes(ca.resolve("ca.key")));
 
         run("ca issue n1 --for node").endsWith(ExitCode.SUCCESS);
         String key = Files.readString(ca.resolve("n1/node.key"));
-        run("ca issue n1 --for node").endsWith(ExitCode.FAILURE).says("node.key is there already; nothing was written");
+        run("ca issue n1 --for node").endsWith(ExitCode.FAILURE).says("node.key already exists; nothing was written");
         assertEquals(key, Files.readString(ca.resolve("n1/node.key")));
         run("ca issue n1 --for node --replace").endsWith(ExitCode.SUCCESS);
         assertNotEquals(key, Files.readString(ca.resolve("n1/node.key")));
@@ -99,7 +99,7 @@ class CaTest {
     void anotherAuthorityOfTheSameFolderStays() throws Exception {
         Path access = Files.createDirectory(directory.resolve("access"));
         Files.writeString(access.resolve("ca.crt"), "two of them");
-        run("ca issue n1 --for node --out " + access).endsWith(ExitCode.FAILURE).says("ca.crt is there already");
+        run("ca issue n1 --for node --out " + access).endsWith(ExitCode.FAILURE).says("ca.crt already exists");
         assertEquals("two of them", Files.readString(access.resolve("ca.crt")));
         assertTrue(Files.notExists(access.resolve("node.key")));
     }
@@ -139,7 +139,8 @@ class CaTest {
         CommandResult.line("ca issue n1 --for node --ca " + other).endsWith(ExitCode.SUCCESS);
         run("ca renew " + other.resolve("n1/node.crt"))
                 .endsWith(ExitCode.USAGE)
-                .says("it is signed by CN=other, not by this authority, CN=quorumlb authority: name another --ca");
+                .says(
+                        "the certificate is signed by CN=other, not by this CA (CN=quorumlb authority); specify another --ca");
     }
 
     @Test
@@ -173,16 +174,16 @@ class CaTest {
             delimiter = '|',
             value = {
                 "ca issue n1| --for",
-                "ca issue n1 --for root| --for: 'root' is none of [node, viewer, operator, admin]",
-                "ca issue N1 --for node| NAME 'N1': the node's id: 1 to 63 of a-z, 0-9 and -",
-                "ca issue a/b --for admin| NAME 'a/b': 1 to 64 letters, digits and . _ @ -, a letter or digit first, expected",
-                "ca issue n1 --for node --address 192.0.2| --address '192.0.2' is neither an address nor the name of a host",
+                "ca issue n1 --for root| --for: 'root' is not one of [node, viewer, operator, admin]",
+                "ca issue N1 --for node| NAME 'N1' is not valid with --for node; expected a node ID of 1..63 characters from a-z, 0-9 and -",
+                "ca issue a/b --for admin| NAME 'a/b' is not valid with --for admin; expected 1..64 letters, digits and . _ @ -, starting with a letter or digit",
+                "ca issue n1 --for node --address 192.0.2| --address '192.0.2' is neither an IP address nor a host name",
                 "ca issue n1 --for node --address n1:7403| --address 'n1:7403' is neither",
-                "ca issue anna --for admin --address n1| --address is for nodes",
-                "ca issue n1 --for node --days 0| --days: '0' is not a whole number 1..36500",
-                "ca issue n1 --for node --ca /nowhere| --ca /nowhere/ca.crt: there is no such file",
-                "ca renew /nowhere/node.crt --ca /nowhere| there is no such file",
-                "ca init --name x| --name 'x': 2 to 64 letters",
+                "ca issue anna --for admin --address n1| --address applies only to nodes",
+                "ca issue n1 --for node --days 0| --days: '0' is not an integer in 1..36500",
+                "ca issue n1 --for node --ca /nowhere| --ca /nowhere/ca.crt: no such file",
+                "ca renew /nowhere/node.crt --ca /nowhere| no such file",
+                "ca init --name x| --name 'x': expected 2..64 letters",
                 "ca| one of: init, issue, renew, request",
             })
     void wrongWordsAreNamedWithTheirLimit(String line, String said) {
@@ -194,13 +195,13 @@ class CaTest {
         Files.copy(directory.resolve("ca/ca.crt"), directory.resolve("x.csr"));
         run("ca issue n1 --for node --csr " + directory.resolve("x.csr"))
                 .endsWith(ExitCode.USAGE)
-                .says("it has no request (-----BEGIN CERTIFICATE REQUEST-----)");
+                .says("the file contains no certificate request (-----BEGIN CERTIFICATE REQUEST-----)");
         Path mixed = Files.createDirectory(directory.resolve("mixed"));
         run("ca issue n1 --for node").endsWith(ExitCode.SUCCESS);
         Files.copy(ca.resolve("ca.crt"), mixed.resolve("ca.crt"));
         Files.copy(ca.resolve("n1/node.key"), mixed.resolve("ca.key"));
         CommandResult.line("ca issue n2 --for node --ca " + mixed)
                 .endsWith(ExitCode.USAGE)
-                .says("the key is not that of " + mixed.resolve("ca.crt"));
+                .says("the key does not match " + mixed.resolve("ca.crt"));
     }
 }

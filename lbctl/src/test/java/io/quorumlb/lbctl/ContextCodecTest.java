@@ -58,17 +58,17 @@ class ContextCodecTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "current: a| current: there is no context 'a'",
-                "contexts:;  a:;    nope: 1| line 3: 'nope' is none of endpoints",
+                "current: a| current: context 'a' does not exist",
+                "contexts:;  a:;    nope: 1| line 3: 'nope' is not one of endpoints",
                 "contexts:;  a:;    endpoints:| line 3: 'endpoints' has no value",
-                "contexts:;  a:;    endpoints: x;    endpoints: y| line 4: 'endpoints' is there twice",
-                "contexts:;  a:;  a:| line 3: context 'a' is there twice",
+                "contexts:;  a:;    endpoints: x;    endpoints: y| line 4: duplicate key 'endpoints'",
+                "contexts:;  a:;  a:| line 3: duplicate context 'a'",
                 "contexts:;   a:| line 2: indented by 3",
-                "~~a:| line 1: 'NAME:' of a context expected",
-                "~~~~endpoints: x| line 1: 'endpoints' belongs to no context",
-                "contexts:;  a:;    endpoints: \"x| line 3: a value without quotes",
-                "what| line 1: 'NAME:' or 'NAME: VALUE' expected",
-                "other: x| line 1: 'current: NAME' once"
+                "~~a:| line 1: expected a context 'NAME:'",
+                "~~~~endpoints: x| line 1: 'endpoints' is outside a context",
+                "contexts:;  a:;    endpoints: \"x| line 3: expected a value without quotes",
+                "what| line 1: expected 'NAME:' or 'NAME: VALUE'",
+                "other: x| line 1: expected 'current: NAME' (once)"
             })
     void aWrongLineIsNamed(String text, String part) {
         String message = String.valueOf(assertThrows(

@@ -67,36 +67,38 @@ class DevCommandsTest {
     void whatFailsIsToldAndHealedByItsName() {
         run("dev fail web/be1")
                 .endsWith(ExitCode.SUCCESS)
-                .writes("probes of web/be1 fail\n'lbctl dev heal' ends that\n");
+                .writes("probes of web/be1 fail\nto clear the fault: lbctl dev heal\n");
         run("dev fail pool mail --seen-by n1,n2")
-                .writes("probes of all members of mail from n1, n2 fail\n'lbctl dev heal' ends that\n");
+                .writes("probes of all members of mail from n1, n2 fail\nto clear the fault: lbctl dev heal\n");
         run("dev faults").writes("probes of web/be1 fail\nprobes of all members of mail from n1, n2 fail\n");
         run("dev heal web/be9")
                 .endsWith(ExitCode.FAILURE)
-                .says("'web/be9' has not failed; these have: member web/be1, pool mail");
-        run("dev heal member web/be1").writes("member web/be1 works again\n");
-        run("dev heal").writes("pool mail works again\n");
-        run("dev heal").endsWith(ExitCode.SUCCESS).writes("nothing had failed\n");
+                .says("'web/be9' has no active fault; active faults: member web/be1, pool mail");
+        run("dev heal member web/be1").writes("member web/be1 healed\n");
+        run("dev heal").writes("pool mail healed\n");
+        run("dev heal").endsWith(ExitCode.SUCCESS).writes("no faults to clear\n");
     }
 
     @Test
     void aNodeThatIsGoneIsHealedThroughAnother() {
         CommandResult gone = run("dev fail n1").endsWith(ExitCode.SUCCESS);
         assertEquals("""
-                n1 is gone: its ports refuse connections
-                'lbctl --endpoints 127.0.0.1:23113,127.0.0.1:23123 dev heal' ends that
+                n1 is down: its ports refuse connections
+                to clear the fault: lbctl --endpoints 127.0.0.1:23113,127.0.0.1:23123 dev heal
                 """, gone.out());
-        run("dev heal n1").endsWith(ExitCode.SUCCESS).writes("node n1 works again\n");
+        run("dev heal n1").endsWith(ExitCode.SUCCESS).writes("node n1 healed\n");
     }
 
     @Test
     void slipsAreNamed() {
         run("dev fail web/be9")
                 .endsWith(ExitCode.FAILURE)
-                .says("there is no member 'web/be9'; there are: web/be1, web/be2");
-        run("dev fail n9").endsWith(ExitCode.FAILURE).says("there is no node 'n9'; there are n1, n2, n3");
-        run("dev fail member").endsWith(ExitCode.USAGE).says("which member? For example: member web/be1");
-        run("dev fail disk n1").endsWith(ExitCode.USAGE).says("'disk' cannot fail: member, pool, node, link or switch");
+                .says("member 'web/be9' not found; members: web/be1, web/be2");
+        run("dev fail n9").endsWith(ExitCode.FAILURE).says("node 'n9' not found; the nodes are n1, n2, n3");
+        run("dev fail member").endsWith(ExitCode.USAGE).says("missing member name, for example: member web/be1");
+        run("dev fail disk n1")
+                .endsWith(ExitCode.USAGE)
+                .says("unknown fault kind 'disk'; expected member, pool, node, link or switch");
     }
 
     @Test
@@ -104,7 +106,7 @@ class DevCommandsTest {
         try (var node = new FakeNode()) {
             CommandResult.at(node, "dev fail n1")
                     .endsWith(ExitCode.FAILURE)
-                    .says("this is a real cluster: only one of 'lbnode dev' fails on command");
+                    .says("fault injection requires an 'lbnode dev' cluster");
         }
     }
 }

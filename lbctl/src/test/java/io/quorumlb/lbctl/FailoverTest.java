@@ -49,7 +49,7 @@ class FailoverTest {
         first.close();
         CommandResult.line("--endpoints %s,%s cluster status".formatted(dead, second.endpoint()))
                 .endsWith(ExitCode.SUCCESS)
-                .says("lbctl: %s connection refused; asking the next node\n".formatted(dead))
+                .says("lbctl: %s connection refused; trying the next node\n".formatted(dead))
                 .writesGolden("converged.txt");
     }
 
@@ -67,7 +67,7 @@ class FailoverTest {
                                 .addProvenBy("n1")
                                 .build());
         CommandResult ran = atBoth("member drain web/be1").endsWith(ExitCode.SUCCESS);
-        assertFalse(ran.err().contains("asking the next node"), ran.err());
+        assertFalse(ran.err().contains("trying the next node"), ran.err());
     }
 
     @Test
@@ -90,7 +90,7 @@ class FailoverTest {
         CommandResult ran = CommandResult.line(
                         "--endpoints %s,%s member drain web/be1".formatted(dead, second.endpoint()))
                 .endsWith(ExitCode.SUCCESS);
-        assertEquals(1, ran.err().split("asking the next node", -1).length - 1, ran.err());
+        assertEquals(1, ran.err().split("trying the next node", -1).length - 1, ran.err());
     }
 
     @Test
@@ -101,7 +101,7 @@ class FailoverTest {
             CommandResult.line("--endpoints %s,%s --timeout 2s member drain web/be1"
                             .formatted(endpoint, second.endpoint()))
                     .endsWith(ExitCode.SUCCESS)
-                    .says(endpoint + " no answer in ");
+                    .says(endpoint + " no response within ");
         }
     }
 
@@ -111,7 +111,7 @@ class FailoverTest {
         first.close();
         CommandResult.line("cluster status --endpoints %s,nosuch.invalid:7403".formatted(dead))
                 .endsWith(ExitCode.UNKNOWN)
-                .says("no node could answer: %s connection refused, nosuch.invalid:7403 unknown host".formatted(dead))
+                .says("no node is available: %s connection refused, nosuch.invalid:7403 unknown host".formatted(dead))
                 .writes("");
     }
 
@@ -120,7 +120,7 @@ class FailoverTest {
         first.fails("DrainMember", Status.UNAVAILABLE.withDescription("no leader is known"));
         atBoth("member drain web/be1 --wait committed")
                 .endsWith(ExitCode.SUCCESS)
-                .says("no leader is known; asking the next node")
+                .says("no leader is known; trying the next node")
                 .writes("web/be1 drained, revision 18\n");
     }
 
@@ -129,7 +129,7 @@ class FailoverTest {
         first.breaksOff("DrainMember");
         atBoth("member drain web/be1 --wait committed")
                 .endsWith(ExitCode.SUCCESS)
-                .says("the connection broke; asking the next node")
+                .says("connection closed before the response arrived; trying the next node")
                 .writes("web/be1 drained, revision 18\n");
         assertEquals(1, ids().size(), () -> "of both nodes: " + ids());
         assertEquals(1, first.requests().size());
@@ -141,7 +141,7 @@ class FailoverTest {
         first.neverAnswers("DrainMember");
         atBoth("member drain web/be1 --wait committed --timeout 4s")
                 .endsWith(ExitCode.SUCCESS)
-                .says("asking the next node");
+                .says("trying the next node");
         assertEquals(1, ids().size(), () -> "of both nodes: " + ids());
     }
 
@@ -170,19 +170,21 @@ class FailoverTest {
     @Test
     void readIsRepeatedWheneverNoAnswerComes() {
         first.breaksOff("GetClusterStatus");
-        atBoth("cluster status").endsWith(ExitCode.SUCCESS).says("the connection broke; asking the next node");
+        atBoth("cluster status")
+                .endsWith(ExitCode.SUCCESS)
+                .says("connection closed before the response arrived; trying the next node");
     }
 
     @Test
     void slowReadLeavesTimeForTheNextNode() {
         first.neverAnswers("GetClusterStatus");
-        atBoth("cluster status --timeout 1s").endsWith(ExitCode.SUCCESS).says("asking the next node");
+        atBoth("cluster status --timeout 1s").endsWith(ExitCode.SUCCESS).says("trying the next node");
     }
 
     @Test
     void refusalIsFinal() {
         first.fails("GetClusterStatus", Status.PERMISSION_DENIED.withDescription("viewers only"));
-        atBoth("cluster status").endsWith(ExitCode.FAILURE).says("refused: viewers only");
+        atBoth("cluster status").endsWith(ExitCode.FAILURE).says("rejected: viewers only");
         assertEquals(0, second.requests().size());
     }
 }

@@ -58,7 +58,7 @@ class GuardCommandsTest {
                         .addPools(Pool.newBuilder().setName("web").setGuards(GUARDS))
                         .build());
         CommandResult ran = CommandResult.at(node, "pool guards web").endsWith(ExitCode.SUCCESS);
-        assertTrue(ran.out().contains("max-moved                  40%  most slots"), ran.out());
+        assertTrue(ran.out().contains("max-moved                  40%  maximum collateral"), ran.out());
         assertTrue(ran.out().contains("min-generation-interval  200ms"), ran.out());
         CommandResult.at(node, "pool guards wob").endsWith(ExitCode.FAILURE).writes("pool wob does not exist\n");
     }
@@ -74,7 +74,7 @@ class GuardCommandsTest {
         CommandResult ran = CommandResult.at(
                         node, "pool guards web --max-moved 40% --min-generation-interval 0 --flap-half-life 2m")
                 .endsWith(ExitCode.SUCCESS);
-        assertTrue(ran.out().startsWith("pool web guarded anew, revision 18\n"), ran.out());
+        assertTrue(ran.out().startsWith("guards of pool web updated, revision 18\n"), ran.out());
         assertEquals(
                 SetPoolGuardsRequest.newBuilder()
                         .setPool("web")
@@ -127,7 +127,7 @@ class GuardCommandsTest {
         CommandResult.at(node, "pool override web --guard mass-failure-held --guard disruption --generation 7")
                 .endsWith(ExitCode.SUCCESS)
                 .writes(
-                        "what follows generation 7 of pool web may pass the guards mass-failure, disruption, revision 18\n");
+                        "the successor of generation 7 of pool web may bypass guards mass-failure, disruption, revision 18\n");
         assertEquals(
                 OverrideGuardsRequest.newBuilder()
                         .setPool("web")
@@ -165,11 +165,11 @@ class GuardCommandsTest {
                         .addMembers(slots("be3", 512, 520).setGained(8))
                         .build());
         CommandResult.at(node, "pool plan web").endsWith(ExitCode.FAILURE).writes("""
-                pool web, generation 7, behind www, www6, as n1 sees it
-                next: nothing
+                pool web, generation 7, used by www, www6, reported by n1
+                next: no change
                 held: mass-failure-held: 3 of 4
-                without guards: generation 8, override: be1 down; 264 slots move, 8 of them needlessly, their connections break; digest abababababababab
-                to let it pass once: lbctl pool override web --generation 7
+                without guards: generation 8, override: be1 down; 264 slots move (8 collateral), their connections break; digest abababababababab
+                to override once: lbctl pool override web --generation 7
 
                 MEMBER  SLOTS  AFTER  SHARE  SHARE AFTER  GAINED  LOST  COLLATERAL
                 be1       256      0  25.0%         0.0%       0   256           0
@@ -211,8 +211,8 @@ class GuardCommandsTest {
                         .setAnsweredBy("n1")
                         .build());
         CommandResult.at(node, "pool plan web").endsWith(ExitCode.SUCCESS).writes("""
-                pool web, generation 7, as n1 sees it
-                nothing is due and nothing is held
+                pool web, generation 7, reported by n1
+                no pending or held changes
                 """);
     }
 
@@ -244,8 +244,8 @@ class GuardCommandsTest {
                 GENERATION  REVISION  TIME  CAUSE   ELIGIBLE  REASON                      DIGEST
                          8        17  -     health       3/4  be1 down (seen by 3 nodes)  abababababababab
 
-                evidence for 8:
-                be1: n2 had seen it down for 1.2s (timeout after 500 ms)
+                evidence for generation 8:
+                be1: n2 observed it down for 1.2s (timeout after 500 ms)
                 """);
         assertEquals(
                 ListGenerationsRequest.newBuilder().setPool("web").setLimit(3).build(), node.onlyRequest());

@@ -125,7 +125,7 @@ class GuardMessagesTest {
                 - {name: a, pool: new, segment: p2, address: "10.20.0.201:4"}
                 """));
 
-        assertTrue(ran.out().contains("256 unowned slots get an owner, no connection is affected"), ran::toString);
+        assertTrue(ran.out().contains("256 unassigned slots are assigned, no connections are affected"), ran::toString);
     }
 
     @Test
@@ -155,7 +155,7 @@ class GuardMessagesTest {
                 .out();
 
         assertFalse(explained.contains("not every fresh node agrees"), explained);
-        assertTrue(explained.contains("because the changed health monitor"), explained);
+        assertTrue(explained.contains("of the pool fails the changed health monitor"), explained);
     }
 
     @Test
@@ -182,7 +182,7 @@ class GuardMessagesTest {
 
         CommandResult ran = cluster.run("undo").endsWith(ExitCode.SUCCESS);
 
-        Matcher proposal = Pattern.compile("'lbctl (undo \\d+)' ").matcher(ran.out());
+        Matcher proposal = Pattern.compile("To revert it: lbctl (undo \\d+)").matcher(ran.out());
         assertTrue(proposal.find(), ran::toString);
         String undone =
                 cluster.run(proposal.group(1)).endsWith(ExitCode.SUCCESS).out();

@@ -71,7 +71,7 @@ class InstallWaitTest {
         node.answers("WaitForGeneration", PROVEN);
         CommandResult.at(node, "member drain web/be1")
                 .endsWith(ExitCode.SUCCESS)
-                .says("lbctl: web/be1 drained, committed with revision 18\n")
+                .says("lbctl: web/be1 drained, committed as revision 18\n")
                 .writesGolden("proven.txt");
         var asked = (WaitForGenerationRequest) node.requests().getLast();
         assertEquals("web", asked.getPool());
@@ -86,8 +86,8 @@ class InstallWaitTest {
                 .answers("WaitForGeneration", PROVEN);
         CommandResult ran = CommandResult.at(node, "member drain web/be1").endsWith(ExitCode.SUCCESS);
         assertEquals("""
-            lbctl: web/be1 drained, committed with revision 18
-            lbctl: waiting for revision 18 of pool web: proven by 1 of 3; missing n2 (INSTALLING), n3 (not heard for 4.2 s)
+            lbctl: web/be1 drained, committed as revision 18
+            lbctl: waiting for revision 18 of pool web: verified by 1 of 3 nodes; missing n2 (INSTALLING), n3 (not heard for 4.2 s)
             """, ran.err());
     }
 
@@ -112,8 +112,8 @@ class InstallWaitTest {
         node.fails("WaitForGeneration", Status.UNAVAILABLE.withDescription("stopping"));
         CommandResult.at(node, "member drain web/be1")
                 .endsWith(ExitCode.UNKNOWN)
-                .says("committed with revision 18")
-                .says("whether revision 18 of pool web is installed is not known")
+                .says("committed as revision 18")
+                .says("cannot determine whether revision 18 of pool web is installed")
                 .says("stopping")
                 .writes("");
     }
@@ -140,13 +140,13 @@ class InstallWaitTest {
                 .answers("WaitForGeneration", PROVEN);
         CommandResult.at(node, "member create be4 10.30.0.3:8080 --pool web --segment p3 --wait installed")
                 .endsWith(ExitCode.SUCCESS)
-                .says("member be4 created, committed with revision 19");
+                .says("member be4 created, committed as revision 19");
         assertEquals(19, ((WaitForGenerationRequest) node.requests().getLast()).getRevision());
     }
 
     @ParameterizedTest
     @CsvSource({
-        "pool wait web, 0, 0, the present generation of pool web",
+        "pool wait web, 0, 0, the current generation of pool web",
         "pool wait web --generation 6, 6, 0, generation 6 of pool web",
         "pool wait web --revision 18, 0, 18, revision 18 of pool web"
     })
@@ -154,7 +154,7 @@ class InstallWaitTest {
         node.answers("WaitForGeneration", NOT_YET).answers("WaitForGeneration", PROVEN);
         CommandResult.at(node, line)
                 .endsWith(ExitCode.SUCCESS)
-                .says("lbctl: waiting for %s: proven by 1 of 3; missing n2 (INSTALLING)".formatted(words))
+                .says("lbctl: waiting for %s: verified by 1 of 3 nodes; missing n2 (INSTALLING)".formatted(words))
                 .writesGolden("proven.txt");
         var asked = (WaitForGenerationRequest) node.requests().getFirst();
         assertEquals("web", asked.getPool());
@@ -196,8 +196,8 @@ class InstallWaitTest {
                 .answers("ExplainMember", explained(100, Ruling.RULING_MAJORITY_UP, ""));
         CommandResult.at(node, "member enable web/be1 --wait serving")
                 .endsWith(ExitCode.SUCCESS)
-                .says("web/be1 does not serve yet: a majority sees it down (connection refused)")
-                .says("web/be1 serves, on 2 nodes");
+                .says("web/be1 is not serving yet: a majority sees it down (connection refused)")
+                .says("web/be1 is serving on 2 nodes");
         assertEquals(7, ((WaitForGenerationRequest) node.requests().getLast()).getGeneration());
     }
 
@@ -217,7 +217,7 @@ class InstallWaitTest {
                 .answersAfter(Duration.ofSeconds(1), "ExplainMember", DOWN);
         CommandResult.at(node, "member replace web/be1 10.20.0.9 --timeout 1400ms")
                 .endsWith(ExitCode.FAILURE)
-                .says("it may serve later: wait longer with --timeout");
+                .says("the member may serve later: raise --timeout");
     }
 
     @Test
@@ -233,8 +233,8 @@ class InstallWaitTest {
             CommandResult.line("member enable web/be1 --wait serving --timeout 1h --endpoints %s,%s"
                             .formatted(node.endpoint(), other.endpoint()))
                     .endsWith(ExitCode.SUCCESS)
-                    .says("asking the next node")
-                    .says("web/be1 serves");
+                    .says("trying the next node")
+                    .says("web/be1 is serving on");
         }
     }
 
@@ -273,8 +273,8 @@ class InstallWaitTest {
                 .answers("ExplainMember", explained(7, Ruling.RULING_MAJORITY_UP, ""));
         CommandResult.at(node, "member replace web/be1 " + typed)
                 .endsWith(ExitCode.SUCCESS)
-                .says("web/be1-3 serves")
-                .says("web/be1 drained, deleted in 1h");
+                .says("web/be1-3 is serving on")
+                .says("web/be1 drained, will be deleted in 1h");
         Member created = node.requests().stream()
                 .filter(CreateMemberRequest.class::isInstance)
                 .map(request -> ((CreateMemberRequest) request).getMember())
@@ -298,7 +298,7 @@ class InstallWaitTest {
         replacing(member("be1", "10.20.0.2:8080")).answers("ExplainMember", DOWN);
         CommandResult.at(node, "member replace web/be1 10.20.0.9 --timeout 1200ms")
                 .endsWith(ExitCode.FAILURE)
-                .says("web/be1 stays as it is; go on with the same command, or take be1-2 out");
+                .says("web/be1 is unchanged; repeat the command to resume, or remove be1-2");
         assertTrue(node.requests().stream().noneMatch(DrainMemberRequest.class::isInstance));
     }
 
@@ -308,7 +308,7 @@ class InstallWaitTest {
                 .answers("ExplainMember", explained(7, Ruling.RULING_MAJORITY_UP, ""));
         CommandResult.at(node, "member replace web/be1 10.20.0.9")
                 .endsWith(ExitCode.SUCCESS)
-                .says("web/fresh serves");
+                .says("web/fresh is serving on");
         assertTrue(node.requests().stream().noneMatch(CreateMemberRequest.class::isInstance));
     }
 
@@ -317,6 +317,6 @@ class InstallWaitTest {
         replacing(member("be2", "10.20.0.2:8080"));
         CommandResult.at(node, "member replace web/be1 10.20.0.9")
                 .endsWith(ExitCode.FAILURE)
-                .says("there is no member 'web/be1': 'lbctl member list --pool web'");
+                .says("member 'web/be1' does not exist; see 'lbctl member list --pool web'");
     }
 }

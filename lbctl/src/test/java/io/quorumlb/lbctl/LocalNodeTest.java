@@ -42,7 +42,7 @@ class LocalNodeTest {
         Path socket = directory.resolve("api.sock");
         CommandResult.line("--endpoints unix:%s,%s cluster status".formatted(socket, node.endpoint()))
                 .endsWith(ExitCode.SUCCESS)
-                .says("lbctl: unix:%s cannot be opened: No such file or directory; asking the next node"
+                .says("lbctl: unix:%s cannot open the socket: No such file or directory; trying the next node"
                         .formatted(socket))
                 .writesGolden("converged.txt");
     }

@@ -73,7 +73,7 @@ class ManifestApplyTest {
                 - {name: plain, vip: 10.97.0.1, port: 80, pool: plain}
                 """));
 
-        assertTrue(diff.endsWith(ExitCode.SUCCESS).out().startsWith("nothing to change"), diff::toString);
+        assertTrue(diff.endsWith(ExitCode.SUCCESS).out().startsWith("no changes"), diff::toString);
     }
 
     @Test
@@ -120,7 +120,7 @@ class ManifestApplyTest {
         CommandResult ran =
                 cluster.run("apply -f " + file).endsWith(ExitCode.FAILURE).says("export again");
 
-        assertFalse(ran.err().contains("try again"), ran::toString);
+        assertFalse(ran.err().contains("retry"), ran::toString);
         Matcher option = Pattern.compile("--expected-revision \\d+").matcher(ran.err());
         assertTrue(option.find(), ran::toString);
         String apply = "apply -f %s %s".formatted(file, option.group());

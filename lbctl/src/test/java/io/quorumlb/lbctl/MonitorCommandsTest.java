@@ -152,8 +152,8 @@ class MonitorCommandsTest {
                 SetHealthMonitorResponse.newBuilder().setRevision(18).build());
         CommandResult.at(node, "monitor set web " + options)
                 .endsWith(ExitCode.SUCCESS)
-                .says("'lbctl undo 18' takes it back")
-                .writes("monitor of pool web set, revision 18\n");
+                .says("To revert: lbctl undo 18")
+                .writes("monitor of pool web updated, revision 18\n");
         assertEquals(
                 SetHealthMonitorRequest.newBuilder()
                         .setPool("web")
@@ -169,11 +169,11 @@ class MonitorCommandsTest {
         Files.writeString(file, "-----BEGIN EC PRIVATE KEY-----");
         CommandResult.at(node, "monitor set web --probe-ca " + file)
                 .endsWith(ExitCode.USAGE)
-                .says("it holds a private key");
+                .says("the file contains a private key");
         Files.writeString(file, "web.example.com");
         CommandResult.at(node, "monitor set web --probe-ca " + file)
                 .endsWith(ExitCode.USAGE)
-                .says("it holds no certificate");
+                .says("the file contains no");
         assertEquals(List.of(), node.requests());
     }
 
@@ -184,9 +184,8 @@ class MonitorCommandsTest {
         String out = CommandResult.at(node, "monitor list")
                 .endsWith(ExitCode.SUCCESS)
                 .out();
-        assertTrue(
-                out.contains("/health expects 200 expects \"ok\" certificate of a known authority for a.example"), out);
-        assertTrue(out.contains("service a.B certificate of its authority for a.example"), out);
+        assertTrue(out.contains("/health expects 200 expects \"ok\" certificate from a system CA for a.example"), out);
+        assertTrue(out.contains("service a.B certificate from the pool's CA for a.example"), out);
     }
 
     @Test
@@ -197,7 +196,7 @@ class MonitorCommandsTest {
                 SetHealthMonitorResponse.newBuilder().setRevision(17).build());
         CommandResult.at(node, "monitor set web --monitor http --rise 2")
                 .endsWith(ExitCode.SUCCESS)
-                .writes("nothing to change, revision 17\n");
+                .writes("no changes, revision 17\n");
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class NodeAddTest {
     private static final Pattern INVITATION = Pattern.compile(
-            "on the new machine within 15 minutes: lbnode join 192\\.0\\.2\\.11:8443/([A-Z0-9-]+) --uplink");
+            "on the new host within 15 minutes: lbnode join 192\\.0\\.2\\.11:8443/([A-Z0-9-]+) --uplink");
     private static final ClusterNode N1 = ClusterNode.newBuilder()
             .setId("n1")
             .setAddress("192.0.2.11")
@@ -64,10 +64,10 @@ class NodeAddTest {
                                 .build());
         String line = "node add N4 --address 192.0.2.14 --ca " + ca;
         CommandResult first = CommandResult.at(node, line).endsWith(ExitCode.SUCCESS);
-        assertTrue(first.out().startsWith("n4 belongs to the cluster; it votes once"), first::toString);
+        assertTrue(first.out().startsWith("node n4 added; it becomes a voter once"), first::toString);
         String firstKey = offered(first).getKey();
         CommandResult second = CommandResult.at(node, line).endsWith(ExitCode.SUCCESS);
-        assertEquals("n4 belongs to the cluster already and has not joined yet: it still can\n", second.out());
+        assertEquals("node n4 was already added and can still join\n", second.out());
 
         JoinOffer offered = offered(second);
         assertEquals("n4", offered.getNode());

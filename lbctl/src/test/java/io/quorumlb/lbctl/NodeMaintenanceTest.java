@@ -48,13 +48,13 @@ class NodeMaintenanceTest {
                 GIVEN_AWAY + "packets: 7");
         CommandResult ran = run("node maintenance " + words + " --reason disk").endsWith(ExitCode.SUCCESS);
         assertEquals("""
-            n2 can be restarted; it stays out of traffic until 'lbctl node maintenance off n2'
+            n2 can be restarted; it stays in maintenance until 'lbctl node maintenance off n2'
             """, ran.out());
         assertEquals("""
             lbctl: routes withdrawn
-            lbctl: gateways with n1
-            lbctl: n3 leads
-            lbctl: quiet for 5 s
+            lbctl: gateways moved to n1
+            lbctl: n3 is the leader
+            lbctl: no traffic for 5 s
             """, ran.err());
         assertEquals(
                 SetNodeMaintenanceRequest.newBuilder()
@@ -70,7 +70,7 @@ class NodeMaintenanceTest {
         progress(IN + "announced: true leader: 'n2' packets: 7");
         CommandResult ran = run("node maintenance on n2 --timeout 600ms").endsWith(ExitCode.FAILURE);
         assertEquals("""
-            do not restart n2 yet: its routes are still announced; it still leads. It stays in maintenance: wait on with the same command
+            do not restart n2 yet: its routes are still announced; it is still the leader. It stays in maintenance; repeat the command to keep waiting
             """, ran.out());
     }
 
@@ -79,7 +79,7 @@ class NodeMaintenanceTest {
         progress(GIVEN_AWAY);
         CommandResult ran = run("node maintenance on n2 --timeout 3s").endsWith(ExitCode.FAILURE);
         assertEquals("""
-            do not restart n2 yet: n1 does not hear from it whether packets still come: ask another node, with --endpoints. It stays in maintenance: wait on with the same command
+            do not restart n2 yet: node n1 receives no traffic counters from it; query another node with --endpoints. It stays in maintenance; repeat the command to keep waiting
             """, ran.out());
     }
 
@@ -92,13 +92,13 @@ class NodeMaintenanceTest {
                 back + "serving: true announced: true " + home.formatted("n1"),
                 back + "serving: true announced: true " + home.formatted("n2"));
         CommandResult ran = run("node maintenance off N2").endsWith(ExitCode.SUCCESS);
-        assertEquals("n2 carries traffic again\n", ran.out());
+        assertEquals("n2 is forwarding again\n", ran.out());
         assertEquals("""
             lbctl: not ready: pool web: INSTALLING
-            lbctl: its switch holds what is committed
+            lbctl: slot tables verified in the switch
             lbctl: routes announced
-            lbctl: gateways come home once it has been well for 10 s
-            lbctl: gateways at home
+            lbctl: gateways return once the node has been healthy for 10 s
+            lbctl: gateways returned
             """, ran.err());
     }
 
@@ -106,7 +106,9 @@ class NodeMaintenanceTest {
     void whoDoesNotWaitIsToldHowToSeeTheRest() throws TextFormat.ParseException {
         progress();
         CommandResult ran = run("node maintenance on n2 --no-wait").endsWith(ExitCode.SUCCESS);
-        assertEquals("n2 leaves traffic; 'lbctl node maintenance on n2' tells when it can be restarted\n", ran.out());
+        assertEquals(
+                "n2 is entering maintenance; 'lbctl node maintenance on n2' waits until it can be restarted\n",
+                ran.out());
     }
 
     @Test
@@ -125,10 +127,10 @@ class NodeMaintenanceTest {
             quoteCharacter = '"',
             value = {
                 "node maintenance| 'lbctl node list' shows the nodes",
-                "node maintenance n2| given is 'n2'",
-                "node maintenance on| given is 'on'",
-                "node maintenance on n1 n2| given is 'on n1 n2'",
-                "node maintenance off n2 --force| --reason and --force are for 'on'",
+                "node maintenance n2| got 'n2'",
+                "node maintenance on| got 'on'",
+                "node maintenance on n1 n2| got 'on n1 n2'",
+                "node maintenance off n2 --force| --reason and --force apply only to 'on'",
             })
     void aWrongLineSaysWhatIsRight(String line, String part) {
         var _ = run(line).endsWith(ExitCode.USAGE).says(part);

@@ -92,7 +92,7 @@ class ObjectCommandsTest {
     @Test
     void aListThatDoesNotEndIsGivenUp() {
         node.answers("ListPools", pools("t1", "a"));
-        CommandResult.at(node, "pool list").endsWith(ExitCode.UNKNOWN).says("does not end");
+        CommandResult.at(node, "pool list").endsWith(ExitCode.UNKNOWN).says("repeated a page token");
     }
 
     @Test
@@ -135,7 +135,7 @@ class ObjectCommandsTest {
         node.fails("ListPools", Status.NOT_FOUND.withDescription("pool 'wbe' does not exist"));
         CommandResult.at(node, "pool show wbe")
                 .endsWith(ExitCode.FAILURE)
-                .says("pool 'wbe' does not exist; list what there is and check the name")
+                .says("pool 'wbe' does not exist; list the existing objects and check the name")
                 .writes("");
     }
 

@@ -291,13 +291,13 @@ class OperationCommandsTest {
         node.answers("GetClusterStatus", Samples.converged());
         CommandResult ran = CommandResult.at(node, "cluster leader").endsWith(ExitCode.SUCCESS);
         assertEquals(
-                "n1 leads in term %d\n"
+                "n1 is the leader in term %d\n"
                         .formatted(Samples.converged().getNodes(0).getReport().getTerm()),
                 ran.out());
         var headless = Samples.converged().toBuilder();
         headless.getNodesBuilder(0).setReachable(false);
         try (var other = new FakeNode().answers("GetClusterStatus", headless.build())) {
-            CommandResult.at(other, "cluster leader").endsWith(ExitCode.UNKNOWN).writes("no leader is known to n1\n");
+            CommandResult.at(other, "cluster leader").endsWith(ExitCode.UNKNOWN).writes("node n1 knows of no leader\n");
         }
     }
 
@@ -324,7 +324,7 @@ class OperationCommandsTest {
                         "RollbackPool",
                         parse("pool: 'web' generation: 5", RollbackPoolRequest.class),
                         RollbackPoolResponse.newBuilder().setRevision(18).build(),
-                        "pool web is configured as in generation 5 already\n"),
+                        "pool web already matches generation 5\n"),
                 Arguments.of(
                         "member release web/be1 --wait committed",
                         "ReleaseMember",
@@ -338,13 +338,13 @@ class OperationCommandsTest {
                                 "pool: 'web' member: 'be1' deadline_millis: 600000 final_action: DRAIN_ACTION_DELETE",
                                 DrainMemberRequest.class),
                         DrainMemberResponse.newBuilder().setRevision(18).build(),
-                        "web/be1 drained, deleted in 10m00s with the connections that it still has then, revision 18\n"),
+                        "web/be1 drained, will be deleted in 10m00s even if connections remain, revision 18\n"),
                 Arguments.of(
                         "member enable web/be1 --ramp 10m --steps 5 --wait committed",
                         "EnableMember",
                         parse("pool: 'web' member: 'be1' ramp_millis: 600000 ramp_steps: 5", EnableMemberRequest.class),
                         EnableMemberResponse.newBuilder().setRevision(18).build(),
-                        "web/be1 enabled, takes its whole weight in 10m00s, revision 18\n"));
+                        "web/be1 enabled, reaches its full weight in 10m00s, revision 18\n"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -369,16 +369,16 @@ class OperationCommandsTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "member hold web/be1 --for 10m| --down or --up, one of them",
-                "member hold web/be1 --down --up --for 10m| --down or --up, one of them",
+                "member hold web/be1 --for 10m| specify exactly one of --down and --up",
+                "member hold web/be1 --down --up --for 10m| specify exactly one of --down and --up",
                 "member hold web/be1 --down| --for",
-                "member hold web/be1 --down --for 8d| '8d' is not a time 1s..7d",
-                "member hold web/be1 --down --for soon| 'soon' is not a time",
-                "member drain web/be1 --deadline 10m| --deadline and --then belong together",
-                "member drain web/be1 --then delete| --deadline and --then belong together",
-                "member drain web/be1 --wait gone| --wait gone: a member is gone when it has got nothing for 30 s",
-                "member weight web/be1 3 --wait gone| --wait: 'gone' is for 'lbctl member drain'",
-                "member drain web/be1 --deadline 10m --then explode| --then: 'explode' is none of [delete]",
+                "member hold web/be1 --down --for 8d| '8d' is not a duration in 1s..7d",
+                "member hold web/be1 --down --for soon| 'soon' is not a duration",
+                "member drain web/be1 --deadline 10m| --deadline and --then must be used together",
+                "member drain web/be1 --then delete| --deadline and --then must be used together",
+                "member drain web/be1 --wait gone| --wait gone needs 30 s without packets",
+                "member weight web/be1 3 --wait gone| --wait: 'gone' applies only to 'lbctl member drain'",
+                "member drain web/be1 --deadline 10m --then explode| --then: 'explode' is not one of [delete]",
             })
     void wrongLinesAreUsageErrors(String line, String part) {
         CommandResult.line(line).endsWith(ExitCode.USAGE).says(part).writes("");

@@ -211,7 +211,7 @@ class ReadCommandsTest {
         slots.setOwners(17, slots.getOwners(17) % 4 + 1);
         node.answers("GetPoolSlots", slots.build());
         CommandResult ran = CommandResult.at(node, "pool slots web").endsWith(ExitCode.FAILURE);
-        assertTrue(ran.out().contains("(recomputed here: DIFFERENT)"), ran.out());
+        assertTrue(ran.out().contains("(recomputed locally: DIFFERENT)"), ran.out());
     }
 
     @Test

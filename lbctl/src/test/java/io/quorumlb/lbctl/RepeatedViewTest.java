@@ -60,25 +60,25 @@ class RepeatedViewTest {
     void outputThatIsNoTerminalIsRefused() {
         CommandResult.at(node, "pool list --watch")
                 .endsWith(ExitCode.USAGE)
-                .says("the output is none")
+                .says("--watch requires a terminal")
                 .writes("");
         assertEquals(List.of(), node.requests());
     }
 
     @Test
     void onlyTablesAreRedrawn() {
-        onTerminal("pool list --watch -o json").endsWith(ExitCode.USAGE).says("tables only");
+        onTerminal("pool list --watch -o json").endsWith(ExitCode.USAGE).says("supports only table output");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"member drain web/be1 --watch", "events --watch", "watch --watch"})
     void commandsThatDoMoreThanShowRefuse(String line) {
-        onTerminal(line).endsWith(ExitCode.USAGE).says("--watch is for commands that only show");
+        onTerminal(line).endsWith(ExitCode.USAGE).says("--watch applies only to read-only commands");
         assertEquals(List.of(), node.requests());
     }
 
     @Test
     void anIntervalIsADuration() {
-        onTerminal("pool list --watch --every soon").endsWith(ExitCode.USAGE).says("'soon' is not a time");
+        onTerminal("pool list --watch --every soon").endsWith(ExitCode.USAGE).says("'soon' is not a duration");
     }
 }

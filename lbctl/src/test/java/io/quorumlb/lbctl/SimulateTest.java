@@ -93,16 +93,16 @@ class SimulateTest {
         Files.writeString(file, "10.20.0.2:8080 1 1 1\n");
         CommandResult.line("maglev simulate --file " + file)
                 .endsWith(ExitCode.USAGE)
-                .says("members:1: 4 words");
+                .says("members:1: found 4 fields");
     }
 
     @Test
     void aPoolThatNoVersionTakesIsSaidAndNotTrue() {
         CommandResult ran =
                 CommandResult.line("maglev simulate --members 300 --slots 256").endsWith(ExitCode.FAILURE);
-        assertTrue(ran.out().contains("version 1 would be refused: quotas"), ran.out());
-        assertTrue(ran.out().contains("version 2 would be refused: member 198.18.0.100:80"), ran.out());
-        assertTrue(ran.out().contains("at least 512 slots would do"), ran.out());
+        assertTrue(ran.out().contains("so the quotas add up to 300 of 256 slots"), ran.out());
+        assertTrue(ran.out().contains("version 2 would be rejected: member 198.18.0.100:80"), ran.out());
+        assertTrue(ran.out().contains("use at least 512 slots"), ran.out());
     }
 
     @Test
@@ -119,16 +119,16 @@ class SimulateTest {
             value = {
                 "maglev simulate | no members",
                 "maglev simulate 10.20.0.2 | '10.20.0.2' is not address:port",
-                "maglev simulate fd00::2:80 | an IPv6 address stands in brackets",
-                "maglev simulate 10.20.0.2:80=1001 | weight '1001' of member 10.20.0.2:80 is not a whole number 0..1000",
+                "maglev simulate fd00::2:80 | put an IPv6 address in brackets",
+                "maglev simulate 10.20.0.2:80=1001 | weight '1001' of member 10.20.0.2:80 is not an integer in 0..1000",
                 "maglev simulate 10.20.0.2:80=2/3 | effective weight 3 of member 10.20.0.2:80",
                 "maglev simulate 10.20.0.2:80=much | weight 'much' of member 10.20.0.2:80",
                 "maglev simulate 10.20.0.2:80 10.20.0.2:80 | member 10.20.0.2:80 is given twice",
-                "maglev simulate 10.20.0.2:80 --slots 1000 | slots 1000: a power of two",
+                "maglev simulate 10.20.0.2:80 --slots 1000 | slots 1000: expected a power of two",
                 "maglev simulate 10.20.0.2:80 --pool-id 0 | pool id 0 is outside",
-                "maglev simulate 10.20.0.2:80 --picture 3 | --picture: '3' is none of [1, 2, none]",
+                "maglev simulate 10.20.0.2:80 --picture 3 | --picture: '3' is not one of [1, 2, none]",
                 "maglev simulate --members 70000 | --members 70000 is outside",
-                "maglev simulate --file /none/such | --file /none/such: there is no such file, and no folder /none",
+                "maglev simulate --file /none/such | --file /none/such: no such file, and no directory /none",
             })
     void wrongLinesAreUsageErrors(String line, String part) {
         CommandResult.line(line.strip())

@@ -108,8 +108,9 @@ class TlsTest {
         run("segment list" + endpoint() + ca() + " --tls-cert " + others.crt("client") + " --tls-key "
                         + others.key("client"))
                 .endsWith(ExitCode.FAILURE)
-                .says("the certificate was not shown: it is signed by CN=another-ca, the node takes those of CN=ca;"
-                        + " if another certificate stands between them, add it to the file");
+                .says(
+                        "the client certificate was not presented: it is issued by CN=another-ca, but the node accepts certificates issued by CN=ca;"
+                                + " if there is an intermediate CA, append its certificate to the file");
     }
 
     @Test
@@ -124,7 +125,7 @@ class TlsTest {
         try (var plain = new FakeNode()) {
             run("pool list --endpoints " + plain.endpoint() + " --token-file " + home.resolve("token"))
                     .endsWith(ExitCode.USAGE)
-                    .says("a token goes over TLS only: write https://" + plain.endpoint());
+                    .says("a token requires TLS: use https://" + plain.endpoint());
             assertEquals(List.of(), plain.requests());
         }
     }
@@ -134,17 +135,17 @@ class TlsTest {
         Files.writeString(home.resolve("token"), TOKEN + " and more");
         run("pool list" + endpoint() + ca() + " --token-file " + home.resolve("token"))
                 .endsWith(ExitCode.USAGE)
-                .says("printable ASCII characters without spaces expected");
+                .says("printable ASCII characters without spaces");
     }
 
     @Test
     void aNodeOfAnotherAuthorityOrNameIsNotAsked() throws Exception {
         run("pool list" + endpoint() + " --tls-ca " + files.crt("client"))
                 .endsWith(ExitCode.UNKNOWN)
-                .says("shows a certificate that --tls-ca does not trust");
+                .says("presented a certificate from an untrusted CA");
         run("pool list" + endpoint() + ca() + " --tls-server-name n2.example.org")
                 .endsWith(ExitCode.UNKNOWN)
-                .says("shows a certificate of another name: see --tls-server-name");
+                .says("presented a certificate for another host name");
         run("pool list" + endpoint() + ca() + " --tls-server-name n1.example.org")
                 .endsWith(ExitCode.SUCCESS);
         assertEquals(1, node.requests().size());
@@ -154,7 +155,7 @@ class TlsTest {
     void aPortWithTlsIsSaidToBeOne() {
         run("pool list --endpoints " + node.endpoint())
                 .endsWith(ExitCode.UNKNOWN)
-                .says(node.endpoint() + " speaks TLS: write https:// before it, or give --tls-ca");
+                .says(node.endpoint() + " requires TLS: prefix the endpoint with https://, or set a CA (see --tls-ca)");
     }
 
     @Test
@@ -162,7 +163,7 @@ class TlsTest {
         try (var plain = new FakeNode()) {
             run("pool list --endpoints https://" + plain.endpoint() + ca())
                     .endsWith(ExitCode.UNKNOWN)
-                    .says("does not speak TLS: write http:// before it if this is meant");
+                    .says("does not use TLS: prefix the endpoint with http:// if that is intended");
         }
     }
 
@@ -172,7 +173,7 @@ class TlsTest {
             Thread.ofVirtual().start(() -> refuse(plain));
             run("pool list --endpoints https://127.0.0.1:" + plain.getLocalPort() + ca())
                     .endsWith(ExitCode.UNKNOWN)
-                    .says("does not speak TLS: write http:// before it");
+                    .says("does not use TLS: prefix the endpoint with http://");
         }
     }
 
@@ -204,7 +205,7 @@ class TlsTest {
                 .out();
         assertTrue(shown.contains("\"endpoints\": \"https://" + node.endpoint() + "\""), shown);
         run("config delete-context other").endsWith(ExitCode.SUCCESS);
-        run("config show").endsWith(ExitCode.USAGE).says("there is no current context");
+        run("config show").endsWith(ExitCode.USAGE).says("no current context");
         Path file = home.resolve(".config/lbctl/config.yaml");
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         try (var beside = Files.list(home.resolve(".config/lbctl"))) {
@@ -225,7 +226,7 @@ class TlsTest {
                 Files.createFile(Files.createDirectory(home.resolve(".config")).resolve("lbctl"));
         run("config set-context site --endpoints n1:7403")
                 .endsWith(ExitCode.USAGE)
-                .says("it cannot be written: %s is no folder".formatted(taken));
+                .says("%s is not a directory".formatted(taken));
     }
 
     @Test
@@ -233,6 +234,6 @@ class TlsTest {
         Path file = home.resolve(".config/lbctl/config.yaml");
         Files.createDirectories(home.resolve(".config/lbctl"));
         Files.writeString(file, "current: a\ncontexts:\n  a:\n    tls: yes\n");
-        run("pool list").endsWith(ExitCode.USAGE).says(file + ": line 4: 'tls' is none of endpoints, tls-ca");
+        run("pool list").endsWith(ExitCode.USAGE).says(file + ": line 4: 'tls' is not one of endpoints, tls-ca");
     }
 }

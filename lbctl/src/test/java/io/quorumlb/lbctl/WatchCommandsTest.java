@@ -242,7 +242,7 @@ class WatchCommandsTest {
         CommandResult ran = CommandResult.line(
                         "--endpoints %s,%s watch --since 6".formatted(first.endpoint(), second.endpoint()))
                 .endsWith(ExitCode.FAILURE)
-                .says("asking the next node");
+                .says("trying the next node");
         assertEquals(2, ran.out().lines().count());
         assertEquals(List.<Message>of(waiting(7), waiting(8)), second.requests());
     }
@@ -252,12 +252,12 @@ class WatchCommandsTest {
         first.answers(LIST, page(7, change(7, service("n1")))).breaksOff(LIST);
         CommandResult.at(first, "watch --since 6 --timeout 700ms")
                 .endsWith(ExitCode.UNKNOWN)
-                .says("trying again after index 7")
-                .says("no node could answer");
+                .says("retrying from index 7")
+                .says("no node is available");
     }
 
     @Test
     void anIndexIsANumber() {
-        CommandResult.line("watch --since now").endsWith(ExitCode.USAGE).says("'now' is not a whole number");
+        CommandResult.line("watch --since now").endsWith(ExitCode.USAGE).says("'now' is not an integer");
     }
 }

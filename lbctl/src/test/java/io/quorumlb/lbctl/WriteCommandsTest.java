@@ -204,13 +204,13 @@ class WriteCommandsTest {
                         "SetMemberWeight",
                         "pool: 'web' member: 'be1' weight: 300 ramp_millis: 60000 ramp_steps: 6",
                         "revision: 18",
-                        "web/be1 has weight 300, takes all of it in 60.0s, revision 18"),
+                        "web/be1 has weight 300, reaches it in 60.0s, revision 18"),
                 write(
                         "member ramp web/be1 3 --wait committed",
                         "SetMemberCeiling",
                         "pool: 'web' member: 'be1' ceiling: 3",
                         "revision: 18",
-                        "web/be1 takes at most 3, revision 18"),
+                        "web/be1 is capped at effective weight 3, revision 18"),
                 write(
                         "member set-mac web/be1 02:00:00:00:00:07 --wait committed",
                         "SetMemberMac",
@@ -222,7 +222,7 @@ class WriteCommandsTest {
                         "SetMemberMac",
                         "pool: 'web' member: 'be1'",
                         "revision: 18",
-                        "web/be1 is asked for its MAC address, revision 18"),
+                        "web/be1 now resolves its MAC address by ARP/ND, revision 18"),
                 write(
                         "listener when-empty www pool=sorry",
                         "SetListenerWhenEmpty",
@@ -247,30 +247,30 @@ class WriteCommandsTest {
                         "SetPoolMinEligible",
                         "pool: 'web' min_eligible: 2",
                         "revision: 18",
-                        "pool web, once empty, is so until 2 members take traffic, revision 18"),
+                        "pool web now needs 2 eligible members to recover from empty, revision 18"),
                 write(
                         "pool compact web --moved-max 40 --wait committed",
                         "CompactPool",
                         "pool: 'web' moved_max: 40",
                         "revision: 18 retired: 'be5' moved: 36 collateral: 36",
-                        "pool web: 1 deleted members left the base [be5], 36 slots moved, 36 of them needlessly, revision 18"));
+                        "pool web: removed 1 deleted members [be5], 36 slots moved (36 collateral), revision 18"));
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "listener create l 10.99.0.10 --pool web                  | --port: missing",
-                "listener create l 10.99.0.10:80 --port 81 --pool web     | --port: '81' beside port '80' of the VIP",
-                "listener create l 10.99.0.10:http --pool web             | --port: 'http' is none of a port, a range",
-                "listener create l fd00::1 --port 80-all --pool web       | --port: '80-all' is none of",
-                "listener create l 10.99.0.10:80 --protocol any --pool web | --port: '80' with --protocol any",
-                "listener create l 10.99.0.10:80 --protocol sctp --pool web | --protocol: 'sctp' is none of [tcp, udp, any]",
+                "listener create l 10.99.0.10 --pool web                  | --port is required",
+                "listener create l 10.99.0.10:80 --port 81 --pool web     | --port '81' conflicts with port '80' of the VIP",
+                "listener create l 10.99.0.10:http --pool web             | --port: 'http' is not a port, a range",
+                "listener create l fd00::1 --port 80-all --pool web       | --port: '80-all' is not a port",
+                "listener create l 10.99.0.10:80 --protocol any --pool web | --port '80' is not valid with --protocol any",
+                "listener create l 10.99.0.10:80 --protocol sctp --pool web | --protocol: 'sctp' is not one of [tcp, udp, any]",
                 "listener create l [fd00::1:80 --pool web                 | VIP: '[fd00::1:80' is neither",
-                "listener create l 10.99.0.10:80 --pool web --when-empty open | --when-empty: 'open' is none of drop",
+                "listener create l 10.99.0.10:80 --pool web --when-empty open | --when-empty: 'open' is not one of drop",
                 "segment create p2 10.20.0.0/24 --gateway n1              | --gateway: 'n1' is not NODE=ADDRESS",
-                "pool create p --monitor udp --payload-hex 0g             | --payload-hex: '0g' is not pairs",
-                "pool create p --monitor udp --payload a --payload-hex 61 | --payload beside --payload-hex"
+                "pool create p --monitor udp --payload-hex 0g             | --payload-hex: '0g' is not valid hexadecimal",
+                "pool create p --monitor udp --payload a --payload-hex 61 | --payload and --payload-hex are mutually exclusive"
             })
     void whatCannotBeReadIsNotSent(String line, String words) {
         CommandResult.at(node, line).endsWith(ExitCode.USAGE).says(words).writes("");
@@ -328,16 +328,16 @@ class WriteCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "INVALID_ARGUMENT, NO, 'refused: weight 200 is outside 0..100; correct the value'",
-        "NOT_FOUND, NO, 'refused: weight 200 is outside 0..100'",
-        "ALREADY_EXISTS, NO, refused:",
-        "FAILED_PRECONDITION, NO, refused:",
-        "PERMISSION_DENIED, NO, refused:",
-        "UNIMPLEMENTED, NO, refused: the node does not know this call",
+        "INVALID_ARGUMENT, FAILURE, 'rejected: weight 200 is outside 0..100; correct the value'",
+        "NOT_FOUND, FAILURE, 'rejected: weight 200 is outside 0..100'",
+        "ALREADY_EXISTS, FAILURE, rejected:",
+        "FAILED_PRECONDITION, FAILURE, rejected:",
+        "PERMISSION_DENIED, FAILURE, rejected:",
+        "UNIMPLEMENTED, FAILURE, rejected: the node does not implement this RPC",
         "UNAVAILABLE, UNKNOWN, nothing was written",
-        "UNKNOWN, UNKNOWN, it may still be committed",
+        "UNKNOWN, UNKNOWN, the write may still be committed",
         "DEADLINE_EXCEEDED, UNKNOWN, --timeout",
-        "INTERNAL, UNKNOWN, the node failed"
+        "INTERNAL, UNKNOWN, node error"
     })
     void errorsAreOneSentence(Status.Code code, ExitCode exit, String part) {
         node.fails(

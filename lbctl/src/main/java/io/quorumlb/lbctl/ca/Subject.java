@@ -28,7 +28,8 @@ record Subject(String name, CertificateUse use, List<String> hosts) {
         if (!use.allows(name)) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "NAME '%s': expected %s with --for %s".formatted(name, use.nameRule(), use.optionValue()));
+                    "NAME '%s' is not valid with --for %s; expected %s"
+                            .formatted(name, use.optionValue(), use.nameRule()));
         }
         if (use != CertificateUse.NODE) {
             if (!addresses.isEmpty()) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
                 "Create or update a context. Saves the given --endpoints, --tls-ca, --tls-cert, --tls-key,"
                         + " --tls-server-name and --token-file; omitted options keep their values. The first context becomes current.")
 public final class ConfigSetContext implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Context name.")
+    @Parameters(paramLabel = "CONTEXT", description = "Context name.")
     private String name = "";
 
     @Override
@@ -26,7 +26,7 @@ public final class ConfigSetContext implements SessionCommand {
         if (!ContextCodec.NAME.matcher(name).matches()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "NAME '%s': expected 1..63 letters, digits and . _ -, starting with a letter or digit"
+                    "CONTEXT '%s': expected 1..63 letters, digits and . _ -, starting with a letter or digit"
                             .formatted(name));
         }
         ConnectionSettings given = session.connectionSettings();

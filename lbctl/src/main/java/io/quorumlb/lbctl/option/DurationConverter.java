@@ -52,7 +52,7 @@ public class DurationConverter implements ITypeConverter<Duration> {
                         .formatted(
                                 text,
                                 limits,
-                                String.join(" or ", units),
+                                String.join(", ", units.subList(0, units.size() - 1)) + " or " + units.getLast(),
                                 text.matches("[1-9][0-9]?") ? text + "s" : "10s"));
     }
 

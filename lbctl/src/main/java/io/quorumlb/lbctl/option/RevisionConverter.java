@@ -15,6 +15,6 @@ public final class RevisionConverter implements ITypeConverter<Long> {
         } catch (NumberFormatException _) {
             // Reported below, like an out-of-range value.
         }
-        throw new TypeConversionException("'%s' is not an integer from 1 to %d".formatted(text, Long.MAX_VALUE));
+        throw new TypeConversionException("'%s' is not an integer of at least 1".formatted(text));
     }
 }
