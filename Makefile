@@ -87,7 +87,7 @@ bench-api: ## measure the API of the running lab with 10,000 members
 	@$(BENCH)/bench-api
 
 chaos: ## list the faults that can be injected into the running lab
-	@for fault in $$(grep -lsE --exclude=lib.sh "^ *(tell|record) " chaos/*); do sed -n "2,/^[^#]/s/^# //p" $$fault; echo; done
+	@for fault in $$(grep -lsE --exclude=lib.sh "^ *(announce_fault|record) " chaos/*); do sed -n "2,/^[^#]/s/^# //p" $$fault; echo; done
 
 soak: ## ten minutes of traffic with a fault every 20 s (SOAK_SECONDS=n); SEEDS=n simulates n clusters instead
 	@$(if $(SEEDS),verify/simulation/simulate --seeds $(SEEDS) $(if $(FROM),--from $(FROM)),chaos/soak $${SOAK_SECONDS:-600})

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Sourced by the faults. Each says what it does and what to expect, and undoes itself: at its end, on Ctrl-C, on TERM and when
-# it fails; at the end it says where to look. Not a program.
+# Helpers for the fault scripts. Source this file; do not run it. Each fault prints its action and the expected reaction,
+# reverts itself on exit (also on Ctrl-C, TERM or an error), and then prints the commands that show the result.
 
 CHAOS=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 FAULT=$(basename "$0")
@@ -16,8 +16,8 @@ case ${1:-} in
     ;;
 esac
 
-# target KIND TEXT: dies unless TEXT names one of the site's nodes or members (kind node, member, or host for either) and its
-# container runs; `name` is then its name. Capitals and the container's name will do.
+# target KIND TEXT: sets `name` to the lab node or member that TEXT names (KIND is node, member, or host for either).
+# Exits unless its container is running. TEXT is case-insensitive and may be the container's name.
 target() {
   local kind=$1 state
   name=${2,,}
@@ -26,18 +26,18 @@ target() {
     node:n[123] | member:be[1234] | host:n[123] | host:be[1234]) ;;
     node:*) die "node is '$2', must be n1 to n3" ;;
     member:*) die "member is '$2', must be be1 to be4" ;;
-    *) die "'$2' is no node (n1 to n3) and no member (be1 to be4)" ;;
+    *) die "'$2' is neither a node (n1 to n3) nor a member (be1 to be4)" ;;
   esac
   state=$(docker inspect -f '{{.State.Status}}' "quorumlb-$name" 2> /dev/null) || true
   case $state in
     running) ;;
-    paused) die "$name is frozen, by another fault or by hand; thaw it first: docker unpause quorumlb-$name" ;;
-    *) die "container quorumlb-$name does not run; start the site: make up" ;;
+    paused) die "$name is paused; resume it first: docker unpause quorumlb-$name" ;;
+    *) die "container quorumlb-$name is not running; start the lab: make up" ;;
   esac
 }
 
-# seconds TEXT: `held` is how long the fault lasts, `lasting` says it: 30 s if TEXT is empty; 20, 20s and 2m will do.
-# shellcheck disable=SC2034 # what it says is for the faults
+# seconds TEXT: sets `held` to the fault's duration and `lasting` to its description. Accepts 20, 20s or 2m; the default is 30 s.
+# shellcheck disable=SC2034 # used by the fault scripts
 seconds() {
   held=${1:-$HELD_SECONDS}
   lasting="until Ctrl-C"
@@ -50,18 +50,18 @@ seconds() {
   lasting="for $held s"
 }
 
-# tell DOES EXPECT [COMMAND...]: says both; the commands of lbctl are for the end. `asked` is the node to ask them on.
-tell() {
+# announce_fault ACTION EXPECTATION [COMMAND...]: prints both, and saves the lbctl commands for print_hints.
+announce_fault() {
   echo "$FAULT: $1"
   echo "expect: $2"
-  look=("${@:3}")
-  asked=n1
-  [[ ${name:-} != n1 ]] || asked=n2
+  hints=("${@:3}")
+  hint_node=n1
+  [[ ${name:-} != n1 ]] || hint_node=n2
 }
 
-show_where() {
+print_hints() {
   local command
-  for command in "${look[@]}"; do echo "look: docker exec quorumlb-$asked lbctl $command"; done
+  for command in "${hints[@]}"; do echo "check: docker exec quorumlb-$hint_node lbctl $command"; done
 }
 
 # record TARGET PHASE: appends one line to today's history; phase is begin, end or recovered.
@@ -74,8 +74,8 @@ record() {
   echo "$now $FAULT $1 $2"
 }
 
-# during TARGET SECONDS BEGIN UNDO: runs the command BEGIN, waits, and runs UNDO whatever ends it. UNDO must do for a BEGIN that
-# has failed half way.
+# during TARGET SECONDS BEGIN UNDO: runs BEGIN, waits, and runs UNDO however the script exits. UNDO must also work after
+# a partly failed BEGIN.
 during() {
   local target=$1 lasts=$2 begin=$3
   undo_command=$4 undo_target=$target
@@ -92,12 +92,12 @@ during() {
 undo() {
   trap '' HUP INT TERM
   [[ -n $(jobs -p) ]] && kill "$(jobs -p)" 2> /dev/null
-  $undo_command || echo "$FAULT: cannot undo on $undo_target; by hand: $undo_command" >&2
+  $undo_command || echo "$FAULT: cannot undo on $undo_target; run manually: $undo_command" >&2
   record "$undo_target" end
-  show_where
+  print_hints
 }
 
-# await SECONDS COMMAND...: asks until COMMAND succeeds; fails if it does not within the time.
+# await SECONDS COMMAND...: polls until COMMAND succeeds; fails on a timeout.
 await() {
   local deadline=$((SECONDS + $1))
   shift
@@ -107,26 +107,26 @@ await() {
   done
 }
 
-# Of a controller, by its own page: not by lbctl, each start of which takes what a controller that starts needs.
+# Read a controller's state from its metrics. Starting lbctl would take CPU from a controller that is starting up.
 controller() { docker exec "quorumlb-$1" cat /run/quorumlb/controller.pid 2> /dev/null || true; }
 metrics() { docker exec "quorumlb-$1" curl -sf http://127.0.0.1:7480/metrics || true; }
-# metric NODE NAME: the sum of a meter's values.
+# metric NODE NAME: prints the sum of a metric's series.
 metric() { metrics "$1" | awk -v name="$2" '{ split($1, key, "{") } key[1] == name { sum += $2 } END { print sum + 0 }'; }
-# proven NODE: it has proven every pool's table and announces.
-proven() {
-  metrics "$1" | awk '/^quorumlb_pool_converged[{]/ { ++pools; proven += $2 } /^quorumlb_announced / { announced = $2 }
-    END { exit !(pools > 0 && proven == pools && announced == 1) }'
+# verified NODE: succeeds if the node has verified every pool's table and announces its VIPs.
+verified() {
+  metrics "$1" | awk '/^quorumlb_pool_converged[{]/ { ++pools; verified += $2 } /^quorumlb_announced / { announced = $2 }
+    END { exit !(pools > 0 && verified == pools && announced == 1) }'
 }
 
-# since MICROSECONDS: the time that has passed since a value of ${EPOCHREALTIME/./}.
+# since MICROSECONDS: prints the time elapsed since a value of ${EPOCHREALTIME/./}.
 since() { printf '%d.%d s' $(((${EPOCHREALTIME/./} - $1) / 1000000)) $(((${EPOCHREALTIME/./} - $1) / 100000 % 10)); }
 
-# On members: a server that is killed stays down until it is let start.
+# A killed server stays down until release_servers.
 # shellcheck disable=SC2016 # expanded in the member
 kill_servers() { for member in "$@"; do docker exec "quorumlb-$member" bash -c 'touch /run/held-down; kill -9 "$(< /run/server.pid)" || true'; done; }
-let_start() { for member in "$@"; do docker exec "quorumlb-$member" rm -f /run/held-down; done; }
+release_servers() { for member in "$@"; do docker exec "quorumlb-$member" rm -f /run/held-down; done; }
 
-# filter HOST FAMILY TABLE: a table of nftables with the chains of standard input, in place of one that is there; unfilter removes it.
+# filter HOST FAMILY TABLE: creates or replaces an nftables table with the chains on standard input; unfilter removes it.
 filter() {
   { echo "add table $2 $3; delete table $2 $3; table $2 $3 {" && cat && echo "}"; } | docker exec -i "quorumlb-$1" nft -f -
 }

@@ -1,7 +1,7 @@
-"""What this machine sends to some others takes a way of its own, on which each packet waits and some are lost.
+"""Routes this host's packets to the given peers through a TUN device that delays and drops them.
 
-Arguments: network card, own address, milliseconds, percent lost, other addresses. Runs in a container of the site, on any kernel
-with TUN devices, and until its standard input ends: the device goes with it, and the route through it.
+Arguments: interface, local address, delay in milliseconds, loss in percent, peer addresses. Runs in a lab container, on any
+kernel with TUN devices, until its standard input closes. The device and its routes disappear when it exits.
 """
 import fcntl
 import heapq
@@ -17,7 +17,7 @@ import time
 TUNSETIFF = 0x400454CA
 IFF_TUN, IFF_NO_PI = 0x0001, 0x1000
 DEVICE = "slow-path"
-# The spread around the delay, as a part of it.
+# The jitter, as a fraction of the delay.
 JITTER = 0.2
 
 
@@ -33,7 +33,7 @@ def slow_device(own: str, others: list[str]) -> int:
 def main() -> None:
     card, own, millis, lost, *others = sys.argv[1:]
     delay, loss = int(millis) / 1000, float(lost) / 100
-    # Bound to the card, so that it does not take the slow way again.
+    # Bound to the interface, so that its packets bypass the TUN device.
     fast = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW)
     fast.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, card.encode())
     device = slow_device(own, others)
@@ -48,7 +48,7 @@ def main() -> None:
             return
         if device in readable:
             packet = os.read(device, 65536)
-            # IPv6 multicasts to its neighbours on every new device; nobody is there.
+            # Ignore the IPv6 multicasts that the kernel sends on every new device.
             if packet[0] >> 4 == 4 and random.random() >= loss:
                 heapq.heappush(waiting, (time.monotonic() + delay * random.uniform(1 - JITTER, 1 + JITTER), packet))
 

@@ -1,7 +1,7 @@
-# The nodes' switches take frames by AF_XDP instead of packet sockets: QUORUMLB_OVERRIDES=af-xdp make up
+# Uses AF_XDP ports instead of packet sockets: QUORUMLB_OVERRIDES=af-xdp make up
 #
-# Loading the XDP program takes SYS_ADMIN, locking the memory of the rings IPC_LOCK. One thread of each switch polls all the time: on a machine with
-# fewer cores than nodes the site gets slower, not faster.
+# Loading the XDP program needs SYS_ADMIN, and locking the rings' memory needs IPC_LOCK. Each switch busy-polls on one thread,
+# so this slows the lab down on a host with fewer cores than nodes.
 x-af-xdp: &af-xdp
   cap_add: [SYS_ADMIN, IPC_LOCK]
   environment: {PORT_TYPE: af_xdp}

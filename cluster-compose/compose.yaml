@@ -1,10 +1,10 @@
-# The site: three LB nodes, an ECMP router, a client and four members on two segments.
+# The lab: three nodes, an ECMP router, a client and four members in two segments.
 #
-# Data networks have neither a host's IPv4 address nor masquerading: a masquerading or internal Docker network rewrites or
-# drops packets that carry a client's address. Docker's default gateway is parked at .254 so that .1 is free; for IPv6
-# the host has it, at ::ffff, and no container keeps a route to it.
-# Where frames of a bridge pass iptables, Docker 28.2 and newer drop on each bridge what is addressed to a container of another:
-# here that is every request. Older engines do not know the option that names the bridges which may, and ignore it.
+# Data networks have no host IPv4 address and no masquerading, because a masquerading or internal Docker network rewrites or
+# drops packets that carry a client's address. Docker's default gateway is parked at .254 to leave .1 free. For IPv6 the host
+# holds it, at ::ffff, and containers delete their route to it.
+# If bridged frames pass through iptables, Docker 28.2 and newer drop packets for a container on another bridge, which here
+# is every request. trusted_host_interfaces allows them; older engines ignore that option.
 # Images are built by `cluster-compose/images`; nothing is pulled.
 name: quorumlb
 
@@ -21,7 +21,7 @@ x-node: &node
     net.ipv4.ip_forward: 0
     net.ipv4.conf.all.arp_ignore: 1
     net.ipv4.conf.all.arp_announce: 2
-    # No router advertisements and no wait for duplicates: every address here is given.
+    # All addresses are static: no router advertisements and no duplicate address detection.
     net.ipv6.conf.all.disable_ipv6: 0
     net.ipv6.conf.default.disable_ipv6: 0
     net.ipv6.conf.all.forwarding: 0
@@ -37,7 +37,7 @@ x-peer: &peer
   tmpfs: [/run]
   stop_grace_period: 2s
 
-x-site-bridges: &site-bridges "qlb-uplink:qlb-p2:qlb-p3:qlb-client"
+x-lab-bridges: &lab-bridges "qlb-uplink:qlb-p2:qlb-p3:qlb-client"
 
 x-member-sysctls: &member-sysctls
   net.ipv4.ip_forward: 0
@@ -87,7 +87,7 @@ services:
     container_name: quorumlb-router
     hostname: router
     command: [/opt/site/router]
-    # Elsewhere it is a machine of its own: nodes that are busy must not keep it from seeing who is alive.
+    # A real router has its own CPU. Busy nodes must not starve its BFD sessions.
     cpu_shares: 8192
     sysctls:
       net.ipv4.ip_forward: 1
@@ -158,7 +158,7 @@ networks:
       com.docker.network.bridge.name: qlb-uplink
       com.docker.network.bridge.enable_ip_masquerade: "false"
       com.docker.network.bridge.inhibit_ipv4: "true"
-      com.docker.network.bridge.trusted_host_interfaces: *site-bridges
+      com.docker.network.bridge.trusted_host_interfaces: *lab-bridges
     enable_ipv6: true
     ipam:
       config:
@@ -169,7 +169,7 @@ networks:
       com.docker.network.bridge.name: qlb-p2
       com.docker.network.bridge.enable_ip_masquerade: "false"
       com.docker.network.bridge.inhibit_ipv4: "true"
-      com.docker.network.bridge.trusted_host_interfaces: *site-bridges
+      com.docker.network.bridge.trusted_host_interfaces: *lab-bridges
     enable_ipv6: true
     ipam:
       config:
@@ -180,7 +180,7 @@ networks:
       com.docker.network.bridge.name: qlb-p3
       com.docker.network.bridge.enable_ip_masquerade: "false"
       com.docker.network.bridge.inhibit_ipv4: "true"
-      com.docker.network.bridge.trusted_host_interfaces: *site-bridges
+      com.docker.network.bridge.trusted_host_interfaces: *lab-bridges
     enable_ipv6: true
     ipam:
       config:
@@ -191,7 +191,7 @@ networks:
       com.docker.network.bridge.name: qlb-client
       com.docker.network.bridge.enable_ip_masquerade: "false"
       com.docker.network.bridge.inhibit_ipv4: "true"
-      com.docker.network.bridge.trusted_host_interfaces: *site-bridges
+      com.docker.network.bridge.trusted_host_interfaces: *lab-bridges
     enable_ipv6: true
     ipam:
       config:

@@ -1,4 +1,4 @@
-# `make up OBSERVE=1`: Prometheus beside the site. What it has stored goes with its container.
+# `make up OBSERVE=1` adds Prometheus to the lab. Its data is removed with its container.
 services:
   prometheus:
     image: quorumlb/observe

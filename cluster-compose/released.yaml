@@ -1,4 +1,5 @@
-# Nodes of a released version (verify/release/released-image): QUORUMLB_OVERRIDES=released make up. One of them is upgraded with its data by
+# Runs the nodes from a released version (verify/release/released-image): QUORUMLB_OVERRIDES=released make up
+# To upgrade one node and keep its data:
 # cluster-compose/compose up -d --no-deps n1
 services:
   n1: &released {image: quorumlb/node-released}

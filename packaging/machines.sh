@@ -1,12 +1,12 @@
 # shellcheck shell=bash disable=SC2034
-# Sourced by `test` and `test-upgrade`: bare Debian machines, containers of systemd-nspawn. Not a program.
+# Minimal Debian hosts in systemd-nspawn containers, for `test` and `test-upgrade`. Source this file; do not run it.
 
 source "$(dirname "${BASH_SOURCE[0]}")/../cluster-compose/lib.sh"
-ROOTS=${QUORUMLB_ROOTS:-/var/cache/quorumlb-roots} KEYS=/usr/share/keyrings/debian-archive-keyring.gpg
-# What the packages depend on is fetched before, as the machines have no way out.
+ROOTS=${QUORUMLB_ROOTS:-/var/cache/quorumlb-roots}
+# The packages' dependencies are downloaded in advance, because the test hosts have no external network.
 FETCHED='openvswitch-switch bird2 nftables ethtool iproute2 procps python3'
 
-# need PROGRAM[:PACKAGE]...: installs what is missing on this machine; the log is $1.
+# need LOG PROGRAM[:PACKAGE]...: installs the missing programs on this host.
 need() {
   local -r log=$1
   local program missing=()
@@ -15,7 +15,7 @@ need() {
   done
   ((${#missing[@]})) || return 0
   { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}"; } > "$log" 2>&1 \
-    || die "apt-get failed; its log: $log"
+    || die "apt-get failed; log: $log"
 }
 
 make_root() {
@@ -30,13 +30,13 @@ make_root() {
 }
 root_at() { echo "$(basename "$0"): Debian's packages: $(packages_done "$1")"; }
 
-# root RELEASE NAME [PACKAGE,...]: has a bare Debian in $ROOTS/NAME, with further packages; the first call makes it, by Debian's mirror.
+# root RELEASE NAME [PACKAGE,...]: creates a minimal Debian with extra packages in $ROOTS/NAME, unless it exists.
 root() {
   local -r at=$ROOTS/$2
   [[ ! -d $at ]] || return 0
   mkdir -p "$ROOTS"
-  step "$(basename "$0"): making a bare Debian $1 (log: $at.log)"
-  logged "$at.log" root_at make_root "$1" "$at" "${3:-}" || die "making it failed; log: $at.log"
+  step "$(basename "$0"): creating a minimal Debian $1 (log: $at.log)"
+  logged "$at.log" root_at make_root "$1" "$at" "${3:-}" || die "mmdebstrap failed; log: $at.log"
 }
 
 # manual PAGE HEADING NUMBER: prints a code block below a heading of a page in docs/
@@ -48,5 +48,5 @@ manual() {
     END { exit !found }' "$ROOT/docs/$1" || die "docs/$1 has no code block $3 below '$2'"
 }
 
-((EUID == 0)) || die "needs root, to start machines"
-compgen -G "$ROOT/packaging/target/quorumlb-node_*.deb" > /dev/null || die "there are no packages in $ROOT/packaging/target; make package"
+((EUID == 0)) || die "needs root to start containers"
+compgen -G "$ROOT/packaging/target/quorumlb-node_*.deb" > /dev/null || die "there are no packages in $ROOT/packaging/target; run: make package"

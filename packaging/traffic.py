@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
-"""Sends datagrams to a VIP without a pause, talks on long connections to it, and keeps count of what went missing.
+"""Sends a steady stream of datagrams to a VIP, uses long-lived connections to it, and counts the losses.
 
 usage: traffic.py ADDRESS UDP-PORT TCP-PORT FILE
 
-FILE has one line, written anew twice a second: datagrams that must have been answered by now, those that were not, connections,
-those that broke. An answer repeats the datagram. Connections ask for / once a second, all on one connection each. On standard
-output is a line for each second with a loss.
+FILE is rewritten twice a second with one line: datagrams whose response is due, lost datagrams, connections, broken connections.
+A response echoes its datagram. Each connection requests / once a second. Each loss is also logged to standard output.
 """
 
 import asyncio
@@ -18,15 +17,15 @@ import time
 RATE = 1000
 SOCKETS = 100
 TICK_SECONDS = 0.01
-# After a pause of this machine itself it does not make up for more than this, which would be a flood.
+# Limits the catch-up burst after this process has been paused.
 BURST_MAX = 30
-ANSWER_SECONDS = 3.0
+RESPONSE_SECONDS = 3.0
 CONNECTIONS = 100
 BROKEN_SECONDS = 20.0
 
 
 class Datagrams:
-    """Numbered datagrams from many ports, and the answers to them."""
+    """Numbered datagrams from many ports, and their responses."""
 
     def __init__(self, target: tuple[str, int]) -> None:
         self.open: collections.OrderedDict[int, float] = collections.OrderedDict()
@@ -66,9 +65,9 @@ class Datagrams:
                     pass  # no route, or an earlier one was refused: lost
 
     def settle(self) -> int:
-        """Counts what is too old to be answered as lost; returns how much that is."""
+        """Counts overdue datagrams as lost and returns their number."""
         late = 0
-        oldest = time.monotonic() - ANSWER_SECONDS
+        oldest = time.monotonic() - RESPONSE_SECONDS
         while self.open and next(iter(self.open.values())) < oldest:
             self.open.popitem(last=False)
             late += 1
@@ -78,7 +77,7 @@ class Datagrams:
 
 
 class Connections:
-    """Connections that stay open, each asking once a second."""
+    """Long-lived connections that each send a request once a second."""
 
     def __init__(self, target: tuple[str, int]) -> None:
         self.target = target
@@ -96,11 +95,11 @@ class Connections:
                 await asyncio.sleep(1)
         except (OSError, EOFError, asyncio.TimeoutError) as failure:
             self.broken += 1
-            tell("a connection broke: %r" % failure)
+            log("a connection broke: %r" % failure)
 
 
-def tell(what: str) -> None:
-    print(time.strftime("%H:%M:%S"), what, flush=True)
+def log(message: str) -> None:
+    print(time.strftime("%H:%M:%S"), message, flush=True)
 
 
 async def main(address: str, udp: str, tcp: str, file: str) -> None:
@@ -110,7 +109,7 @@ async def main(address: str, udp: str, tcp: str, file: str) -> None:
         await asyncio.sleep(0.5)
         late = datagrams.settle()
         if late:
-            tell("%d datagrams of %.0f s ago were not answered" % (late, ANSWER_SECONDS))
+            log("%d datagrams got no response within %.0f s" % (late, RESPONSE_SECONDS))
         with open(file + ".new", "w") as out:
             print(datagrams.settled, datagrams.lost, connections.opened, connections.broken, file=out)
         os.replace(file + ".new", file)

@@ -1,4 +1,4 @@
-# Prometheus beside the site, for `make up OBSERVE=1`. An image of its own: the site needs none of it.
+# Prometheus for `make up OBSERVE=1`. A separate image, because the lab does not otherwise need it.
 FROM quorumlb/base
 RUN apt-get update && apt-get install -y --no-install-recommends prometheus && apt-get clean && rm -rf /var/lib/apt/lists/*
 COPY prometheus.yaml /opt/site/

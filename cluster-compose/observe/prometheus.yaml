@@ -1,4 +1,4 @@
-# What the site's Prometheus scrapes, and by which rules it judges. Of a site of your own the targets are other ones.
+# Scrape targets and alert rules for the lab. For production, see docs/operations/monitoring.md.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s

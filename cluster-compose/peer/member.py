@@ -1,9 +1,9 @@
-"""A pool member: GET / names the member and the client it saw, /health is quick, /slow?seconds=N is not.
+"""A pool member. GET / returns the member's name and the client's address; /health responds at once, /slow?seconds=N later.
 
-Serves the same on each port of PORTS, over both versions of IP. A datagram to a port of UDP_PORTS is answered with the
-same words and what it said; one that says QUIET is not answered. While the file DEAF exists nothing listens for datagrams.
-One event loop for all connections, so that a thousand idle ones cost next to nothing. A connection stays open for further
-requests unless the client asks for HTTP/1.0 or `Connection: close`, or says nothing for IDLE_SECONDS.
+Serves every port in PORTS over IPv4 and IPv6. A datagram to a port in UDP_PORTS gets the same response plus its own payload,
+unless the payload is QUIET. While the file DEAF exists, the UDP ports are closed.
+One event loop serves all connections, so idle ones are cheap. A connection stays open unless the client uses HTTP/1.0, sends
+`Connection: close`, or is idle for IDLE_SECONDS.
 """
 
 import asyncio
@@ -26,28 +26,28 @@ NAME = socket.gethostname()
 
 
 async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-    """Answers the requests of one connection until either side ends it."""
+    """Serves the requests of one connection until either side closes it."""
     try:
         while True:
             head = await asyncio.wait_for(reader.readuntil(b"\r\n\r\n"), IDLE_SECONDS)
             lines = head.decode("latin-1").split("\r\n")
             method, target, version = lines[0].split(" ")
-            stays = version == "HTTP/1.1" and "connection: close" not in (line.lower() for line in lines[1:])
+            keep_alive = version == "HTTP/1.1" and "connection: close" not in (line.lower() for line in lines[1:])
             if method == "GET":
-                status, body = await answer(urlsplit(target), writer)
+                status, body = await respond(urlsplit(target), writer)
             else:
                 status, body = 405, {"error": "method is %s, must be GET" % method}
-            write(writer, status, body, stays)
+            write(writer, status, body, keep_alive)
             await writer.drain()
-            if not stays:
+            if not keep_alive:
                 return
     except (asyncio.IncompleteReadError, asyncio.LimitOverrunError, asyncio.TimeoutError, OSError, ValueError):
-        return  # the client has gone, says nothing, or does not speak HTTP
+        return  # the client disconnected, is idle, or does not speak HTTP
     finally:
         writer.close()
 
 
-async def answer(url: SplitResult, writer: asyncio.StreamWriter) -> tuple[int, dict[str, Any]]:
+async def respond(url: SplitResult, writer: asyncio.StreamWriter) -> tuple[int, dict[str, Any]]:
     """Returns status and body for a path."""
     if url.path == "/":
         return 200, whoami(writer)
@@ -59,7 +59,7 @@ async def answer(url: SplitResult, writer: asyncio.StreamWriter) -> tuple[int, d
 
 
 async def slow(text: str, writer: asyncio.StreamWriter) -> tuple[int, dict[str, Any]]:
-    """Answers after `text` seconds, 0 to SLOW_SECONDS_MAX."""
+    """Responds after `text` seconds, 0 to SLOW_SECONDS_MAX."""
     try:
         seconds = float(text)
     except ValueError:
@@ -71,16 +71,16 @@ async def slow(text: str, writer: asyncio.StreamWriter) -> tuple[int, dict[str, 
 
 
 def whoami(writer: asyncio.StreamWriter) -> dict[str, Any]:
-    return described(writer.get_extra_info("sockname")[1], writer.get_extra_info("peername"))
+    return describe(writer.get_extra_info("sockname")[1], writer.get_extra_info("peername"))
 
 
-def described(port: int, client: tuple[Any, ...]) -> dict[str, Any]:
+def describe(port: int, client: tuple[Any, ...]) -> dict[str, Any]:
     host = "[%s]" % client[0] if ":" in client[0] else client[0]
     return {"member": NAME, "port": port, "client": "%s:%d" % (host, client[1])}
 
 
 class Echo(asyncio.DatagramProtocol):
-    """Answers datagrams on one port."""
+    """Responds to datagrams on one port."""
 
     def connection_made(self, transport: Any) -> None:
         self.transport = transport
@@ -88,7 +88,7 @@ class Echo(asyncio.DatagramProtocol):
     def datagram_received(self, data: bytes, client: tuple[Any, ...]) -> None:
         if data != QUIET:
             port = self.transport.get_extra_info("sockname")[1]
-            answer = {**described(port, client), "said": data.decode("latin-1")}
+            answer = {**describe(port, client), "said": data.decode("latin-1")}
             self.transport.sendto(json.dumps(answer).encode(), client)
 
 
@@ -101,7 +101,7 @@ def datagram_socket(family: socket.AddressFamily, port: int) -> socket.socket:
 
 
 async def listen_for_datagrams() -> None:
-    """Keeps the UDP ports open, except while DEAF exists: then the kernel calls them unreachable."""
+    """Keeps the UDP ports open, except while DEAF exists: the kernel then sends ICMP port unreachable."""
     loop = asyncio.get_running_loop()
     transports: list[asyncio.BaseTransport] = []
     while True:
@@ -116,10 +116,10 @@ async def listen_for_datagrams() -> None:
         await asyncio.sleep(0.2)
 
 
-def write(writer: asyncio.StreamWriter, status: int, body: dict[str, Any], stays: bool) -> None:
+def write(writer: asyncio.StreamWriter, status: int, body: dict[str, Any], keep_alive: bool) -> None:
     data = json.dumps(body).encode() + b"\n"
     writer.write(("HTTP/1.1 %d %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\nConnection: %s\r\n\r\n"
-                  % (status, HTTPStatus(status).phrase, len(data), "keep-alive" if stays else "close")).encode() + data)
+                  % (status, HTTPStatus(status).phrase, len(data), "keep-alive" if keep_alive else "close")).encode() + data)
 
 
 async def main() -> None:
@@ -128,6 +128,6 @@ async def main() -> None:
 
 
 if __name__ == "__main__":
-    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+    hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (hard_limit, hard_limit))
     asyncio.run(main())

@@ -31,8 +31,8 @@ final class FaultScriptsTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void theRunbookSaysWhatHappens(Path script) throws IOException {
-        boolean fault = Files.readString(script).contains("\ntell ");
+    void failureModesPageListsEveryFault(Path script) throws IOException {
+        boolean fault = Files.readString(script).contains("\nannounce_fault ");
         String runbook = Files.readString(LabScript.ROOT.resolve("docs/operations/failures.md"));
         assertTrue(
                 !fault
@@ -44,7 +44,7 @@ final class FaultScriptsTest {
     /** Called as its usage says, with what it cannot do without. */
     @ParameterizedTest
     @MethodSource("scripts")
-    void aFaultSaysHowToStartTheSite(Path script) throws Exception {
+    void faultExplainsHowToStartTheLab(Path script) throws Exception {
         Matcher usage = USAGE.matcher(Files.readString(script));
         assertTrue(usage.find(), "no line of usage");
         assertEquals(script.getFileName().toString(), usage.group(1));
@@ -59,6 +59,6 @@ final class FaultScriptsTest {
         Process process = builder.start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(1, process.waitFor(), said);
-        assertTrue(said.endsWith("does not run; start the site: make up\n"), said);
+        assertTrue(said.endsWith("is not running; start the lab: make up\n"), said);
     }
 }
