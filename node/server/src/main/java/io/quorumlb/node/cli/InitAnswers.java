@@ -6,7 +6,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.config.ConfigurationTemplate;
-import io.quorumlb.node.config.LinksReader;
+import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.config.ValueParsers;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class InitAnswers {
             case NODE -> self = Optional.of(new NodeId(text));
             case CLUSTER -> cluster = ValueParsers.name(text);
             case NODES -> nodes = nodes(text);
-            case UPLINK -> links.put(LinksReader.UPLINK, link(text));
+            case UPLINK -> links.put(NodeConfiguration.UPLINK, link(text));
             case SEGMENT -> segment(text);
             case NEXT_HOP -> nextHops = nextHops(text);
             case ACCESS -> access = ValueParsers.path(text);
@@ -66,7 +66,7 @@ final class InitAnswers {
     private void segment(String text) {
         List<String> parts = pair(text, InitFlag.SEGMENT);
         String name = ValueParsers.name(parts.getFirst());
-        if (name.equals(LinksReader.UPLINK)) {
+        if (name.equals(NodeConfiguration.UPLINK)) {
             throw new IllegalArgumentException(
                     "'uplink' is reserved for the network towards clients; choose another segment name");
         }
@@ -105,7 +105,7 @@ final class InitAnswers {
             case NODE -> Optional.of(host.hostName()).filter(name -> !name.isEmpty());
             case CLUSTER -> Optional.of(cluster);
             case NEXT_HOP ->
-                Optional.ofNullable(links.get(LinksReader.UPLINK))
+                Optional.ofNullable(links.get(NodeConfiguration.UPLINK))
                         .flatMap(uplink -> host.router(uplink.addresses()))
                         .map(IpAddress::toString);
             case ACCESS -> Optional.of(access.toString());

@@ -9,8 +9,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.EnumMap;
-import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,8 +34,8 @@ public record ConfigurationTemplate(
     private static final int COMMENT_COLUMN = 52;
     private static final String DEFAULT_ACCESS = "/etc/quorumlb/access";
 
-    /** Fields that are omitted because {@code links} implies them. */
-    private static final Set<ConfigurationField> IMPLIED_BY_LINKS = EnumSet.of(
+    /** Fields that {@code links} implies, and the alternative to the {@code access} section. */
+    private static final Set<ConfigurationField<?>> OMITTED = Set.of(ConfigurationField.ACCESS_OPEN, 
             ConfigurationField.UPLINK_PORT,
             ConfigurationField.UPLINK_INTERFACE,
             ConfigurationField.SEGMENTS_PORT,
@@ -44,19 +43,22 @@ public record ConfigurationTemplate(
 
     /** A network that the node is attached to. */
     public record Link(String physical, SortedSet<InterfacePrefix> addresses) {
-        public String text() {
-            return addresses.stream().map(InterfacePrefix::toString).collect(Collectors.joining(" "));
+        String text() {
+ return addresses.stream().map(InterfacePrefix::toString).collect(Collectors.joining(" "));
         }
     }
 
     /** Returns the file's content. */
     public String text() {
-        Map<ConfigurationField, String> values = values();
-        var text = new StringBuilder(
-                "# Node configuration. Validate it with 'lbnode --check FILE' and restart the node after a change.\n# Commented-out fields show their default, or an example.\n");
+        Map<ConfigurationField<?>, String> values = values();
+        var text = new StringBuilder("""
+                # Node configuration. Validate it with 'lbnode --check FILE' and restart the node after a change.
+                # Commented-out fields show their default, or an example.
+
+                """);
         String section = "";
-        for (ConfigurationField field : ConfigurationField.values()) {
-            if (IMPLIED_BY_LINKS.contains(field)) {
+        for (ConfigurationField<?> field : ConfigurationField.all()) {
+            if (OMITTED.contains(field)) {
                 continue;
             }
             if (!field.section().equals(section)) {
@@ -70,9 +72,9 @@ public record ConfigurationTemplate(
         return text.toString();
     }
 
-    private Map<ConfigurationField, String> values() {
-        Map<ConfigurationField, String> values = new EnumMap<>(ConfigurationField.class);
-        for (ConfigurationField field : ConfigurationField.values()) {
+    private Map<ConfigurationField<?>, String> values() {
+        Map<ConfigurationField<?>, String> values = new HashMap<>();
+        for (ConfigurationField<?> field : ConfigurationField.all()) {
             if (field.presence() == REQUIRED) {
                 values.put(field, field.example().replace(DEFAULT_ACCESS, access.toString()));
             }
@@ -86,18 +88,18 @@ public record ConfigurationTemplate(
             values.put(
                     ipv4 ? ConfigurationField.NEXT_HOP : ConfigurationField.NEXT_HOP_6,
                     ipv4 ? router.toString() : "\"%s\"".formatted(router));
-            ConfigurationField routes = ipv4 ? ConfigurationField.VIPS : ConfigurationField.VIPS_6;
+            ConfigurationField<?> routes = ipv4 ? ConfigurationField.VIPS : ConfigurationField.VIPS_6;
             values.put(routes, routes.example());
         });
         return values;
     }
 
     /** Returns true if the section has a value. Other sections are commented out entirely. */
-    private static boolean hasValues(String section, Map<ConfigurationField, String> values) {
+    private static boolean hasValues(String section, Map<ConfigurationField<?>, String> values) {
         return values.keySet().stream().anyMatch(field -> field.section().equals(section));
     }
 
-    private String sectionHeader(String section, Map<ConfigurationField, String> values) {
+    private String sectionHeader(String section, Map<ConfigurationField<?>, String> values) {
         return switch (section) {
             case "" -> "";
             case "cluster.nodes[]" -> nodesText();
@@ -106,18 +108,18 @@ public record ConfigurationTemplate(
         };
     }
 
-    private static String line(ConfigurationField field, Map<ConfigurationField, String> values) {
+    private static String line(ConfigurationField<?> field, Map<ConfigurationField<?>, String> values) {
         String indent = field.section().isEmpty() ? "" : "  ";
         String value = values.get(field);
         String mark = value != null ? "" : "#";
-        String written = "%s: %s".formatted(field.field(), value != null ? value : field.example());
+        String written = "%s: %s".formatted(field.name(), value != null ? value : field.example());
         return hasValues(field.section(), values) || indent.isEmpty()
                 ? withComment(indent + mark + written, field.description())
                 : withComment(mark + indent + written, field.description());
     }
 
     private String nodesText() {
-        return withComment("  nodes:", "ID and %s".formatted(ConfigurationField.NODES_ADDRESS.description()))
+        return withComment("  nodes:", "ID and control address of each node")
                 + nodes.entrySet().stream()
                         .map(node -> "    - {id: %s, address: %s}\n".formatted(node.getKey(), node.getValue()))
                         .collect(Collectors.joining());
@@ -131,7 +133,7 @@ public record ConfigurationTemplate(
         var text = new StringBuilder(withComment(
                 "links:", "networks that 'lbnode setup' creates: uplink leads to clients, the others to members"));
         links.entrySet().stream()
-                .sorted(Comparator.comparing(link -> !link.getKey().equals(LinksReader.UPLINK)))
+                .sorted(Comparator.comparing(link -> !link.getKey().equals(NodeConfiguration.UPLINK)))
                 .forEach(link -> text.append("  %s:\n".formatted(link.getKey()))
                         .append(withComment(
                                 "    physical: " + link.getValue().physical(),

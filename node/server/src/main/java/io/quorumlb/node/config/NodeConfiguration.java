@@ -72,8 +72,8 @@ public record NodeConfiguration(
         SortedSet<String> hostNames,
         List<IpPrefix> vipPrefixes,
         Optional<Path> socket) {
-    /** The default socket path, which {@code lbctl} also uses. */
-    static final Path SOCKET = Path.of("/run/quorumlb/api.sock");
+    /** The name of the link towards clients. All other links are segments. */
+    public static final String UPLINK = "uplink";
 
     public NodeConfiguration {
         nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
@@ -84,9 +84,7 @@ public record NodeConfiguration(
     }
 
     /** TCP ports, 1..65535, all different. */
-    public record Ports(int raft, int peer, int api, int json, int http) {
-        public static final Ports DEFAULT = new Ports(7401, 7402, 7400, 7403, 7480);
-    }
+    public record Ports(int raft, int peer, int api, int json, int http) {}
 
     /**
      * The Open vSwitch bridge.
@@ -98,8 +96,7 @@ public record NodeConfiguration(
 
     /** The datapath and port types. Setup creates the bridge with them; a running node only reports differences. */
     public record Dataplane(DatapathType datapathType, PortType portType, ConntrackZones conntrackZones) {
-        public static final Dataplane DEFAULT =
-                new Dataplane(DatapathType.NETDEV, PortType.AF_PACKET, new ConntrackZones.ByPoolId());
+        
 
         /** Returns true if ovs-vswitchd receives frames through packet sockets. */
         public boolean usesPacketSockets() {
@@ -133,9 +130,7 @@ public record NodeConfiguration(
     }
 
     /** The election timeout, drawn at random between min and max each time. */
-    public record Election(Duration min, Duration max) {
-        public static final Election DEFAULT = new Election(Duration.ofMillis(500), Duration.ofMillis(1000));
-    }
+    public record Election(Duration min, Duration max) {}
 
     /** Returns the bridge's physical ports. */
     public SortedSet<String> networkPorts() {

@@ -18,10 +18,10 @@ import java.util.regex.Pattern;
 /** Parsers for configuration values. Each throws an IllegalArgumentException that names the value and the limit. */
 public final class ValueParsers {
     private static final int PORT_MAX = 65_535;
-    private static final int PREFIXES_MAX = 64;
+    static final int PREFIXES_MAX = 64;
     static final int INTERFACE_NAME_MAX = 15;
     /** Size of sun_path without the terminating zero. */
-    private static final int SOCKET_PATH_BYTES_MAX = 107;
+    static final int SOCKET_PATH_BYTES_MAX = 107;
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,62}");
     private static final Pattern INTERFACE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]*");

@@ -1,171 +1,115 @@
 package io.quorumlb.node.config;
 
-import io.quorumlb.text.Suggestions;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 
-/** One mapping of a configuration file. An invalid field is added to the file's problems and reads as empty. */
-final class YamlSection {
-    private final String path;
-    private final JsonNode node;
-    private final List<String> problems;
-    private final TreeSet<String> known = new TreeSet<>();
-
-    /**
-     * Creates a section.
-     *
-     * @param path its path in the file, for example {@code cluster.nodes[1]}; empty for the root
-     * @param node the mapping; any other node reads as an empty mapping
-     * @param problems receives one message per problem
-     */
-    YamlSection(String path, JsonNode node, List<String> problems) {
-        this.path = path;
-        this.node = node;
-        this.problems = problems;
+/**
+ * One mapping of node.yaml, with typed access to its fields.
+ *
+ * @param path the path in the file, for example {@code cluster.nodes[1]}; empty for the root
+ * @param mapping any other node reads as an empty mapping
+ * @param problems receives one message per problem of the whole file
+ */
+record YamlSection(String path, JsonNode mapping, List<String> problems) {
+    /** Returns the names in the mapping, sorted. */
+    SortedSet<String> names() {
+        return new TreeSet<>(mapping.propertyNames());
     }
 
-    /** Returns the field's path in the file. */
-    String path(String field) {
-        return path.isEmpty() ? field : path + "." + field;
+    JsonNode node(String name) {
+        return mapping.path(name);
     }
 
-    /** Records a problem with the field. */
-    void problem(String field, String message) {
-        problems.add("%s: %s".formatted(path(field), message));
+    /** Returns true if the name is present and not null. */
+    boolean has(String name) {
+        return mapping.hasNonNull(name);
     }
 
-    /** Returns true if the field is present and not null. */
-    boolean has(String field) {
-        known.add(field);
-        return !absent(get(field));
+    boolean has(ConfigurationField<?> field) {
+        return has(field.name());
     }
 
-    /** Returns true if the field is present and a scalar. */
-    boolean hasValue(String field) {
-        return has(field) && get(field).isValueNode();
+    YamlSection child(String name, JsonNode node) {
+        return new YamlSection(path(name), node, problems);
     }
 
-    /** Returns the section under the field, and records a problem if it is missing. */
-    YamlSection section(String field) {
-        JsonNode child = get(field);
-        if (absent(child)) {
-            problem(field, "is missing; add the section with its fields");
-            return new YamlSection(path(field), JsonNodeFactory.instance.objectNode(), new ArrayList<>());
-        }
-        if (!child.isObject()) {
-            problem(field, "must be a section of 'name: value' fields, but is %s".formatted(describe(child)));
-            return new YamlSection(path(field), JsonNodeFactory.instance.objectNode(), new ArrayList<>());
-        }
-        return new YamlSection(path(field), child, problems);
+    YamlSection section(String name) {
+        return child(name, node(name));
     }
 
-    /** Returns the sections in the list under the field, and records a problem if the list is missing or empty. */
-    List<YamlSection> sections(String field) {
-        JsonNode child = get(field);
-        if (!child.isArray() || child.isEmpty()) {
-            problem(field, "must be a list with at least one entry, but is %s".formatted(describe(child)));
-            return List.of();
-        }
-        var sections = new ArrayList<YamlSection>();
-        for (int i = 0; i < child.size(); i++) {
-            String entry = "%s[%d]".formatted(field, i);
-            if (child.get(i).isObject()) {
-                sections.add(new YamlSection(path(entry), child.get(i), problems));
-            } else {
-                problem(
-                        entry,
-                        "must be a section of 'name: value' fields, but is %s".formatted(describe(child.get(i))));
-            }
-        }
-        return sections;
+    /** Returns the entries of a list; none if the name is not a list. */
+    List<YamlSection> entries(String name) {
+        JsonNode list = node(name);
+        return IntStream.range(0, list.isArray() ? list.size() : 0)
+                .mapToObj(i -> child("%s[%d]".formatted(name, i), list.get(i)))
+                .toList();
     }
 
-    /** Returns the sections under the field by their operator-chosen names, and records a problem if there are none. */
-    SortedMap<String, YamlSection> named(String field) {
-        YamlSection parent = section(field);
-        var sections = new TreeMap<String, YamlSection>();
-        if (parent.node.isEmpty()) {
-            parent.problems.add("%s: is empty; at least one entry is required".formatted(parent.path));
-        }
-        parent.node.propertyNames().forEach(name -> sections.put(name, parent.section(name)));
-        return Collections.unmodifiableSortedMap(sections);
-    }
-
-    /**
-     * Returns the field's value.
-     *
-     * @param parser parses the text; the message of an IllegalArgumentException becomes the problem
-     */
-    <T> Optional<T> value(String field, Function<String, T> parser) {
-        JsonNode child = get(field);
-        if (absent(child)) {
-            problem(field, "is missing; give it a value");
-            return Optional.empty();
-        }
-        if (!child.isValueNode()) {
-            problem(field, "must be a single value, but is %s".formatted(describe(child)));
-            return Optional.empty();
+    /** Returns the field's value or its default; empty if it has neither, or is invalid. */
+    <T> Optional<T> find(ConfigurationField<T> field) {
+        if (!has(field)) {
+            return field.presence() == ConfigurationField.Presence.DEFAULT
+                    ? Optional.of(field.type().parser().apply(field.example()))
+                    : Optional.empty();
         }
         try {
-            return Optional.of(parser.apply(child.asString()));
-        } catch (IllegalArgumentException e) {
-            problem(field, String.valueOf(e.getMessage()));
+            return Optional.of(field.type().parse(node(field.name())));
+        } catch (IllegalArgumentException _) {
+            // The validator reports it.
             return Optional.empty();
         }
     }
 
-    /** Like {@link #value}, but returns the default for a missing field. */
-    <T> Optional<T> value(String field, Function<String, T> parser, T fallback) {
-        return has(field) ? value(field, parser) : Optional.of(fallback);
+    /** Returns the value of a required field or of a field with a default. The file must be valid. */
+    <T> T get(ConfigurationField<T> field) {
+        return find(field).orElseThrow();
     }
 
-    /** Like {@link #value}, but also accepts a YAML list, whose entries are joined with spaces. */
-    <T> Optional<T> values(String field, Function<String, T> parser) {
-        JsonNode child = get(field);
-        if (!child.isArray()) {
-            return value(field, parser);
-        }
-        var texts = new ArrayList<String>();
-        child.forEach(entry -> texts.add(entry.isValueNode() ? entry.asString() : entry.toString()));
-        return new YamlSection(
-                        path, JsonNodeFactory.instance.objectNode().put(field, String.join(" ", texts)), problems)
-                .value(field, parser);
-    }
-
-    /** Records a problem for every field that was not read. */
-    void rejectUnknownFields() {
-        for (String name : node.propertyNames()) {
-            if (!known.contains(name)) {
-                problem(name, "is not a known field; " + suggestion(name));
+    /** Records a problem if the field is invalid, or required and missing. */
+    void validate(ConfigurationField<?> field) {
+        if (has(field)) {
+            try {
+                var _ = field.type().parse(node(field.name()));
+            } catch (IllegalArgumentException e) {
+                problem(field.name(), String.valueOf(e.getMessage()));
             }
+        } else if (field.presence() == ConfigurationField.Presence.REQUIRED) {
+            require(field);
         }
     }
 
-    private String suggestion(String name) {
-        return Suggestions.closest(name, known)
-                .map("did you mean '%s'?"::formatted)
-                .orElse("known fields: " + String.join(", ", known));
+    /** Records a problem if the field is missing, unless the whole section is, which is reported once. */
+    void require(ConfigurationField<?> field) {
+        if (mapping.isObject() && !has(field)) {
+            problem(field.name(), "is missing; give it a value");
+        }
     }
 
-    private JsonNode get(String field) {
-        known.add(field);
-        return node.path(field);
+    void missingSection(String name) {
+        problem(name, "is missing; add the section with its fields");
     }
 
-    private static boolean absent(JsonNode node) {
-        return node.isMissingNode() || node.isNull();
+    /** Records a problem with the section itself. */
+    void problem(String message) {
+        problems.add(path + ": " + message);
     }
 
-    private static String describe(JsonNode node) {
-        if (absent(node)) {
+    /** Records a problem with one of the section's fields. */
+    void problem(String name, String message) {
+        problems.add(path(name) + ": " + message);
+    }
+
+    private String path(String name) {
+        return path.isEmpty() ? name : path + "." + name;
+    }
+
+    /** Describes a node for an error message. */
+    static String describe(JsonNode node) {
+        if (node.isMissingNode() || node.isNull()) {
             return "missing";
         }
         if (node.isObject()) {

@@ -100,7 +100,7 @@ class InitCommandTest {
                         Path.of("/etc/quorumlb/access/ca.crt"),
                         PeerTls.REQUIRE)),
                 written.peers());
-        assertEquals(NodeConfiguration.Ports.DEFAULT, written.ports());
+        assertEquals(new NodeConfiguration.Ports(7401, 7402, 7400, 7403, 7480), written.ports());
         assertTrue(said().contains("lbctl ca issue n1 --for node --address 172.30.0.11"), said());
     }
 
