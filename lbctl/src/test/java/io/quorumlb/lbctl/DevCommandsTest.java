@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.GlobalOptions;
+import io.quorumlb.node.cli.DevMode;
 import io.quorumlb.node.dev.DevProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,7 +37,7 @@ class DevCommandsTest {
         var out = new PrintStream(new PipedOutputStream(told), true, StandardCharsets.UTF_8);
         program = Thread.ofPlatform().start(() -> {
             try (out) {
-                DevProgram.run(List.of("--port", "23100"), out);
+                new DevProgram().run(new DevMode.Options(23100, true), out);
             } catch (IOException e) {
                 out.println(e.getMessage());
             } catch (InterruptedException _) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.session.GlobalOptions;
+import io.quorumlb.node.cli.DevMode;
 import io.quorumlb.node.dev.DevProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.io.PipedOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -32,7 +32,7 @@ final class RunningDevCluster {
         var out = new PrintStream(new PipedOutputStream(printed), true, StandardCharsets.UTF_8);
         program = Thread.ofPlatform().start(() -> {
             try (out) {
-                DevProgram.run(List.of("--port", Integer.toString(port)), out);
+                new DevProgram().run(new DevMode.Options(port, true), out);
             } catch (IOException e) {
                 out.println(e.getMessage());
             } catch (InterruptedException _) {

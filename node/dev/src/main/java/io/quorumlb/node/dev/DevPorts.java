@@ -1,5 +1,6 @@
 package io.quorumlb.node.dev;
 
+import io.quorumlb.node.cli.DevMode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,9 +14,7 @@ import java.util.stream.IntStream;
  * @param first the gRPC port of the first node
  */
 record DevPorts(int first) {
-    static final int DEFAULT = 7_400;
-    static final int MIN = 1_024;
-    static final int MAX = 65_500;
+
     static final int NODES = 3;
 
     private static final int PER_NODE = 10;
@@ -58,7 +57,8 @@ record DevPorts(int first) {
     OptionalInt nextFreeRange() {
         return IntStream.rangeClosed(1, ATTEMPTS)
                 .map(step -> first + step * NODES * PER_NODE)
-                .filter(port -> port <= MAX && new DevPorts(port).firstInUse().isEmpty())
+                .filter(port -> port <= DevMode.Options.PORT_MAX
+                        && new DevPorts(port).firstInUse().isEmpty())
                 .findFirst();
     }
 

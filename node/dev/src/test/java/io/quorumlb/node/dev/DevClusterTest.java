@@ -10,6 +10,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.node.api.NodeJsProgram;
+import io.quorumlb.node.cli.DevMode;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
@@ -39,7 +40,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -244,7 +244,7 @@ class DevClusterTest {
         StatusRuntimeException refused =
                 assertThrows(StatusRuntimeException.class, () -> fail(last, FaultKind.FAULT_KIND_NODE, "n" + last));
         assertEquals(
-                "n%d is the last node that runs: heal another one first, or let it freeze".formatted(last),
+                "n%d is the last running node: heal another one first, or freeze it instead".formatted(last),
                 refused.getStatus().getDescription());
         at(last, (_, dev) -> dev.heal(HealRequest.getDefaultInstance()));
         eventually(
@@ -309,9 +309,9 @@ class DevClusterTest {
     @Test
     void takenPortsAreNamedWithOthersThatAreFree() {
         IOException refused = assertThrows(
-                IOException.class, () -> DevProgram.run(List.of("--port", String.valueOf(ports.first())), System.out));
+                IOException.class, () -> new DevProgram().run(new DevMode.Options(ports.first(), true), System.out));
         assertEquals(
-                "port %d on 127.0.0.1 is taken, perhaps by another cluster: end what has it, or use others: lbnode dev --port %d"
+                "port %d on 127.0.0.1 is in use, perhaps by another cluster: stop that process, or use other ports: lbnode dev --port %d"
                         .formatted(ports.first(), ports.nextFreeRange().orElseThrow()),
                 refused.getMessage());
     }

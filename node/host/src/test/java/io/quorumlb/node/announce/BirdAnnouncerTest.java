@@ -183,7 +183,7 @@ class BirdAnnouncerTest {
             AnnounceResult refused = announcer.announce(vips("10.99.0.11"));
 
             assertFalse(refused.announced());
-            assertTrue(refused.problem().startsWith("BIRD refuses 'configure': 8002 "), refused.problem());
+            assertTrue(refused.problem().startsWith("BIRD rejected 'configure': 8002 "), refused.problem());
             assertEquals(lease, Files.readString(bird.lease));
         }
     }

@@ -24,6 +24,6 @@ class BirdHealthCheckTest {
             assertEquals(Optional.empty(), BirdHealthCheck.error(socket, LIMIT));
         }
         String trouble = BirdHealthCheck.error(socket, LIMIT).orElse("");
-        assertTrue(trouble.startsWith("BIRD cannot be reached at " + socket), trouble);
+        assertTrue(trouble.startsWith("cannot reach BIRD at " + socket), trouble);
     }
 }

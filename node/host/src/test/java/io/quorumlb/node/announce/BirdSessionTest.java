@@ -53,14 +53,14 @@ class BirdSessionTest {
         try (var server = new Speaker(GREETING + "0002-Reading configuration\n8002 a.conf:1:1 syntax error\n");
                 var session = BirdSession.open(server.path, LIMIT)) {
             var refused = assertThrows(BirdException.class, () -> session.require("configure"));
-            assertEquals("BIRD refuses 'configure': 8002 a.conf:1:1 syntax error", refused.getMessage());
+            assertEquals("BIRD rejected 'configure': 8002 a.conf:1:1 syntax error", refused.getMessage());
         }
     }
 
     @Test
     void aSilentSocketEndsAtTheDeadline() throws Exception {
         try (var server = new Speaker("")) {
-            assertProblem(server.path, HASTY, "does not answer within 300 ms");
+            assertProblem(server.path, HASTY, "did not respond within 300 ms");
         }
     }
 
@@ -69,20 +69,20 @@ class BirdSessionTest {
         try (var server = new Speaker(GREETING + "1002-vips  Static");
                 var session = BirdSession.open(server.path, Duration.ofSeconds(2))) {
             var silent = assertThrows(BirdException.class, () -> session.send("show protocols vips"));
-            assertTrue(silent.getMessage().contains("does not answer"), silent.getMessage());
+            assertTrue(silent.getMessage().contains("did not respond"), silent.getMessage());
         }
     }
 
     @Test
     void garbageIsNotTakenForAnAnswer() throws Exception {
         try (var server = new Speaker("HTTP/1.1 400 Bad\u0007 Request\r\n\r\n")) {
-            assertProblem(server.path, "not BIRD: it says 'HTTP/1.1 400 Bad? Request?'");
+            assertProblem(server.path, "not BIRD: it sent 'HTTP/1.1 400 Bad? Request?'");
         }
         try (var server = new Speaker("00x1 no\n")) {
             assertProblem(server.path, "not BIRD");
         }
         try (var server = new Speaker("0013 Status\n")) {
-            assertProblem(server.path, "greets with '0013 Status'");
+            assertProblem(server.path, "sent the greeting '0013 Status'");
         }
     }
 
@@ -123,7 +123,7 @@ class BirdSessionTest {
             AnnounceResult result = announcer.announce(vips);
             assertFalse(result.announced());
             assertTrue(result.problem().contains("not BIRD"), result.problem());
-            assertTrue(announcer.withdraw().problem().contains("could not be withdrawn"));
+            assertTrue(announcer.withdraw().problem().contains("could not withdraw the routes"));
         }
     }
 

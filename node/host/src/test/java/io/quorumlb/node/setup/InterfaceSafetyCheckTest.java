@@ -64,29 +64,29 @@ class InterfaceSafetyCheckTest {
 
     @Test
     void theDefaultRouteStaysAlsoOnWhatIsMadeOfAnInterface() {
-        assertRefused("eno1 carries the machine's default route", "eno1", "");
-        assertRefused("eno2, by bond0.7 above it, carries the machine's default route", "eno2", "");
+        assertRefused("eno1 carries the host's default route", "eno1", "");
+        assertRefused("eno2, through bond0.7 on top of it, carries the host's default route", "eno2", "");
     }
 
     @Test
     void theOperatorIsNotCutOff() {
-        assertRefused("eno5 carries your own SSH connection (to 10.10.0.99)", "eno5", "10.10.0.99");
-        assertRefused("eno3, by eno3.5 above it, carries your own SSH connection", "eno3", "203.0.113.10");
+        assertRefused("eno5 carries your SSH connection (to 10.10.0.99)", "eno5", "10.10.0.99");
+        assertRefused("eno3, through eno3.5 on top of it, carries your SSH connection", "eno3", "203.0.113.10");
     }
 
     @Test
     void theNodesGoOnHearingEachOther() {
-        assertRefused("eno4 has 172.30.0.11, by which the nodes speak", "eno4", "");
+        assertRefused("eno4 has the control address 172.30.0.11", "eno4", "");
     }
 
     @Test
     void whatWouldFallSilentIsNamed() {
-        assertRefused("eno3 serves 203.0.113.10/24, which would fall silent", "eno3", "");
+        assertRefused("eno3 carries 203.0.113.10/24, which would become unreachable", "eno3", "");
     }
 
     @Test
     void aMistypedNameIsAnsweredWithThoseThereAre() {
-        assertRefused("this machine has no interface 'eno9'; it has bond0, bond0.7, eno1", "eno9", "");
+        assertRefused("this host has no interface 'eno9'; it has bond0, bond0.7, eno1", "eno9", "");
     }
 
     @Test

@@ -2,17 +2,34 @@ package io.quorumlb.node.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.List;
 
-/** The {@code lbnode dev} command. The module node/dev provides it through {@link java.util.ServiceLoader}. */
+/** The cluster behind {@code lbnode dev}. The module node/dev provides it through {@link java.util.ServiceLoader}. */
 public interface DevMode {
-    /** Returns the help text. */
-    String usage();
+    /**
+     * The options of a dev cluster.
+     *
+     * @param port the first of its ports, 1024..65500
+     * @param example true to start with the example configuration
+     */
+    record Options(int port, boolean example) {
+        private static final int PORT_MIN = 1_024;
+        /** The highest first port. */
+        public static final int PORT_MAX = 65_500;
+
+        /** Checks the range of the port. */
+        public Options {
+            if (port < PORT_MIN || port > PORT_MAX) {
+                throw new IllegalArgumentException(
+                        "--port %d is outside %d..%d: it is the first of 25 consecutive ports"
+                                .formatted(port, PORT_MIN, PORT_MAX));
+            }
+        }
+    }
 
     /**
-     * Runs a development cluster until the process ends.
+     * Runs a cluster until the thread is interrupted.
      *
-     * @throws IllegalArgumentException if the arguments are invalid
+     * @throws IOException if the cluster cannot start; the message is meant for the developer
      */
-    void run(List<String> arguments, PrintStream out) throws IOException, InterruptedException;
+    void run(Options options, PrintStream out) throws IOException, InterruptedException;
 }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 
 /** The validated inputs of {@code lbnode init}, from flags or prompts. */
 final class InitAnswers {
-    private static final Path DEFAULT_ACCESS = Path.of("/etc/quorumlb/access");
+    static final Path DEFAULT_ACCESS = Path.of("/etc/quorumlb/access");
 
     private final HostFacts host;
     private final Map<InitFlag, String> given = new EnumMap<>(InitFlag.class);
@@ -144,10 +144,5 @@ final class InitAnswers {
     /** Returns the configuration file. All values must be set. */
     ConfigurationTemplate file() {
         return new ConfigurationTemplate(self.orElseThrow(), cluster, nodes, links, nextHops, access);
-    }
-
-    /** Returns this node's address; empty if it is not known. */
-    String address() {
-        return self.map(nodes::get).map(Ipv4Address::toString).orElse("");
     }
 }

@@ -8,7 +8,6 @@ import io.quorumlb.node.runtime.LogDirectory;
 import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.text.JoinToken;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -17,21 +16,30 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
-/** Implements {@code lbnode join}, which configures this host as a node that was added with {@code lbctl node add}. */
-final class JoinCommand {
-    /** How it is called. */
-    static final String USAGE = """
-            usage: lbnode join ADDRESS/TOKEN [FILE]   make this machine the node that 'lbctl node add' has announced; ADDRESS
-                                                      is that of a node, with :PORT if it is not 7403
-            It gets the node's certificate and the other nodes from there, and writes FILE as 'lbnode init' does, which has the
-            options for this machine's network: --uplink, --segment, --next-hop; and --access.""";
+/** Implements {@code lbnode join}. It takes the options of {@link InitFlag}. */
+@Command(
+        name = "join",
+        description = {
+            "Configure this host as a node that was added with 'lbctl node add'.",
+            "Fetches the node's ID, certificate and peers from the cluster, then writes FILE as 'lbnode init' does."
+        },
+        footer = {
+            "  lbnode join 172.30.0.11/TOKEN \\",
+            "    --uplink eno2=192.0.2.14/24 --segment servers=eno3=10.20.0.14/24 --next-hop 192.0.2.1"
+        })
+final class JoinCommand implements NodeCommand {
+    /** The flags that the join offer supplies. The command line may override them. */
+    static final Set<InitFlag> FROM_OFFER = Set.of(InitFlag.NODE, InitFlag.CLUSTER, InitFlag.NODES);
 
-    private static final String ACCESS = "--access";
-    private static final Path DEFAULT_ACCESS = Path.of("/etc/quorumlb/access");
     private static final String GROUP = "quorumlb";
 
     /** Marks the files of an incomplete join, which a repeated command may overwrite. */
@@ -39,38 +47,30 @@ final class JoinCommand {
 
     private static final String OFFER = "join-offer";
 
-    private final InitCommand init;
-    private final PrintStream out;
-    private final Path root;
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
-    /**
-     * Creates the command.
-     *
-     * @param root the file system root under which the Raft log is created
-     */
-    JoinCommand(InitCommand init, PrintStream out, Path root) {
-        this.init = init;
-        this.out = out;
-        this.root = root;
-    }
+    @Parameters(
+            index = "0",
+            paramLabel = "ADDRESS/TOKEN",
+            description =
+                    "As printed by 'lbctl node add'. ADDRESS is a running node, with :PORT if its HTTP API port is not 7403.")
+    private String target = "";
 
-    /**
-     * Runs the command.
-     *
-     * @throws IllegalArgumentException if the arguments are invalid
-     * @throws IOException if there is no join offer, or a file exists or cannot be written
-     */
-    void run(List<String> arguments) throws IOException, InterruptedException {
-        if (arguments.isEmpty()
-                || arguments.getFirst().startsWith("-")
-                || !arguments.getFirst().contains("/")) {
-            throw new IllegalArgumentException("ADDRESS/TOKEN expected first, as 'lbctl node add' has said it");
+    @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = FILE_DESCRIPTION)
+    private Path file = Path.of(DEFAULT_FILE);
+
+    @Override
+    public ExitCode run(Environment environment) throws IOException, InterruptedException {
+        if (!target.contains("/")) {
+            throw new IllegalArgumentException("expected ADDRESS/TOKEN, as printed by 'lbctl node add'");
         }
-        String target = arguments.getFirst();
         int slash = target.lastIndexOf('/');
         var token = new JoinToken(target.substring(slash + 1));
-        List<String> rest = arguments.subList(1, arguments.size());
-        Path access = access(rest);
+        Map<InitFlag, List<String>> given = InitFlag.given(spec);
+        Path access =
+                ValueParsers.path(given.getOrDefault(InitFlag.ACCESS, List.of(InitAnswers.DEFAULT_ACCESS.toString()))
+                        .getLast());
         Path unfinished = access.resolve(UNFINISHED);
         if (!Files.exists(unfinished)) {
             for (String name : List.of("node.crt", "node.key", "ca.crt")) {
@@ -78,21 +78,17 @@ final class JoinCommand {
             }
         }
         JoinOffer offer = JoinClient.fetch(target.substring(0, slash), token, access.resolve(OFFER));
-        List<String> line = new ArrayList<>(List.of(
-                "--node",
-                offer.getNode(),
-                "--cluster",
-                offer.getClusterId(),
-                "--nodes",
-                offer.getNodesList().stream()
-                        .map(node -> node.getId() + "=" + node.getAddress())
-                        .collect(Collectors.joining(",")),
-                ACCESS,
-                access.toString()));
-        line.addAll(rest);
-        InitCommand.PendingFile pending = init.prepare(line);
+        String nodes = offer.getNodesList().stream()
+                .map(node -> node.getId() + "=" + node.getAddress())
+                .collect(Collectors.joining(","));
+        given.putIfAbsent(InitFlag.NODE, List.of(offer.getNode()));
+        given.putIfAbsent(InitFlag.CLUSTER, List.of(offer.getClusterId()));
+        given.putIfAbsent(InitFlag.NODES, List.of(nodes));
+        given.putIfAbsent(InitFlag.ACCESS, List.of(access.toString()));
+        var wizard = new ConfigurationWizard(environment);
+        ConfigurationWizard.PendingFile pending = wizard.prepare(file, given);
         NodeConfiguration configuration = pending.configuration();
-        Path log = root.resolve(Path.of("/").relativize(configuration.log()));
+        Path log = environment.root().resolve(Path.of("/").relativize(configuration.log()));
         LogDirectory.create(log, LogStart.JOIN);
         copyParentOwner(log);
         if (!offer.getCertificate().isEmpty()) {
@@ -103,17 +99,15 @@ final class JoinCommand {
             writeCredential(access, "ca.crt", offer.getAuthority(), "rw-r--r--");
         }
         // Written last, because this file marks the join as complete.
-        init.write(pending);
+        wizard.write(pending);
         Files.deleteIfExists(unfinished);
         Files.deleteIfExists(access.resolve(OFFER));
-        out.printf(
-                "%s: node %s joins cluster %s%n  next: run lbnode setup %s, then start the node%n",
-                pending.file(), configuration.self(), configuration.clusterId(), pending.file());
-    }
-
-    private static Path access(List<String> arguments) {
-        int at = arguments.indexOf(ACCESS);
-        return at >= 0 && at + 1 < arguments.size() ? ValueParsers.path(arguments.get(at + 1)) : DEFAULT_ACCESS;
+        environment
+                .out()
+                .printf(
+                        "%s: node %s joins cluster %s%n  next: run lbnode setup %s, then start the node%n",
+                        file, configuration.self(), configuration.clusterId(), file);
+        return ExitCode.OK;
     }
 
     private static void requireAbsent(Path file) throws IOException {

@@ -18,56 +18,58 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/**
- * Implements {@code lbnode recover}, which turns one survivor into a new single-node cluster after a permanent loss of
- * quorum.
- */
-final class RecoverCommand {
-    static final String USAGE = """
-        usage: lbnode recover [FILE]
-        For a cluster that has lost its majority for good: has this node go on alone, as a new cluster with the old state. Stop the node
-        first; its switch goes on forwarding. The old log is kept beside the folder. The other nodes join anew afterwards.
-        Where several nodes are left, take the one with the highest term, and among equals the highest entry: '--show' says them.
-          FILE              the node's configuration; /etc/quorumlb/node.yaml if it is not named
-          --show            only say what this node has
-          --cluster ID      the cluster's id, and
-          --lost NODE,...   all the other nodes: for scripts; at a terminal both are asked for\
-        """;
-
-    private static final String SHOW = "--show";
+/** Implements {@code lbnode recover}. */
+@Command(
+        name = "recover",
+        description = {
+            "Turn this node into a single-node cluster after a permanent loss of quorum.",
+            "The new cluster has this node's state. Stop the node first; its switch keeps forwarding. The old Raft log"
+                    + " is moved aside, and the other nodes must join again. If several nodes survive, compare them"
+                    + " with --show and choose the highest term, then the highest entry."
+        },
+        footer = {"  lbnode recover --show", "  lbnode recover --cluster lb --lost n2,n3"})
+final class RecoverCommand implements NodeCommand {
     private static final String CLUSTER = "--cluster";
     private static final String LOST = "--lost";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
-    private final PrintStream out;
-    private final Confirmation confirmation;
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = FILE_DESCRIPTION)
+    private Path file = Path.of(DEFAULT_FILE);
 
-    RecoverCommand(PrintStream out, Confirmation confirmation) {
-        this.out = out;
-        this.confirmation = confirmation;
-    }
+    @Option(names = "--show", description = "Print this node's last Raft log entry and state, and change nothing.")
+    private boolean show;
 
-    /**
-     * Runs the command.
-     *
-     * @throws IllegalArgumentException if the arguments are invalid
-     * @throws ConfigurationException if the node's configuration is invalid
-     * @throws IOException if the recovery fails or is not confirmed; the node is unchanged
-     */
-    void run(List<String> arguments) throws IOException, ConfigurationException {
-        CommandOptions options = CommandOptions.parse(arguments, List.of(SHOW + "!", CLUSTER, LOST));
-        NodeConfiguration written = ConfigurationFile.load(options.configuration(0));
+    @Option(names = CLUSTER, paramLabel = "ID", description = "Confirm the cluster ID without a prompt.")
+    private Optional<String> cluster = Optional.empty();
+
+    @Option(
+            names = LOST,
+            paramLabel = "NODE,...",
+            description = "Confirm, without a prompt, that all the other nodes are lost.")
+    private Optional<String> lost = Optional.empty();
+
+    @Override
+    public ExitCode run(Environment environment) throws IOException, ConfigurationException {
+        Logging.errorsOnly();
+        PrintStream out = environment.out();
+        Confirmation confirmation = environment.confirmation();
+        NodeConfiguration written = ConfigurationFile.load(file);
         ClusterBootstrap bootstrap = ClusterBootstrap.read(written.log());
         NodeConfiguration configuration = written.withBootstrapNodes(bootstrap);
         RaftSettings settings = configuration.raft(bootstrap);
@@ -75,9 +77,9 @@ final class RecoverCommand {
                 .orElseThrow(() -> new IOException(
                         "node %s has no Raft log of cluster '%s' in %s: recover on another surviving node, or restore a backup"
                                 .formatted(configuration.self(), configuration.clusterId(), configuration.log())));
-        show(configuration, last);
-        if (options.value(SHOW).isPresent()) {
-            return;
+        printState(out, configuration, last);
+        if (show) {
+            return ExitCode.OK;
         }
         SortedMap<NodeId, IpAddress> others = new TreeMap<>(configuration.nodes());
         if (!last.last().nodes().members().isEmpty()) {
@@ -94,8 +96,8 @@ final class RecoverCommand {
                 "This replaces cluster '%s' with a new one.".formatted(configuration.clusterId()),
                 new TreeSet<>(List.of(configuration.clusterId())),
                 CLUSTER,
-                options.value(CLUSTER));
-        confirmation.require("These nodes are permanently lost.", names(others.keySet()), LOST, options.value(LOST));
+                cluster);
+        confirmation.require("These nodes are permanently lost.", names(others.keySet()), LOST, lost);
         ClusterBootstrap.recover(
                 configuration.log(),
                 backup(configuration, last),
@@ -106,9 +108,10 @@ final class RecoverCommand {
                         + "%nnext: start it, for example with 'systemctl start quorumlb-node', and check 'lbctl status'"
                         + "%nthen for each other node: run 'lbctl node add NODE --address ADDRESS' here, run 'lbnode reset' there, and start it%n",
                 configuration.self(), configuration.log());
+        return ExitCode.OK;
     }
 
-    private void show(NodeConfiguration configuration, StoppedLog.Contents last) {
+    private static void printState(PrintStream out, NodeConfiguration configuration, StoppedLog.Contents last) {
         out.printf(
                 "Node %s of cluster %s: its Raft log ends with entry %d of term %d.%n  %s%n",
                 configuration.self(),

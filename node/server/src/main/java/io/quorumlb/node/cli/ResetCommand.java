@@ -10,50 +10,50 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Implements {@code lbnode reset}, which moves a node's Raft log aside so that the node starts empty. */
-final class ResetCommand {
-    static final String USAGE = """
-            usage: lbnode reset [FILE]
-            Moves the log of this node beside its folder, so that it begins anew: for a node whose log is damaged, for one that was
-            left behind when its cluster was recovered, and before a backup is restored. Nothing is deleted. Its switch goes on forwarding. Stop the node first.
-              FILE           the node's configuration; /etc/quorumlb/node.yaml if it is not named
-              --node NODE    its name, for scripts: at a terminal it is asked for""";
-
+/** Implements {@code lbnode reset}. */
+@Command(
+        name = "reset",
+        description = {
+            "Move this node's Raft log aside, so that the node starts empty.",
+            "Use it for a damaged log, for a node that was left out of a recovery, and before a restore. Nothing is"
+                    + " deleted. Stop the node first; its switch keeps forwarding."
+        },
+        footer = {"  lbnode reset", "  lbnode reset --node n2"})
+final class ResetCommand implements NodeCommand {
     private static final String NODE = "--node";
 
-    private final PrintStream out;
-    private final Confirmation confirmation;
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = FILE_DESCRIPTION)
+    private Path file = Path.of(DEFAULT_FILE);
 
-    ResetCommand(PrintStream out, Confirmation confirmation) {
-        this.out = out;
-        this.confirmation = confirmation;
-    }
+    @Option(names = NODE, paramLabel = "ID", description = "Confirm the node ID without a prompt.")
+    private Optional<String> node = Optional.empty();
 
-    /**
-     * Runs the command.
-     *
-     * @throws IllegalArgumentException if the arguments are invalid
-     * @throws ConfigurationException if the node's configuration is invalid
-     * @throws IOException if the reset fails or is not confirmed; the node is unchanged
-     */
-    void run(List<String> arguments) throws IOException, ConfigurationException {
-        CommandOptions options = CommandOptions.parse(arguments, List.of(NODE));
-        NodeConfiguration configuration = ConfigurationFile.load(options.configuration(0));
+    @Override
+    public ExitCode run(Environment environment) throws IOException, ConfigurationException {
+        Logging.errorsOnly();
+        PrintStream out = environment.out();
+        NodeConfiguration configuration = ConfigurationFile.load(file);
         StoppedLog.requireStopped(configuration.log());
         if (!StoppedLog.exists(configuration.log())) {
             out.printf("Node %s has no Raft log; there is nothing to reset.%n", configuration.self());
-            return;
+            return ExitCode.OK;
         }
-        confirmation.require(
-                "Node %s of cluster %s will discard its committed state and must get it from the other nodes or from a backup."
-                        .formatted(configuration.self(), configuration.clusterId()),
-                new TreeSet<>(List.of(configuration.self().value())),
-                NODE,
-                options.value(NODE));
+        environment
+                .confirmation()
+                .require(
+                        "Node %s of cluster %s will discard its committed state and must get it from the other nodes or from a backup."
+                                .formatted(configuration.self(), configuration.clusterId()),
+                        new TreeSet<>(List.of(configuration.self().value())),
+                        NODE,
+                        node);
         Optional<Path> aside = StoppedLog.moveAside(configuration.log());
         out.printf(
                 "Node %s will start empty. Its old Raft log is kept in %s.%nTo rejoin the cluster, start the node and run 'lbctl node replace %s' on another node.%n",
                 configuration.self(), aside.map(Path::toString).orElse(""), configuration.self());
+        return ExitCode.OK;
     }
 }

@@ -16,64 +16,67 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Implements {@code lbnode restore}, which seeds a new node from a backup. */
-final class RestoreCommand {
-    static final String USAGE = """
-            usage: lbnode restore BACKUP [FILE]
-            Has this node begin with what is in BACKUP, a file of 'lbctl backup', at its first start. Do the same on every node
-            of the new cluster, with the same BACKUP, then start them. A node that has a log already is left alone.
-              FILE                   the node's configuration; /etc/quorumlb/node.yaml if it is not named
-              --passphrase-file F    for a backup that is encrypted
-              --identity CLUSTER     for a cluster with another id than the backup's: its id, to show that it is meant""";
-
-    private static final String PASSPHRASE = "--passphrase-file";
+/** Implements {@code lbnode restore}. */
+@Command(
+        name = "restore",
+        description = {
+            "Seed a new node from a backup.",
+            "Restore the same backup on every node of the new cluster, then start them. A node that already has a Raft"
+                    + " log is not changed."
+        },
+        footer = {"  lbnode restore lb.backup", "  lbnode restore lb.backup --passphrase-file secret --identity staging"
+        })
+final class RestoreCommand implements NodeCommand {
     private static final String IDENTITY = "--identity";
     private static final int PASSPHRASE_MAX = 4_096;
 
-    private final PrintStream out;
+    @Parameters(index = "0", paramLabel = "BACKUP", description = "A file that 'lbctl backup' wrote.")
+    private Path backupFile = Path.of("");
 
-    RestoreCommand(PrintStream out) {
-        this.out = out;
-    }
+    @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = FILE_DESCRIPTION)
+    private Path file = Path.of(DEFAULT_FILE);
 
-    /**
-     * Runs the command.
-     *
-     * @throws IllegalArgumentException if the arguments are invalid
-     * @throws ConfigurationException if the node's configuration is invalid
-     * @throws IOException if the restore fails; the node is unchanged
-     */
-    void run(List<String> arguments) throws IOException, ConfigurationException {
-        CommandOptions options = CommandOptions.parse(arguments, List.of(PASSPHRASE, IDENTITY));
-        if (options.files().isEmpty()) {
-            throw new IllegalArgumentException("which backup? Name the file that 'lbctl backup' has written");
-        }
-        Path file = options.files().getFirst();
-        NodeConfiguration configuration = ConfigurationFile.load(options.configuration(1));
+    @Option(names = "--passphrase-file", paramLabel = "PATH", description = "The passphrase of an encrypted backup.")
+    private Optional<Path> passphraseFile = Optional.empty();
+
+    @Option(
+            names = IDENTITY,
+            paramLabel = "CLUSTER",
+            description = "This node's cluster ID. Required if it differs from the backup's.")
+    private Optional<String> identity = Optional.empty();
+
+    @Override
+    public ExitCode run(Environment environment) throws IOException, ConfigurationException {
+        Logging.errorsOnly();
+        PrintStream out = environment.out();
+        NodeConfiguration configuration = ConfigurationFile.load(file);
         BackupFile backup;
         ClusterState state;
         try {
-            backup = BackupFile.read(bytes(file, BackupFile.BYTES_MAX), passphrase(options.value(PASSPHRASE)));
+            backup = BackupFile.read(bytes(backupFile, BackupFile.BYTES_MAX), passphrase(passphraseFile));
             state = ClusterBootstrap.state(backup);
         } catch (UnreadableFileException e) {
             throw e;
         } catch (IOException e) {
-            throw new IOException("%s %s".formatted(file, e.getMessage()), e);
+            throw new IOException("%s %s".formatted(backupFile, e.getMessage()), e);
         }
-        requireIdentity(backup.header(), configuration, options.value(IDENTITY));
+        requireIdentity(backup.header(), configuration, identity);
         if (StoppedLog.exists(configuration.log())) {
             throw new IOException(
                     "node %s already has a Raft log in %s. To replace that cluster: stop the node, run 'lbnode reset' to move the log aside, then restore again"
                             .formatted(configuration.self(), configuration.log()));
         }
         ClusterBootstrap.restore(configuration.log(), backup);
-        printSummary(configuration, backup.header(), state, file);
+        printSummary(out, configuration, backup.header(), state);
+        return ExitCode.OK;
     }
 
     private static byte[] bytes(Path file, int bytesMax) throws IOException {
@@ -84,11 +87,11 @@ final class RestoreCommand {
         }
     }
 
-    private static Optional<Passphrase> passphrase(Optional<String> file) throws IOException {
+    private static Optional<Passphrase> passphrase(Optional<Path> file) throws IOException {
         if (file.isEmpty()) {
             return Optional.empty();
         }
-        String text = new String(bytes(Path.of(file.get()), PASSPHRASE_MAX), StandardCharsets.UTF_8).strip();
+        String text = new String(bytes(file.get(), PASSPHRASE_MAX), StandardCharsets.UTF_8).strip();
         return Optional.of(new Passphrase(text));
     }
 
@@ -111,7 +114,8 @@ final class RestoreCommand {
         }
     }
 
-    private void printSummary(NodeConfiguration configuration, BackupHeader header, ClusterState state, Path file) {
+    private void printSummary(
+            PrintStream out, NodeConfiguration configuration, BackupHeader header, ClusterState state) {
         out.printf(
                 "Node %s will start with the state of cluster %s from %s, entry %d: %s.%n",
                 configuration.self(), header.cluster(), header.time(), header.entry(), StateSummary.of(state));
@@ -129,7 +133,7 @@ final class RestoreCommand {
         SortedSet<NodeId> others = new TreeSet<>(configuration.nodes().keySet());
         others.remove(configuration.self());
         if (!others.isEmpty()) {
-            out.printf("next: restore the same file on %s (%s)%n", others, file.getFileName());
+            out.printf("next: restore the same file on %s (%s)%n", others, backupFile.getFileName());
         }
         out.println(
                 "then: start the nodes, for example with 'systemctl start quorumlb-node', and check 'lbctl status'");

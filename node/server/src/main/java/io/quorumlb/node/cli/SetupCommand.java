@@ -1,5 +1,7 @@
 package io.quorumlb.node.cli;
 
+import io.quorumlb.node.config.ConfigurationException;
+import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.setup.NetworkSetup;
 import java.io.IOException;
@@ -9,62 +11,64 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Implements {@code lbnode setup}, which creates, checks or removes the host network. */
-final class SetupCommand {
+/** Implements {@code lbnode setup}. */
+@Command(
+        name = "setup",
+        description = {
+            "Create the bridge, ports, addresses and ingress guard of the 'links' section.",
+            "Run it as root, once and after every boot; the quorumlb-network unit does so. It is idempotent, and does"
+                    + " nothing without a 'links' section."
+        },
+        footer = {"  lbnode setup --check", "  lbnode setup", "  lbnode setup --undo"})
+final class SetupCommand implements NodeCommand {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
-    private final NodeConfiguration configuration;
-    private final Path file;
-    private final PrintStream out;
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = FILE_DESCRIPTION)
+    private Path file = Path.of(DEFAULT_FILE);
 
-    SetupCommand(NodeConfiguration configuration, Path file, PrintStream out) {
-        this.configuration = configuration;
-        this.file = file;
-        this.out = out;
-    }
+    @Option(names = "--check", description = "List the steps and change nothing. Exits with 1 if any is pending.")
+    private boolean check;
 
-    /**
-     * Runs the command.
-     *
-     * @return false if a check found pending steps
-     * @throws IOException if a step fails; the message gives the cause and the remedy
-     */
-    boolean run(SetupMode mode) throws IOException {
-        if (configuration.links().isEmpty() && mode != SetupMode.UNDO) {
+    @Option(names = "--undo", description = "Revert the changes that setup made. The node must be stopped.")
+    private boolean undo;
+
+    @Override
+    public ExitCode run(Environment environment) throws IOException, ConfigurationException {
+        if (check && undo) {
+            throw new IllegalArgumentException("--check and --undo cannot be combined");
+        }
+        PrintStream out = environment.out();
+        NodeConfiguration configuration = ConfigurationFile.load(file);
+        var setup = new NetworkSetup(configuration.network(), out);
+        if (undo) {
+            requireStopped(configuration);
+            out.println(setup.undo() == 0 ? "There was nothing to undo." : "Reverted the network setup.");
+        } else if (configuration.links().isEmpty()) {
             out.printf(
                     "%s has no 'links' section: the network of node %s is managed externally.%n",
                     file, configuration.self());
-            return true;
+        } else if (check) {
+            int pending = setup.check();
+            if (pending > 0) {
+                out.printf("%d pending; to apply: lbnode setup %s%n", pending, file);
+                return ExitCode.FAILED;
+            }
+            out.println("The network is set up.");
+        } else {
+            out.println(
+                    setup.apply() == 0
+                            ? "The network is already set up; nothing was changed."
+                            : "The network of node %s is ready.".formatted(configuration.self()));
         }
-        var setup = new NetworkSetup(configuration.network(), out);
-        switch (mode) {
-            case MAKE -> {
-                int done = setup.apply();
-                out.println(
-                        done == 0
-                                ? "The network is already set up; nothing was changed."
-                                : "The network of node %s is ready.".formatted(configuration.self()));
-            }
-            case CHECK -> {
-                int left = setup.check();
-                out.println(
-                        left == 0
-                                ? "The network is set up."
-                                : "%d pending; to apply: lbnode setup %s".formatted(left, file));
-                return left == 0;
-            }
-            case UNDO -> {
-                requireStopped();
-                int done = setup.undo();
-                out.println(done == 0 ? "There was nothing to undo." : "Reverted the network setup.");
-            }
-        }
-        return true;
+        return ExitCode.OK;
     }
 
     /** Requires a stopped node, because a running one would repair whatever is removed. */
-    private void requireStopped() throws IOException {
+    private static void requireStopped(NodeConfiguration configuration) throws IOException {
         int port = configuration.ports().api();
         try (var socket = new Socket()) {
             socket.connect(

@@ -28,49 +28,167 @@ import java.util.SortedSet;
 record ConfigurationField<T>(String path, ValueType<T> type, Presence presence, String example, String description) {
     private static final List<ConfigurationField<?>> ALL = new ArrayList<>();
 
-    static final ConfigurationField<NodeId> NODE = required("node", ValueType.NODE_ID, "n1", "ID of this node, one of cluster.nodes");
-    static final ConfigurationField<String> CLUSTER_ID = required("cluster.id", ValueType.NAME, "lb", "cluster name, the same on all nodes");
-    static final ConfigurationField<NodeId> NODES_ID = required("cluster.nodes[].id", ValueType.NODE_ID, "n1", "node ID, unique in the cluster");
-    static final ConfigurationField<Ipv4Address> NODES_ADDRESS = required("cluster.nodes[].address", ValueType.IPV4, "172.30.0.11", "control address, at which the other nodes reach the node");
-    static final ConfigurationField<Integer> PORTS_RAFT = withDefault("ports.raft", ValueType.PORT, "7401", "Raft port, for nodes only");
-    static final ConfigurationField<Integer> PORTS_PEER = withDefault("ports.peer", ValueType.PORT, "7402", "gossip port, for nodes only");
-    static final ConfigurationField<Integer> PORTS_API = withDefault("ports.api", ValueType.PORT, "7400", "gRPC API port");
-    static final ConfigurationField<Integer> PORTS_JSON = withDefault("ports.json", ValueType.PORT, "7403", "HTTP API port, used by lbctl and the web UI");
-    static final ConfigurationField<Integer> PORTS_HTTP = withDefault("ports.http", ValueType.PORT, "7480", "health and metrics port");
-    static final ConfigurationField<Path> DATA = required("data", ValueType.PATH, "/var/lib/quorumlb", "data directory: Raft log and snapshots");
-    static final ConfigurationField<String> OVS_BRIDGE = required("ovs.bridge", ValueType.INTERFACE, "br-lb", "Open vSwitch bridge");
-    static final ConfigurationField<Path> OVS_RUNDIR = required("ovs.rundir", ValueType.PATH, "/run/openvswitch", "directory of the Open vSwitch sockets");
-    static final ConfigurationField<DatapathType> DATAPATH_TYPE = withDefault("dataplane.datapathType", ValueType.DATAPATH_TYPE, "netdev", "datapath: userspace (netdev) or kernel (system)");
-    static final ConfigurationField<PortType> PORT_TYPE = withDefault("dataplane.portType", ValueType.PORT_TYPE, "af_packet", "port type; af_xdp requires the userspace datapath");
-    static final ConfigurationField<ConntrackZones> CONNTRACK_ZONES = optional("dataplane.conntrackZones", ValueType.ZONES, "40000-59999", "conntrack zones that this node may use; by default any, chosen by pool ID");
-    static final ConfigurationField<Ipv4Address> NEXT_HOP = optional("uplink.nextHop", ValueType.IPV4, "192.0.2.1", "IPv4 router towards clients; set nextHop, nextHop6 or both");
-    static final ConfigurationField<Ipv6Address> NEXT_HOP_6 = optional("uplink.nextHop6", ValueType.IPV6, "\"fe80::1\"", "IPv6 router towards clients");
-    static final ConfigurationField<String> UPLINK_PORT = optional("uplink.port", ValueType.INTERFACE, "x-uplink", "bridge port towards clients; required without links.uplink");
-    static final ConfigurationField<String> UPLINK_INTERFACE = optional("uplink.interface", ValueType.INTERFACE, "uplink", "internal port with the node's uplink address; required without links.uplink");
-    static final ConfigurationField<String> LINKS_PHYSICAL = required("links.*.physical", ValueType.INTERFACE, "eno2", "physical interface; setup attaches it to the bridge");
-    static final ConfigurationField<SortedSet<InterfacePrefix>> LINKS_ADDRESSES = required("links.*.addresses", ValueType.ADDRESSES, "192.0.2.11/24", "the node's local addresses on this network");
-    static final ConfigurationField<String> LINKS_INTERFACE = optional("links.*.interface", ValueType.INTERFACE, "uplink", "internal port that holds the addresses; by default the link's name, if that is short enough");
-    static final ConfigurationField<MacAddress> LINKS_MAC = optional("links.*.mac", ValueType.MAC, "02:00:0a:14:00:0b", "MAC address of the internal port; by default derived from the cluster, node and link names");
-    static final ConfigurationField<String> SEGMENTS_PORT = optional("segments.*.port", ValueType.INTERFACE, "x-servers", "bridge port towards the segment; required without a link of the same name");
-    static final ConfigurationField<String> SEGMENTS_INTERFACE = optional("segments.*.interface", ValueType.INTERFACE, "servers", "internal port with the node's address in the segment; required without a link of the same name");
-    static final ConfigurationField<Path> BIRD_SOCKET = required("announce.birdSocket", ValueType.SOCKET, "/run/bird/bird.ctl", "BIRD's control socket");
-    static final ConfigurationField<Path> VIPS = optional("announce.vips", ValueType.PATH, "/run/quorumlb/vips.conf", "file of IPv4 VIP routes, included by BIRD; required with nextHop");
-    static final ConfigurationField<Path> VIPS_6 = optional("announce.vips6", ValueType.PATH, "/run/quorumlb/vips6.conf", "file of IPv6 VIP routes, included by BIRD; required with nextHop6");
-    static final ConfigurationField<Path> LEASE = required("announce.lease", ValueType.PATH, "/run/quorumlb/announce-lease", "lease file that shows the watchdog that the controller is alive");
-    static final ConfigurationField<Duration> ELECTION_MIN = withDefault("election.min", ValueType.ELECTION_TIMEOUT, "500ms", "minimum election timeout");
-    static final ConfigurationField<Duration> ELECTION_MAX = withDefault("election.max", ValueType.ELECTION_TIMEOUT, "1000ms", "maximum election timeout; greater than min");
-    static final ConfigurationField<AccessSettings> ACCESS_OPEN = optional("access", ValueType.OPEN, "open", "in place of the access section: serve any client, without TLS or authentication");
-    static final ConfigurationField<Path> ACCESS_CERTIFICATE = required("access.certificate", ValueType.PATH, "/etc/quorumlb/access/node.crt", "server certificate for clients, followed by its chain (PEM)");
-    static final ConfigurationField<Path> ACCESS_KEY = required("access.key", ValueType.PATH, "/etc/quorumlb/access/node.key", "private key (PEM: PKCS #8, PKCS #1 or SEC1)");
-    static final ConfigurationField<Path> ACCESS_CLIENT_CA = required("access.clientCa", ValueType.PATH, "/etc/quorumlb/access/ca.crt", "CAs that sign client certificates (PEM)");
-    static final ConfigurationField<Path> ACCESS_TOKENS = optional("access.tokens", ValueType.PATH, "/etc/quorumlb/access/tokens", "token file with lines of NAME ROLE SHA256");
-    static final ConfigurationField<Path> PEERS_CERTIFICATE = required("peers.certificate", ValueType.PATH, "/etc/quorumlb/access/node.crt", "certificate that this node presents to other nodes (PEM)");
-    static final ConfigurationField<Path> PEERS_KEY = required("peers.key", ValueType.PATH, "/etc/quorumlb/access/node.key", "private key (PEM: PKCS #8, PKCS #1 or SEC1)");
-    static final ConfigurationField<Path> PEERS_CA = required("peers.ca", ValueType.PATH, "/etc/quorumlb/access/ca.crt", "CAs that sign node certificates (PEM)");
-    static final ConfigurationField<PeerTls> PEERS_TLS = withDefault("peers.tls", ValueType.PEER_TLS, "require", "to migrate a running cluster to TLS: accept, then speak, then require");
-    static final ConfigurationField<SortedSet<String>> HOST_NAMES = optional("hostNames", ValueType.HOST_NAMES, "lb1.example lb1", "host names that browsers may use when there is no access section");
-    static final ConfigurationField<List<IpPrefix>> VIP_PREFIXES = optional("vipPrefixes", ValueType.PREFIXES, "192.0.2.128/25", "networks that VIPs must belong to; unrestricted by default");
-    static final ConfigurationField<Optional<Path>> SOCKET = withDefault("socket", ValueType.SOCKET_OR_OFF, "/run/quorumlb/api.sock", "unix socket for local administrators; off disables it");
+    static final ConfigurationField<NodeId> NODE =
+            required("node", ValueType.NODE_ID, "n1", "ID of this node, one of cluster.nodes");
+    static final ConfigurationField<String> CLUSTER_ID =
+            required("cluster.id", ValueType.NAME, "lb", "cluster name, the same on all nodes");
+    static final ConfigurationField<NodeId> NODES_ID =
+            required("cluster.nodes[].id", ValueType.NODE_ID, "n1", "node ID, unique in the cluster");
+    static final ConfigurationField<Ipv4Address> NODES_ADDRESS = required(
+            "cluster.nodes[].address",
+            ValueType.IPV4,
+            "172.30.0.11",
+            "control address, at which the other nodes reach the node");
+    static final ConfigurationField<Integer> PORTS_RAFT =
+            withDefault("ports.raft", ValueType.PORT, "7401", "Raft port, for nodes only");
+    static final ConfigurationField<Integer> PORTS_PEER =
+            withDefault("ports.peer", ValueType.PORT, "7402", "gossip port, for nodes only");
+    static final ConfigurationField<Integer> PORTS_API =
+            withDefault("ports.api", ValueType.PORT, "7400", "gRPC API port");
+    static final ConfigurationField<Integer> PORTS_JSON =
+            withDefault("ports.json", ValueType.PORT, "7403", "HTTP API port, used by lbctl and the web UI");
+    static final ConfigurationField<Integer> PORTS_HTTP =
+            withDefault("ports.http", ValueType.PORT, "7480", "health and metrics port");
+    static final ConfigurationField<Path> DATA =
+            required("data", ValueType.PATH, "/var/lib/quorumlb", "data directory: Raft log and snapshots");
+    static final ConfigurationField<String> OVS_BRIDGE =
+            required("ovs.bridge", ValueType.INTERFACE, "br-lb", "Open vSwitch bridge");
+    static final ConfigurationField<Path> OVS_RUNDIR =
+            required("ovs.rundir", ValueType.PATH, "/run/openvswitch", "directory of the Open vSwitch sockets");
+    static final ConfigurationField<DatapathType> DATAPATH_TYPE = withDefault(
+            "dataplane.datapathType",
+            ValueType.DATAPATH_TYPE,
+            "netdev",
+            "datapath: userspace (netdev) or kernel (system)");
+    static final ConfigurationField<PortType> PORT_TYPE = withDefault(
+            "dataplane.portType",
+            ValueType.PORT_TYPE,
+            "af_packet",
+            "port type; af_xdp requires the userspace datapath");
+    static final ConfigurationField<ConntrackZones> CONNTRACK_ZONES = optional(
+            "dataplane.conntrackZones",
+            ValueType.ZONES,
+            "40000-59999",
+            "conntrack zones that this node may use; by default any, chosen by pool ID");
+    static final ConfigurationField<Ipv4Address> NEXT_HOP = optional(
+            "uplink.nextHop",
+            ValueType.IPV4,
+            "192.0.2.1",
+            "IPv4 router towards clients; set nextHop, nextHop6 or both");
+    static final ConfigurationField<Ipv6Address> NEXT_HOP_6 =
+            optional("uplink.nextHop6", ValueType.IPV6, "\"fe80::1\"", "IPv6 router towards clients");
+    static final ConfigurationField<String> UPLINK_PORT = optional(
+            "uplink.port",
+            ValueType.INTERFACE,
+            "x-uplink",
+            "bridge port towards clients; required without links.uplink");
+    static final ConfigurationField<String> UPLINK_INTERFACE = optional(
+            "uplink.interface",
+            ValueType.INTERFACE,
+            "uplink",
+            "internal port with the node's uplink address; required without links.uplink");
+    static final ConfigurationField<String> LINKS_PHYSICAL = required(
+            "links.*.physical", ValueType.INTERFACE, "eno2", "physical interface; setup attaches it to the bridge");
+    static final ConfigurationField<SortedSet<InterfacePrefix>> LINKS_ADDRESSES = required(
+            "links.*.addresses", ValueType.ADDRESSES, "192.0.2.11/24", "the node's local addresses on this network");
+    static final ConfigurationField<String> LINKS_INTERFACE = optional(
+            "links.*.interface",
+            ValueType.INTERFACE,
+            "uplink",
+            "internal port that holds the addresses; by default the link's name, if that is short enough");
+    static final ConfigurationField<MacAddress> LINKS_MAC = optional(
+            "links.*.mac",
+            ValueType.MAC,
+            "02:00:0a:14:00:0b",
+            "MAC address of the internal port; by default derived from the cluster, node and link names");
+    static final ConfigurationField<String> SEGMENTS_PORT = optional(
+            "segments.*.port",
+            ValueType.INTERFACE,
+            "x-servers",
+            "bridge port towards the segment; required without a link of the same name");
+    static final ConfigurationField<String> SEGMENTS_INTERFACE = optional(
+            "segments.*.interface",
+            ValueType.INTERFACE,
+            "servers",
+            "internal port with the node's address in the segment; required without a link of the same name");
+    static final ConfigurationField<Path> BIRD_SOCKET =
+            required("announce.birdSocket", ValueType.SOCKET, "/run/bird/bird.ctl", "BIRD's control socket");
+    static final ConfigurationField<Path> VIPS = optional(
+            "announce.vips",
+            ValueType.PATH,
+            "/run/quorumlb/vips.conf",
+            "file of IPv4 VIP routes, included by BIRD; required with nextHop");
+    static final ConfigurationField<Path> VIPS_6 = optional(
+            "announce.vips6",
+            ValueType.PATH,
+            "/run/quorumlb/vips6.conf",
+            "file of IPv6 VIP routes, included by BIRD; required with nextHop6");
+    static final ConfigurationField<Path> LEASE = required(
+            "announce.lease",
+            ValueType.PATH,
+            "/run/quorumlb/announce-lease",
+            "lease file that shows the watchdog that the controller is alive");
+    static final ConfigurationField<Duration> ELECTION_MIN =
+            withDefault("election.min", ValueType.ELECTION_TIMEOUT, "500ms", "minimum election timeout");
+    static final ConfigurationField<Duration> ELECTION_MAX = withDefault(
+            "election.max", ValueType.ELECTION_TIMEOUT, "1000ms", "maximum election timeout; greater than min");
+    static final ConfigurationField<AccessSettings> ACCESS_OPEN = optional(
+            "access",
+            ValueType.OPEN,
+            "open",
+            "in place of the access section: serve any client, without TLS or authentication");
+    static final ConfigurationField<Path> ACCESS_CERTIFICATE = required(
+            "access.certificate",
+            ValueType.PATH,
+            "/etc/quorumlb/access/node.crt",
+            "server certificate for clients, followed by its chain (PEM)");
+    static final ConfigurationField<Path> ACCESS_KEY = required(
+            "access.key",
+            ValueType.PATH,
+            "/etc/quorumlb/access/node.key",
+            "private key (PEM: PKCS #8, PKCS #1 or SEC1)");
+    static final ConfigurationField<Path> ACCESS_CLIENT_CA = required(
+            "access.clientCa",
+            ValueType.PATH,
+            "/etc/quorumlb/access/ca.crt",
+            "CAs that sign client certificates (PEM)");
+    static final ConfigurationField<Path> ACCESS_TOKENS = optional(
+            "access.tokens",
+            ValueType.PATH,
+            "/etc/quorumlb/access/tokens",
+            "token file with lines of NAME ROLE SHA256");
+    static final ConfigurationField<Path> PEERS_CERTIFICATE = required(
+            "peers.certificate",
+            ValueType.PATH,
+            "/etc/quorumlb/access/node.crt",
+            "certificate that this node presents to other nodes (PEM)");
+    static final ConfigurationField<Path> PEERS_KEY = required(
+            "peers.key",
+            ValueType.PATH,
+            "/etc/quorumlb/access/node.key",
+            "private key (PEM: PKCS #8, PKCS #1 or SEC1)");
+    static final ConfigurationField<Path> PEERS_CA = required(
+            "peers.ca", ValueType.PATH, "/etc/quorumlb/access/ca.crt", "CAs that sign node certificates (PEM)");
+    static final ConfigurationField<PeerTls> PEERS_TLS = withDefault(
+            "peers.tls",
+            ValueType.PEER_TLS,
+            "require",
+            "to migrate a running cluster to TLS: accept, then speak, then require");
+    static final ConfigurationField<SortedSet<String>> HOST_NAMES = optional(
+            "hostNames",
+            ValueType.HOST_NAMES,
+            "lb1.example lb1",
+            "host names that browsers may use when there is no access section");
+    static final ConfigurationField<List<IpPrefix>> VIP_PREFIXES = optional(
+            "vipPrefixes",
+            ValueType.PREFIXES,
+            "192.0.2.128/25",
+            "networks that VIPs must belong to; unrestricted by default");
+    static final ConfigurationField<Optional<Path>> SOCKET = withDefault(
+            "socket",
+            ValueType.SOCKET_OR_OFF,
+            "/run/quorumlb/api.sock",
+            "unix socket for local administrators; off disables it");
 
     /** Whether a field is required when its section is present. */
     enum Presence {
@@ -80,15 +198,18 @@ record ConfigurationField<T>(String path, ValueType<T> type, Presence presence, 
         OPTIONAL
     }
 
-    private static <T> ConfigurationField<T> required(String path, ValueType<T> type, String example, String description) {
+    private static <T> ConfigurationField<T> required(
+            String path, ValueType<T> type, String example, String description) {
         return register(new ConfigurationField<>(path, type, Presence.REQUIRED, example, description));
     }
 
-    private static <T> ConfigurationField<T> withDefault(String path, ValueType<T> type, String value, String description) {
+    private static <T> ConfigurationField<T> withDefault(
+            String path, ValueType<T> type, String value, String description) {
         return register(new ConfigurationField<>(path, type, Presence.DEFAULT, value, description));
     }
 
-    private static <T> ConfigurationField<T> optional(String path, ValueType<T> type, String example, String description) {
+    private static <T> ConfigurationField<T> optional(
+            String path, ValueType<T> type, String example, String description) {
         return register(new ConfigurationField<>(path, type, Presence.OPTIONAL, example, description));
     }
 

@@ -36,7 +36,8 @@ public final class ConfigurationFile {
      */
     public static NodeConfiguration parse(String file, String text) throws ConfigurationException {
         var problems = new ArrayList<String>();
-        Optional<NodeConfiguration> configuration = ConfigurationReader.read(new YamlSection("", parseTree(file, text), problems));
+        Optional<NodeConfiguration> configuration =
+                ConfigurationReader.read(new YamlSection("", parseTree(file, text), problems));
         return configuration.orElseThrow(() -> new ConfigurationException(file, problems));
     }
 

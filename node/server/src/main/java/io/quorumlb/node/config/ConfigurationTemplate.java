@@ -35,7 +35,8 @@ public record ConfigurationTemplate(
     private static final String DEFAULT_ACCESS = "/etc/quorumlb/access";
 
     /** Fields that {@code links} implies, and the alternative to the {@code access} section. */
-    private static final Set<ConfigurationField<?>> OMITTED = Set.of(ConfigurationField.ACCESS_OPEN, 
+    private static final Set<ConfigurationField<?>> OMITTED = Set.of(
+            ConfigurationField.ACCESS_OPEN,
             ConfigurationField.UPLINK_PORT,
             ConfigurationField.UPLINK_INTERFACE,
             ConfigurationField.SEGMENTS_PORT,
@@ -44,7 +45,7 @@ public record ConfigurationTemplate(
     /** A network that the node is attached to. */
     public record Link(String physical, SortedSet<InterfacePrefix> addresses) {
         String text() {
- return addresses.stream().map(InterfacePrefix::toString).collect(Collectors.joining(" "));
+            return addresses.stream().map(InterfacePrefix::toString).collect(Collectors.joining(" "));
         }
     }
 

@@ -59,7 +59,8 @@ final class ConfigurationValidator {
                 .filter(candidate -> candidate.path().equals(path))
                 .findFirst();
         // "access" is a field or a section, depending on how it is written.
-        if (field.isPresent() && (children(path + ".").isEmpty() || section.node(child).isValueNode())) {
+        if (field.isPresent()
+                && (children(path + ".").isEmpty() || section.node(child).isValueNode())) {
             section.validate(field.get());
         } else if (child.endsWith(LIST)) {
             validateList(section, child.replace(LIST, ""), path + ".");

@@ -96,7 +96,6 @@ public record NodeConfiguration(
 
     /** The datapath and port types. Setup creates the bridge with them; a running node only reports differences. */
     public record Dataplane(DatapathType datapathType, PortType portType, ConntrackZones conntrackZones) {
-        
 
         /** Returns true if ovs-vswitchd receives frames through packet sockets. */
         public boolean usesPacketSockets() {

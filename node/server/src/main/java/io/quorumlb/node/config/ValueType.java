@@ -66,8 +66,8 @@ record ValueType<T>(String name, String limits, Function<String, T> parser, bool
     static final ValueType<PortType> PORT_TYPE = oneOf(PortType.class);
     static final ValueType<PeerTls> PEER_TLS = of("keyword", "`accept`, `speak`, `require`", ValueType::peerTls);
     static final ValueType<AccessSettings> OPEN = of("keyword", "`open`", ValueType::open);
-    static final ValueType<SortedSet<InterfacePrefix>> ADDRESSES =
-            new ValueType<>("list of ADDRESS/LENGTH", "IPv4 or IPv6, not link-local", ValueParsers::interfaceAddresses, true);
+    static final ValueType<SortedSet<InterfacePrefix>> ADDRESSES = new ValueType<>(
+            "list of ADDRESS/LENGTH", "IPv4 or IPv6, not link-local", ValueParsers::interfaceAddresses, true);
     static final ValueType<SortedSet<String>> HOST_NAMES =
             new ValueType<>("list of host names", "case-insensitive", ValueParsers::hostNames, true);
     static final ValueType<List<IpPrefix>> PREFIXES = new ValueType<>(

@@ -259,6 +259,6 @@ class ApiCredentialsTest {
                                 Instant::now,
                                 _ -> {}))
                 .getMessage());
-        assertEquals(missing + ": there is no such file", message);
+        assertEquals(missing + ": no such file", message);
     }
 }

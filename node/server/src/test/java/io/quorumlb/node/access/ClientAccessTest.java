@@ -83,7 +83,7 @@ class ClientAccessTest {
                         Code.UNAUTHENTICATED,
                         () -> site.node.api(site.nobody()).listSegments(ListSegmentsRequest.getDefaultInstance()))
                 .getMessage());
-        assertTrue(message.contains("without a client certificate and without a token; say who you are"), message);
+        assertTrue(message.contains("neither a client certificate nor a token; authenticate with"), message);
         HttpResponse<String> refused = site.post("CreateSegment", "not even looked at");
         assertEquals(401, refused.statusCode(), refused.body());
         assertTrue(refused.body().contains("UNAUTHENTICATED"), refused.body());
@@ -123,7 +123,7 @@ class ClientAccessTest {
                             .getChangesCount());
             String message = String.valueOf(failed(Code.PERMISSION_DENIED, () -> api.createSegment(SEGMENT))
                     .getMessage());
-            assertTrue(message.contains("has the role viewer, CreateSegment takes the role operator"), message);
+            assertTrue(message.contains("has role viewer, but CreateSegment requires role operator"), message);
         }
         assertEquals(
                 200,
@@ -132,7 +132,7 @@ class ClientAccessTest {
         HttpResponse<String> refused = site.post(
                 "CreateSegment", "{\"segment\": {\"name\": \"p3\"}}", "Authorization", "Bearer " + NodeWithRoles.TOKEN);
         assertEquals(403, refused.statusCode(), refused.body());
-        assertTrue(refused.body().contains("'dashboard' has the role viewer"), refused.body());
+        assertTrue(refused.body().contains("'dashboard' has role viewer"), refused.body());
         assertEquals(
                 401,
                 site.post("ListSegments", "", "Authorization", "Bearer guess").statusCode());
@@ -169,7 +169,7 @@ class ClientAccessTest {
     void metricsAreForThoseWhomTheNodeKnows() throws Exception {
         HttpResponse<String> unknown = metrics(site.client);
         assertEquals(401, unknown.statusCode());
-        assertTrue(unknown.body().startsWith("the call came without a client certificate"), unknown.body());
+        assertTrue(unknown.body().startsWith("the request has neither a client certificate"), unknown.body());
         assertEquals(
                 401, metrics(site.client, "Authorization", "Bearer nonsense").statusCode());
         HttpResponse<String> known = metrics(site.client, "Authorization", "Bearer " + NodeWithRoles.TOKEN);

@@ -50,7 +50,7 @@ class TlsPortTest {
                 .build();
         HttpResponse<String> answer = site.client.send(plain, HttpResponse.BodyHandlers.ofString());
         assertEquals(426, answer.statusCode());
-        assertEquals("this port speaks TLS: write https:// before the address\n", answer.body());
+        assertEquals("this port requires TLS: use https://\n", answer.body());
     }
 
     @Test

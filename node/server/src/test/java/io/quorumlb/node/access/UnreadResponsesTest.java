@@ -133,6 +133,6 @@ class UnreadResponsesTest {
         var refused = (Status)
                 CompletableFuture.anyOf(asked.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
         assertEquals(Code.RESOURCE_EXHAUSTED, refused.getCode(), refused::toString);
-        assertTrue(String.valueOf(refused.getDescription()).contains("has not been taken"), refused::toString);
+        assertTrue(String.valueOf(refused.getDescription()).contains("too many unread responses"), refused::toString);
     }
 }

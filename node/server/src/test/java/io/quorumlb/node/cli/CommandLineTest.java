@@ -1,53 +1,98 @@
 package io.quorumlb.node.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests the parsing of lbnode's arguments, its usage errors and its help. */
 class CommandLineTest {
-    @Test
-    void readsWhatIsAskedFor() {
-        assertEquals(new CommandLine.Run(Path.of("node.yaml")), CommandLine.parse(List.of("node.yaml")));
-        assertEquals(new CommandLine.Check(Path.of("node.yaml")), CommandLine.parse(List.of("--check", "node.yaml")));
-        assertEquals(new CommandLine.Check(Path.of("node.yaml")), CommandLine.parse(List.of("node.yaml", "--check")));
-        assertEquals(new CommandLine.Help(), CommandLine.parse(List.of("--help")));
+    @TempDir
+    private Path directory;
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    private static List<String> split(String line) {
+        return line.isEmpty() ? List.of() : List.of(line.split(" "));
+    }
+
+    private int run(String line) {
+        return Main.run(split(line), TestEnvironment.of(out, err, directory, _ -> {}));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            node.yaml | RunCommand
+            --check node.yaml | RunCommand
+            node.yaml --check | RunCommand
+            ./dev | RunCommand
+            @node.yaml | RunCommand
+            dev --log --port=7500 --empty | DevCommand
+            init a.yaml --cluster dev --node n1 --node n2 | InitCommand
+            join 127.0.0.1/TOKEN a.yaml --uplink eno2=192.0.2.14/24 --node n4 | JoinCommand
+            setup a.yaml --undo | SetupCommand
+            setup --check | SetupCommand
+            restore --identity=lb b a.yaml --passphrase-file p | RestoreCommand
+            recover --show --cluster lb --lost n2,n3 | RecoverCommand
+            reset --node n1 | ResetCommand
+            """)
+    void releasedCommandLinesSelectTheirCommand(String line, String command) {
         assertEquals(
-                new CommandLine.Dev(List.of("--port", "7500")), CommandLine.parse(List.of("dev", "--port", "7500")));
+                command, Main.parse(Main.commandLine(), split(line)).getClass().getSimpleName());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            "" | expected a configuration file or a command | lbnode
+            a b | unexpected argument 'b' | lbnode
+            --chek a | unknown option '--chek'; did you mean '--check'? | lbnode
+            --check setup /nonexistent | the command 'setup' must come first; for a file of that name, write ./setup | lbnode
+            a.yaml reset /nonexistent | the command 'reset' must come first; for a file of that name, write ./reset | lbnode
+            setup --check --undo /nonexistent | --check and --undo cannot be combined | lbnode setup
+            setup --remove /nonexistent | unknown option '--remove' | lbnode setup
+            init /nonexistent/a --node | Missing required parameter for option '--node' (ID) | lbnode init
+            join 127.0.0.1 | expected ADDRESS/TOKEN, as printed by 'lbctl node add' | lbnode join
+            dev --port | Missing required parameter for option '--port' (N) | lbnode dev
+            dev --port 80 | --port 80 is outside 1024..65500: it is the first of 25 consecutive ports | lbnode dev
+            dev --port x | Invalid value for option '--port': 'x' is not an int | lbnode dev
+            dev --prot=7500 | unknown option '--prot=7500'; did you mean '--port'? | lbnode dev
+            """)
+    void usageErrorNamesTheArgumentAndExitsWith64(String line, String problem, String command) {
+        assertEquals(64, run(line));
         assertEquals(
-                new CommandLine.Init(List.of("a.yaml", "--node", "n1")),
-                CommandLine.parse(List.of("init", "a.yaml", "--node", "n1")));
-        assertEquals(new CommandLine.Run(Path.of("./dev")), CommandLine.parse(List.of("./dev")));
-        assertEquals(new CommandLine.Version(), CommandLine.parse(List.of("--version")));
+                "lbnode: %s\nRun '%s --help' for usage.\n".formatted(problem, command),
+                err.toString(StandardCharsets.UTF_8));
+        assertEquals("", out.toString(StandardCharsets.UTF_8));
     }
 
     @Test
-    void namesWhatIsWrong() {
+    void helpListsCommandsThenExamplesThenOptions() {
+        assertEquals(0, run("--help"));
         assertEquals(
-                new CommandLine.Wrong("one configuration file is needed, 0 are given"), CommandLine.parse(List.of()));
-        assertEquals(
-                new CommandLine.Wrong("one configuration file is needed, 2 are given"),
-                CommandLine.parse(List.of("a", "b")));
-        assertEquals(new CommandLine.Wrong("'--chek' is not an option"), CommandLine.parse(List.of("--chek", "a")));
-        assertEquals(new CommandLine.Wrong("'a?' is not a file name"), CommandLine.parse(List.of("a\0")));
+                List.of("Commands:", "Examples:", "Arguments:", "Options:", "Exit codes:"),
+                out.toString(StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(line -> line.matches("[A-Z][a-z ]+:"))
+                        .toList());
     }
 
-    @Test
-    void theNetworkIsMadeLookedAtOrTakenBack() {
-        Path file = Path.of("a.yaml");
-        assertEquals(new CommandLine.Setup(file, SetupMode.MAKE), CommandLine.parse(List.of("setup", "a.yaml")));
-        assertEquals(
-                new CommandLine.Setup(file, SetupMode.UNDO), CommandLine.parse(List.of("setup", "a.yaml", "--undo")));
-        assertEquals(
-                new CommandLine.Setup(Path.of("/etc/quorumlb/node.yaml"), SetupMode.CHECK),
-                CommandLine.parse(List.of("setup", "--check")));
-        assertEquals(
-                new CommandLine.Wrong("one of --check and --undo at a time, not --check and --undo"),
-                CommandLine.parse(List.of("setup", "--check", "--undo")));
-        assertEquals(
-                new CommandLine.Wrong("'--remove' is not an option of setup: --check or --undo"),
-                CommandLine.parse(List.of("setup", "--remove")));
-        assertEquals(new CommandLine.Run(Path.of("./setup")), CommandLine.parse(List.of("./setup")));
+    @ParameterizedTest
+    @CsvSource({
+        "restore -h,Usage: lbnode restore",
+        "join --help,Usage: lbnode join",
+        "-V,lbnode ",
+        "setup --version,lbnode "
+    })
+    void helpAndVersionNeedNoOtherArguments(String line, String start) {
+        assertEquals(0, run(line));
+        assertTrue(out.toString(StandardCharsets.UTF_8).startsWith(start), out.toString(StandardCharsets.UTF_8));
     }
 }

@@ -22,7 +22,6 @@ import io.quorumlb.node.config.ConfigurationFileTest;
 import io.quorumlb.node.config.NodeConfiguration;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -76,11 +75,7 @@ class DataDirCommandsTest {
     private String run(int exit, String... arguments) {
         out.reset();
         err.reset();
-        int ended = Main.run(
-                List.of(arguments),
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8),
-                _ -> {});
+        int ended = Main.run(List.of(arguments), TestEnvironment.of(out, err, directory, _ -> {}));
         String said = out.toString(StandardCharsets.UTF_8) + err.toString(StandardCharsets.UTF_8);
         assertEquals(exit, ended, said);
         return said;
@@ -144,35 +139,35 @@ class DataDirCommandsTest {
         commit(logs, new Command.SetFeatureLevel(FeatureLevel.known()));
         commit(logs, segment(1));
         assertTrue(logs.getFirst().log.readBarrier().get(20, TimeUnit.SECONDS));
-        assertSays(run(1, "recover", file("n1").toString()), "the node runs", "systemctl stop quorumlb-node");
+        assertSays(run(1, "recover", file("n1").toString()), "the node is running", "systemctl stop quorumlb-node");
         logs.getFirst().close();
         assertSays(
                 run(1, "recover", file("n1").toString(), "--cluster", "quorumlb-site", "--lost", "n2,n3"),
-                "these nodes run still: n2, n3. With node n1 that is a majority of 3",
-                "nothing is lost");
+                "these nodes are still running: n2, n3. Together with node n1 they are a majority of 3",
+                "no data is lost");
         logs.forEach(Log::close);
 
         assertSays(
                 run(0, "recover", file("n1").toString(), "--show"),
-                "Node n1 of cluster quorumlb-site: its log ends with entry");
+                "Node n1 of cluster quorumlb-site: its Raft log ends with entry");
         assertSays(run(1, "recover", file("n1").toString()), "nothing was changed", "--cluster quorumlb-site");
         assertSays(
                 run(1, "recover", file("n1").toString(), "--cluster", "quorumlb-site", "--lost", "n2"),
-                "nothing was changed: --lost says 'n2', expected is 'n2,n3'");
+                "nothing was changed: --lost is 'n2', expected 'n2,n3'");
         assertEquals(ClusterBootstrap.INITIAL, ClusterBootstrap.read(directory.resolve("data1/raft")));
         assertSays(
                 run(0, "recover", file("n1").toString(), "--cluster=Quorumlb-Site", "--lost", "n3, n2"),
-                "Node n1 is a cluster of its own");
+                "Node n1 will start as a single-node cluster");
 
         try (var alone = new Log("n1")) {
             assertEquals(1, alone.state.get().model().segments().size());
             commit(List.of(alone), segment(2));
             assertEquals(2, alone.state.get().model().segments().size());
         }
-        assertSays(run(1, "recover", file("n1").toString()), "is its whole cluster already");
+        assertSays(run(1, "recover", file("n1").toString()), "is already a single-node cluster");
 
-        assertSays(run(0, "reset", file("n2").toString(), "--node", "N2"), "begins anew", "data2/raft.before-");
-        assertSays(run(0, "reset", file("n2").toString()), "has no log");
+        assertSays(run(0, "reset", file("n2").toString(), "--node", "N2"), "will start empty", "data2/raft.before-");
+        assertSays(run(0, "reset", file("n2").toString()), "has no Raft log");
     }
 
     @Test
@@ -194,17 +189,17 @@ class DataDirCommandsTest {
                 directory.resolve("lab.yaml"), Files.readString(file("n1")).replace("id: quorumlb-site", "id: lab"));
         assertSays(
                 run(1, "restore", file.toString(), other.toString()),
-                "the backup is of cluster 'quorumlb-site', this node belongs to 'lab'",
+                "the backup is from cluster 'quorumlb-site', but this node belongs to 'lab'",
                 "--identity lab");
-        assertSays(run(64, "restore"), "which backup?");
+        assertSays(run(64, "restore"), "Missing required parameter: 'BACKUP'");
         assertSays(run(64, "restore", "--pasphrase-file", "x"), "did you mean '--passphrase-file'?");
-        assertSays(run(1, "restore", file("n1").toString(), file("n1").toString()), "is no backup of quorumlb");
+        assertSays(run(1, "restore", file("n1").toString(), file("n1").toString()), "is not a quorumlb backup");
 
         for (String node : List.of("n1", "n2", "n3")) {
             assertSays(
                     run(0, "restore", file.toString(), file(node).toString()),
-                    "begins with the state of cluster quorumlb-site of 1970-01-01T00:00:00Z, entry 900",
-                    "to be set again once the cluster runs: pool web: header Authorization of its monitor");
+                    "will start with the state of cluster quorumlb-site from 1970-01-01T00:00:00Z, entry 900",
+                    "set it again once the cluster runs: pool web: header Authorization of its monitor");
         }
         List<Log> logs = new ArrayList<>();
         for (String node : List.of("n1", "n2", "n3")) {
@@ -219,7 +214,8 @@ class DataDirCommandsTest {
                 "who belongs to the new cluster is not who belonged to the old one");
         commit(logs, segment(99));
         logs.forEach(Log::close);
-        assertSays(run(1, "restore", file.toString(), file("n1").toString()), "has a log already", "'lbnode reset'");
+        assertSays(
+                run(1, "restore", file.toString(), file("n1").toString()), "already has a Raft log", "'lbnode reset'");
         try (Stream<Path> rest = Files.list(directory.resolve("data1"))) {
             assertFalse(rest.anyMatch(path -> path.toString().contains(".before-")));
         }

@@ -1,7 +1,7 @@
 package io.quorumlb.node.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine.MissingParameterException;
 
 /** Checks that the lbnode commands in the docs parse, and that the package's example configuration is valid. */
 class DocumentedCommandsTest {
@@ -37,6 +38,8 @@ class DocumentedCommandsTest {
             pattern.matcher(Files.readString(page).replace("\\\n", "").replace("$N", "1"))
                     .results()
                     .map(result -> result.group(1).strip())
+                    // A synopsis is not a command line.
+                    .filter(command -> !command.contains("["))
                     .forEach(commands::add);
         }
         return commands.stream().distinct().toList();
@@ -52,20 +55,19 @@ class DocumentedCommandsTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void aCommandOfTheManualsParses(String command) {
-        CommandLine parsed = CommandLine.parse(List.of(command.split(" +")));
-        assertFalse(parsed instanceof CommandLine.Wrong, parsed::toString);
-        if (parsed instanceof CommandLine.Folder(DataDirCommand order, List<String> arguments)) {
-            arguments.stream()
-                    .filter(argument -> argument.startsWith("-"))
-                    .forEach(option -> assertTrue(order.usage().contains(option + " "), option));
+    void lbnodeCommandParses(String command) {
+        try {
+            var _ = Main.parse(Main.commandLine(), List.of(command.split(" +")));
+        } catch (IllegalArgumentException e) {
+            // Prose may name a command or an option without its argument.
+            assertInstanceOf(MissingParameterException.class, e.getCause(), e.getMessage());
         }
     }
 
-    /** The programs themselves read it, and then find no switch. */
+    /** The tools parse the command and then fail to find a switch. */
     @ParameterizedTest
     @MethodSource("switchCommands")
-    void aCommandForTheSwitchIsUnderstood(String command, @TempDir Path nowhere) throws Exception {
+    void switchCommandParses(String command, @TempDir Path nowhere) throws Exception {
         List<String> words = List.of(command.split(" +"));
         OvsTools.require(words.getFirst());
         var builder = new ProcessBuilder(words).redirectErrorStream(true);
@@ -77,7 +79,7 @@ class DocumentedCommandsTest {
     }
 
     @Test
-    void theExampleLacksNothingButTheNodesId() throws Exception {
+    void packagedExampleLacksOnlyTheNodeId() throws Exception {
         String example = Files.readString(EXAMPLE);
         assertThrows(ConfigurationException.class, () -> ConfigurationFile.parse("node.yaml", example));
         NodeConfiguration configuration =

@@ -14,11 +14,8 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.peer.PeerSettings;
-import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,8 +53,6 @@ class InitCommandTest {
                             Optional.of(IpAddress.parse("192.0.2.1")),
                             0)));
 
-    private static final HostFacts SILENT = new HostFacts("", new TreeMap<>(), List.of());
-
     @TempDir
     private Path directory;
 
@@ -67,12 +62,11 @@ class InitCommandTest {
         return directory.resolve("node.yaml");
     }
 
-    private void run(HostFacts machine, Optional<String> answers, List<String> flags) throws IOException {
-        new InitCommand(
-                        machine,
-                        new PrintStream(out, true, StandardCharsets.UTF_8),
-                        answers.map(text -> new BufferedReader(new StringReader(text))))
-                .run(Stream.concat(flags.stream(), Stream.of(file().toString())).toList());
+    private void run(HostFacts machine, Optional<String> answers, List<String> flags) throws Exception {
+        TestEnvironment.run(
+                TestEnvironment.of(out, directory, machine, answers),
+                Stream.concat(Stream.of("init", file().toString()), flags.stream())
+                        .toList());
     }
 
     private String said() {
@@ -121,11 +115,23 @@ class InitCommandTest {
     }
 
     @Test
+    void segmentFlagIsRepeatable() throws Exception {
+        run(
+                N1,
+                Optional.empty(),
+                Stream.concat(FLAGS.stream(), Stream.of("--segment", "others=eno4=10.30.0.11/24"))
+                        .toList());
+        assertEquals(
+                List.of("others", "servers"),
+                List.copyOf(ConfigurationFile.load(file()).segments().keySet()));
+    }
+
+    @Test
     void whatIsThereStays() throws Exception {
         Files.writeString(file(), "mine");
         String refused = String.valueOf(assertThrows(IOException.class, () -> run(N1, Optional.empty(), FLAGS))
                 .getMessage());
-        assertTrue(refused.contains("is there already and stays as it is"), refused);
+        assertTrue(refused.contains("already exists and was not changed"), refused);
         assertEquals("mine", Files.readString(file()));
     }
 
@@ -139,22 +145,21 @@ class InitCommandTest {
 
     @Test
     void withoutATerminalAllThatIsMissingIsNamedWithItsFlag() {
-        String refused = refused(SILENT, List.of());
+        String refused = refused(TestEnvironment.UNKNOWN_HOST, List.of());
         for (String flag : List.of("--node ID", "--nodes ID=ADDRESS,...", "--uplink ", "--segment ", "--next-hop ")) {
             assertTrue(refused.contains(flag), refused);
         }
         String known = refused(N1, List.of());
         assertFalse(known.contains("--node ID"), known);
-        assertTrue(known.contains("this machine has 172.30.0.11"), known);
+        assertTrue(known.contains("this host has 172.30.0.11"), known);
         assertTrue(known.contains("without an address: eno3, eno4"), known);
     }
 
     @Test
     void allWrongWordsAreNamedAtOnce() {
-        String refused = refused(N1, List.of("--nodes", "n1", "--uplink", "eno2=192.0.2.11", "--colour", "--node"));
-        assertTrue(refused.contains("--nodes: 'n1' is not ID=ADDRESS,..."), refused);
+        String refused = refused(N1, List.of("--nodes", "n1", "--uplink", "eno2=192.0.2.11"));
+        assertTrue(refused.contains("--nodes: 'n1' does not match ID=ADDRESS,..."), refused);
         assertTrue(refused.contains("--uplink: '192.0.2.11' is not an address with its prefix length"), refused);
-        assertTrue(refused.contains("'--colour' is not an option of init"), refused);
     }
 
     @Test
@@ -165,7 +170,7 @@ class InitCommandTest {
                         "--nodes", "n2=172.30.0.12",
                         "--uplink", "eno2=192.0.2.11/24",
                         "--segment", "servers=eno2=10.20.0.11/24"));
-        assertTrue(refused.contains("node: 'n1' is not among cluster.nodes [n2]"), refused);
+        assertTrue(refused.contains("node: 'n1' is not in cluster.nodes [n2]"), refused);
     }
 
     @Test

@@ -19,14 +19,11 @@ import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.text.JoinToken;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -80,10 +77,10 @@ class JoinCommandTest {
     }
 
     private void join(String secret, Path file) throws Exception {
-        var stream = new PrintStream(out, true, StandardCharsets.UTF_8);
-        var init = new InitCommand(new HostFacts("", new TreeMap<>(), List.of()), stream, Optional.empty());
-        new JoinCommand(init, stream, directory)
-                .run(List.of(
+        TestEnvironment.run(
+                TestEnvironment.of(out, out, directory, _ -> {}),
+                List.of(
+                        "join",
                         place() + "/" + secret,
                         "--uplink",
                         "eno2=192.0.2.14/24",
@@ -123,7 +120,7 @@ class JoinCommandTest {
         assertEquals(new NodeId("n4"), ConfigurationFile.load(file).self());
         String said = String.valueOf(assertThrows(IOException.class, () -> join(token.toString(), file))
                 .getMessage());
-        assertTrue(said.contains("node.crt is there already and stays as it is"), said);
+        assertTrue(said.contains("node.crt already exists and was not changed"), said);
     }
 
     @Test
@@ -131,7 +128,7 @@ class JoinCommandTest {
         String said = String.valueOf(
                 assertThrows(IOException.class, () -> join(JoinToken.generate().toString()))
                         .getMessage());
-        assertTrue(said.contains("'lbctl node add' makes another one"), said);
+        assertTrue(said.contains("run 'lbctl node add' for a new one"), said);
         assertFalse(Files.exists(directory.resolve("node.yaml")));
         assertFalse(Files.exists(directory.resolve("access")));
     }

@@ -12,7 +12,6 @@ import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.runtime.RaftLogFailedException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,19 +31,15 @@ class MainTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final List<NodeConfiguration> started = new ArrayList<>();
 
-    private int run(Main.Runner runner, String... arguments) {
-        return Main.run(
-                List.of(arguments),
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8),
-                runner);
+    private int run(Environment.Runner runner, String... arguments) {
+        return Main.run(List.of(arguments), TestEnvironment.of(out, err, directory, runner));
     }
 
     @Test
     void checksWithoutStarting() throws Exception {
         Path file = Files.writeString(directory.resolve("node.yaml"), ConfigurationFileTest.GOOD);
         assertEquals(0, run(started::add, "--check", file.toString()));
-        assertEquals(file + " is good: node n1 of cluster quorumlb-site\n", out.toString(StandardCharsets.UTF_8));
+        assertEquals(file + " is valid: node n1 of cluster quorumlb-site\n", out.toString(StandardCharsets.UTF_8));
         assertEquals(List.of(), started);
     }
 
@@ -74,11 +69,11 @@ class MainTest {
         assertEquals(1, run(started::add, "--check", file.toString()));
         String said = err.toString(StandardCharsets.UTF_8);
         for (String part : List.of(
-                "peers.key: %s: the key is not that of the certificate %s"
+                "peers.key: %s: the key does not match the certificate %s"
                         .formatted(ca.key("n1"), ca.certificate("n2")),
-                "access.certificate: %s: it has ended at ".formatted(ca.certificate("old")),
-                "access.clientCa: /nowhere/ca.crt: there is no such file",
-                "data: %s is no folder".formatted(ca.certificate("n1")))) {
+                "access.certificate: %s: expired at ".formatted(ca.certificate("old")),
+                "access.clientCa: /nowhere/ca.crt: no such file",
+                "data: %s is not a directory".formatted(ca.certificate("n1")))) {
             assertTrue(said.contains("\n  " + part), said);
         }
 
@@ -86,7 +81,7 @@ class MainTest {
         Files.writeString(file, good + identity(ca, "n2", "n2"));
         assertEquals(1, run(started::add, "--check", file.toString()));
         said = err.toString(StandardCharsets.UTF_8);
-        assertTrue(said.contains("the certificate is that of node 'n2', this is 'n1'"), said);
+        assertTrue(said.contains("the certificate is for node 'n2', but this is node 'n1'"), said);
         assertEquals(List.of(), started);
     }
 

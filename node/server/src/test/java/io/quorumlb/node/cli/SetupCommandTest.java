@@ -113,7 +113,7 @@ class SetupCommandTest {
                 String before = look(machine);
                 Answer check = setup(machine, "--check", file);
                 assertEquals(1, check.status(), check.text());
-                assertTrue(check.text().contains("to do  eno3 has no address of its own (10.20.0.99/24"), check.text());
+                assertTrue(check.text().contains("to do  eno3 has no addresses (removes 10.20.0.99/24"), check.text());
                 assertEquals(before, look(machine), "a check changes nothing");
 
                 for (int lines : List.of(1, 3, 3)) {
@@ -125,7 +125,7 @@ class SetupCommandTest {
                 assertTrue(!made.contains("10.20.0.99") && made.contains("quorumlb_guard"), made);
                 assertDone("nothing was changed", setup(machine, file));
                 assertEquals(made, look(machine));
-                assertDone("All of it is there", setup(machine, "--check", file));
+                assertDone("The network is set up", setup(machine, "--check", file));
 
                 // Who wants no links any more may have said so first.
                 String without = Files.readString(Path.of(file))
@@ -133,10 +133,10 @@ class SetupCommandTest {
                         .replace("{nextHop:", "{port: eno2, interface: uplink, nextHop:");
                 String old = Files.writeString(directory.resolve("old.yaml"), without)
                         .toString();
-                assertDone("taken back", setup(machine, "--undo", old));
+                assertDone("Reverted the network setup", setup(machine, "--undo", old));
                 assertEquals(before, look(machine));
                 assertEquals("br0", ovs.list("list-br").strip(), "the bridge of somebody else");
-                assertDone("nothing to take back", setup(machine, "--undo", file));
+                assertDone("nothing to undo", setup(machine, "--undo", file));
             }
         }
     }
@@ -168,8 +168,8 @@ class SetupCommandTest {
                         .toString();
                 String before = look(machine);
                 Answer refused = setup(machine, file);
-                assertRefused("links.p2.physical: eno1 has 192.0.2.10, by which the nodes speak", refused);
-                assertRefused("links.uplink.physical: eno2 serves 198.51.100.10/24", refused);
+                assertRefused("links.p2.physical: eno1 has the control address 192.0.2.10", refused);
+                assertRefused("links.uplink.physical: eno2 carries 198.51.100.10/24", refused);
                 assertEquals(before, look(machine));
             }
         }

@@ -136,6 +136,22 @@ public class ConfigurationFileTest {
     }
 
     @Test
+    void electionTimeoutsDefaultIndividually() throws Exception {
+        assertEquals(
+                ConfigurationFile.parse("node.yaml", GOOD),
+                ConfigurationFile.parse("node.yaml", GOOD.replace(", max: 1s", "")));
+        assertProblem(
+                GOOD.replace("min: 300ms, max: 1s", "min: 2s"),
+                "election.max: 1000ms must be greater than election.min (2000ms)");
+    }
+
+    @Test
+    void listMayBeAYamlList() throws Exception {
+        String asList = GOOD.replace("10.99.0.0/24 fd00:99::/64", "[10.99.0.0/24, 'fd00:99::/64']");
+        assertEquals(ConfigurationFile.parse("node.yaml", GOOD), ConfigurationFile.parse("node.yaml", asList));
+    }
+
+    @Test
     void nodesRequireTlsOfEachOtherOnceTheyHaveCertificates() throws Exception {
         assertEquals(
                 Optional.empty(), ConfigurationFile.parse("node.yaml", GOOD).peers());
@@ -148,10 +164,10 @@ public class ConfigurationFileTest {
                     ConfigurationFile.parse("node.yaml", GOOD + files.formatted(word))
                             .peers());
         }
-        assertProblem(GOOD + files.formatted(", tls: off"), "peers.tls: 'off' is said by leaving the section");
+        assertProblem(GOOD + files.formatted(", tls: off"), "peers.tls: 'off' is not allowed; to disable TLS");
         assertProblem(GOOD + files.formatted(", tls: yes"), "peers.tls: 'yes' is not one of: ");
         assertProblem(GOOD + "peers: {certificate: /a, key: /b}\n", "peers.ca: is missing");
-        assertProblem(GOOD + "peers: open\n", "peers: must be a section of 'name: value' fields, is 'open'");
+        assertProblem(GOOD + "peers: open\n", "peers: must be a section of 'name: value' fields, but is 'open'");
     }
 
     @Test
@@ -188,7 +204,9 @@ public class ConfigurationFileTest {
                         Optional.of(Path.of("/a/tokens"))),
                 ConfigurationFile.parse("node.yaml", GOOD + files.formatted(", tokens: /a/tokens"))
                         .access());
-        assertProblem(GOOD + "access: closed\n", "access: 'closed': 'open', or a section with certificate, key and");
+        assertProblem(
+                GOOD + "access: closed\n",
+                "access: 'closed' is invalid: expected 'open' or a section with certificate, key and");
         assertProblem(GOOD + "access: {certificate: a, key: /b}\n", "access.certificate: 'a' is not an absolute path");
         assertProblem(GOOD + "access: {certificate: /a, key: /b}\n", "access.clientCa: is missing");
         assertProblem(
@@ -217,41 +235,41 @@ public class ConfigurationFileTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "node: n1|node: n4|node: 'n4' is not among cluster.nodes [n1, n2, n3]; list it there or correct the name",
+                "node: n1|node: n4|node: 'n4' is not in cluster.nodes [n1, n2, n3]; add it there or correct the ID",
                 "node: n1|node: N1|node: node id 'N1': 1 to 63 of a-z, 0-9 and -, not starting with -, expected",
                 "node: n1|nodes: n1|node: is missing; give it a value",
                 "node: n1|nodes: n1|nodes: is not a known field; did you mean 'node'?",
-                "node: n1|node: [n1]|node: must be one value, is a list",
-                "id: n2,|id: n1,|cluster.nodes[1].id: 'n1' is listed twice; every node has its own id",
-                "172.30.0.12|172.30.0.11|cluster.nodes[1].address: 172.30.0.11 is the address of node 'n1' already",
-                "172.30.0.12|0.0.0.0|cluster.nodes[1].address: '0.0.0.0' is not the address of one host",
-                "172.30.0.12|224.0.0.1|cluster.nodes[1].address: '224.0.0.1' is not the address of one host",
+                "node: n1|node: [n1]|node: must be a single value, but is a list",
+                "id: n2,|id: n1,|cluster.nodes[1].id: 'n1' is listed twice; node IDs must be unique",
+                "172.30.0.12|172.30.0.11|cluster.nodes[1].address: 172.30.0.11 is already the address of node 'n1'",
+                "172.30.0.12|0.0.0.0|cluster.nodes[1].address: '0.0.0.0' is not a unicast address",
+                "172.30.0.12|224.0.0.1|cluster.nodes[1].address: '224.0.0.1' is not a unicast address",
                 "172.30.0.12|172.30.0|cluster.nodes[1].address: address '172.30.0' is not IPv4",
-                "- {id: n2, address: 172.30.0.12}|- n2|cluster.nodes[1]: must be a section of 'name: value' fields, is 'n2'",
-                "raft: 7501|raft: 0|ports.raft: '0' is not a TCP port: 1..65535 expected",
-                "raft: 7501|raft: 65536|ports.raft: '65536' is not a TCP port: 1..65535 expected",
-                "raft: 7501|raft: -1|ports.raft: '-1' is not a TCP port: 1..65535 expected",
-                "peer: 7502|peer: 7501|ports.peer: 7501 is the port of 'raft' already; give each its own",
+                "- {id: n2, address: 172.30.0.12}|- n2|cluster.nodes[1]: must be a section of 'name: value' fields, but is 'n2'",
+                "raft: 7501|raft: 0|ports.raft: '0' is not a TCP port: expected 1..65535",
+                "raft: 7501|raft: 65536|ports.raft: '65536' is not a TCP port: expected 1..65535",
+                "raft: 7501|raft: -1|ports.raft: '-1' is not a TCP port: expected 1..65535",
+                "peer: 7502|peer: 7501|ports.peer: 7501 is already used by ports.raft; choose another port",
                 "peer: 7502|pear: 7502|ports.pear: is not a known field; did you mean 'peer'?",
-                "peer: 7502|grpc: 7502|ports.grpc: is not a known field; known here: api, http, json, peer, raft",
+                "peer: 7502|grpc: 7502|ports.grpc: is not a known field; known fields: api, http, json, peer, raft",
                 "data: /var|data: var|data: 'var/lib/quorumlb' is not an absolute path; start it with /",
                 "bridge: br-lb|bridge: br-lb-much-too-long|ovs.bridge: 'br-lb-much-too-long' is not an interface name",
                 "ovs: {bridge: br-lb, rundir: /run/openvswitch}|ovs: br-lb|ovs: must be a section of 'name: value' fields",
                 "portType: af_xdp|portType: dpdk|dataplane.portType: 'dpdk' is not one of: af_packet, af_xdp",
                 "portType: af_xdp|port_type: af_xdp|dataplane.port_type: is not a known field; did you mean 'portType'?",
-                "datapathType: netdev|datapathType: system|dataplane.portType: 'af_xdp' needs datapathType 'netdev'",
+                "datapathType: netdev|datapathType: system|dataplane.portType: 'af_xdp' requires datapathType 'netdev'",
                 "nextHop: 10.10.0.1|nexthop: 10.10.0.1|uplink.nexthop: is not a known field; did you mean 'nextHop'?",
                 "10.99.0.0/24|10.99.0.10|vipPrefixes: '10.99.0.10' is not a network",
                 "fd00:10::1|10.10.0.1|uplink.nextHop6: address '10.10.0.1' is not IPv6",
-                "fd00:10::1|ff02::1|uplink.nextHop6: 'ff02::1' is not the address of one host",
-                "/run/quorumlb/vips6.conf|/run/quorumlb/vips.conf|announce.vips6: /run/quorumlb/vips.conf is announce.vips",
+                "fd00:10::1|ff02::1|uplink.nextHop6: 'ff02::1' is not a unicast address",
+                "/run/quorumlb/vips6.conf|/run/quorumlb/vips.conf|announce.vips6: /run/quorumlb/vips.conf is already used by announce.vips",
                 "vips6:|vips7:|announce.vips6: is missing; give it a value",
-                "port: x-p3|port: x-p2|segments.p3.port: 'x-p2' is segments.p2.port already",
-                "interface: p3|interface: uplink|segments.p3.interface: 'uplink' is uplink.interface already",
-                "/run/quorumlb/lease|/run/quorumlb/vips.conf|announce.lease: /run/quorumlb/vips.conf is announce.vips",
+                "port: x-p3|port: x-p2|segments.p3.port: 'x-p2' is already used by segments.p2.port",
+                "interface: p3|interface: uplink|segments.p3.interface: 'uplink' is already used by uplink.interface",
+                "/run/quorumlb/lease|/run/quorumlb/vips.conf|announce.lease: /run/quorumlb/vips.conf is already used by announce.vips",
                 "min: 300ms|min: 300|election.min: '300' is not a duration, for example 300ms or 2s",
                 "min: 300ms|min: 5ms|election.min: '5ms' is outside 100ms..30000ms",
-                "max: 1s|max: 300ms|election.max: 300ms must be more than election.min, 300ms",
+                "max: 1s|max: 300ms|election.max: 300ms must be greater than election.min (300ms)",
                 "node: n1|node: n1\\nnode: n1|line 2 is not valid YAML: Duplicate",
                 "node: n1|node: {n1|is not valid YAML: ",
             })
@@ -264,36 +282,36 @@ public class ConfigurationFileTest {
         var refused = assertThrows(
                 ConfigurationException.class, () -> ConfigurationFile.parse("node.yaml", "node: n1\nsegments: {}\n"));
         assertEquals("""
-                configuration node.yaml cannot be used:
-                  cluster: is missing; write a section with its fields
+                invalid configuration node.yaml:
+                  cluster: is missing; add the section with its fields
                   data: is missing; give it a value
-                  ovs: is missing; write a section with its fields
-                  uplink: is missing; write a section with its fields
-                  segments: has no entry; at least one is needed
-                  announce: is missing; write a section with its fields""".strip(), refused.getMessage());
+                  ovs: is missing; add the section with its fields
+                  uplink: is missing; add the section with its fields
+                  segments: is empty; at least one entry is required
+                  announce: is missing; add the section with its fields""".strip(), refused.getMessage());
     }
 
     @Test
     void whatIsNoConfigurationIsRefused() throws Exception {
-        assertProblem("", "it must be YAML with 'name: value' fields");
-        assertProblem("- a\n", "it must be YAML with 'name: value' fields");
+        assertProblem("", "expected YAML with 'name: value' fields");
+        assertProblem("- a\n", "expected YAML with 'name: value' fields");
         assertProblem("\u0001", "is not valid YAML");
         assertProblem(
                 "node: &me n1\ncluster:\n  id: *me\n",
-                "line 3: aliases are not known here: write the value itself in place of *me");
+                "line 3: YAML aliases are not supported: replace *me with its value");
 
         Path absent = directory.resolve("absent.yaml");
         assertEquals(
-                "configuration %s cannot be used:\n  there is no such file".formatted(absent),
+                "invalid configuration %s:\n  no such file".formatted(absent),
                 assertThrows(ConfigurationException.class, () -> ConfigurationFile.load(absent))
                         .getMessage());
         Path binary = Files.write(directory.resolve("binary.yaml"), new byte[] {'a', (byte) 0xfe});
         assertTrue(assertThrows(ConfigurationException.class, () -> ConfigurationFile.load(binary))
                 .getMessage()
-                .endsWith("line 1: byte 0xfe is no text in UTF-8; save the file in UTF-8"));
+                .endsWith("line 1: byte 0xfe is not valid UTF-8; save the file in UTF-8"));
         assertTrue(assertThrows(ConfigurationException.class, () -> ConfigurationFile.load(directory))
                 .getMessage()
-                .contains("it is a folder: "));
+                .contains("is a directory; "));
     }
 
     private static void assertProblem(String text, String expected) {

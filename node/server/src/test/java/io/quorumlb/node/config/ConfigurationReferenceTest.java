@@ -65,7 +65,8 @@ class ConfigurationReferenceTest {
         for (ConfigurationField<?> field : ConfigurationField.all()) {
             assertDoesNotThrow(() -> field.type().parser().apply(field.example().replace("\"", "")), field.path());
         }
-        assertEquals(new NodeId("n1"), ConfigurationFile.parse("example", example()).self());
+        assertEquals(
+                new NodeId("n1"), ConfigurationFile.parse("example", example()).self());
     }
 
     private static String row(ConfigurationField<?> field) {
@@ -75,7 +76,8 @@ class ConfigurationReferenceTest {
             case OPTIONAL -> "none";
         };
         return "| `%s` | %s | %s | %s | %s |\n"
-                .formatted(field.path(), field.type().name(), absent, field.type().limits(), field.description());
+                .formatted(
+                        field.path(), field.type().name(), absent, field.type().limits(), field.description());
     }
 
     private static String example() {
@@ -87,7 +89,8 @@ class ConfigurationReferenceTest {
                         new NodeId("n1"),
                         "lb",
                         nodes,
-                        new TreeMap<>(Map.of("uplink", link("eno2", "192.0.2.11/24"), "servers", link("eno3", "10.20.0.11/24"))),
+                        new TreeMap<>(Map.of(
+                                "uplink", link("eno2", "192.0.2.11/24"), "servers", link("eno3", "10.20.0.11/24"))),
                         new TreeMap<>(Map.of(IpFamily.IPV4, IpAddress.parse("192.0.2.1"))),
                         Path.of("/etc/quorumlb/access"))
                 .text();

@@ -75,10 +75,10 @@ class LinksReaderTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "nextHop: 10.10.0.1 | nextHop: 10.11.0.1 | uplink.nextHop: 10.11.0.1 is in no network of links.uplink.addresses",
-                "nextHop: 10.10.0.1 | nextHop: 10.10.0.1, port: eth7 | uplink.port: 'eth7' is not 'eno2', which links.uplink.physical says",
+                "nextHop: 10.10.0.1 | nextHop: 10.11.0.1 | uplink.nextHop: 10.11.0.1 is outside the networks of links.uplink.addresses",
+                "nextHop: 10.10.0.1 | nextHop: 10.10.0.1, port: eth7 | uplink.port: 'eth7' conflicts with 'eno2' in links.uplink.physical",
                 "addresses: 10.10.0.11/24 | addresses: 10.10.0.11 | links.uplink.addresses: '10.10.0.11' is not an address with its prefix length",
-                "physical: eno3 | physical: eno2 | segments.p2.port: 'eno2' is uplink.port already",
+                "physical: eno3 | physical: eno2 | segments.p2.port: 'eno2' is already used by uplink.port",
                 "physical: eno3 | phisical: eno3 | links.p2.phisical: is not a known field; did you mean 'physical'?"
             })
     void eachMistakeIsNamed(String good, String bad, String expected) {

@@ -253,8 +253,7 @@ class HttpEndpointTest {
         int port = endpoint.listening().getFirst().getPort();
         var refused = assertThrows(IOException.class, () -> start(port));
         assertTrue(
-                String.valueOf(refused.getMessage())
-                        .startsWith("HTTP port 127.0.0.1:%d cannot be opened".formatted(port)),
+                String.valueOf(refused.getMessage()).startsWith("cannot open HTTP port 127.0.0.1:%d".formatted(port)),
                 refused.getMessage());
         endpoint.close();
         endpoint = start(port);

@@ -92,13 +92,13 @@ class LocalEndpointTest {
         Path socket = directory.resolve("api.sock");
         try (var _ = start(socket)) {
             assertEquals(
-                    "another process listens on " + socket,
+                    "another process is listening on " + socket,
                     assertThrows(IOException.class, () -> start(socket)).getMessage());
             assertTrue(ask(socket).startsWith("HTTP/1.1 200"));
         }
         Path file = Files.writeString(directory.resolve("notes"), "mine");
         assertEquals(
-                file + " is no socket: it is left as it is",
+                file + " is not a socket and was left unchanged",
                 assertThrows(IOException.class, () -> start(file)).getMessage());
         assertEquals("mine", Files.readString(file));
     }

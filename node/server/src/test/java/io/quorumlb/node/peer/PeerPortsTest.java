@@ -125,7 +125,7 @@ class PeerPortsTest {
         assertRefused(
                 port, PeerRejectionReason.CERTIFICATE, "its certificate 'CN=n2,OU=quorumlb-node' is not trusted: ");
         TlsCaller.refused(address(port), ca, Optional.of("client"));
-        assertRefused(port, PeerRejectionReason.CERTIFICATE, "its certificate says no node's name: ");
+        assertRefused(port, PeerRejectionReason.CERTIFICATE, "its certificate names no node: ");
     }
 
     /** The other port is where it asks whether it may join. */
@@ -135,7 +135,7 @@ class PeerPortsTest {
         assertRefused(
                 "raft",
                 PeerRejectionReason.CERTIFICATE,
-                "its certificate is that of node 'n9', which is none of the nodes [n1, n2, n3]");
+                "its certificate is for node 'n9', which is not among the nodes [n1, n2, n3]");
     }
 
     @ParameterizedTest
@@ -183,8 +183,8 @@ class PeerPortsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "n2, the certificate is that of node 'n2', this is 'n1'",
-        "client, is not that of a node: the OU quorumlb-node expected",
+        "n2, the certificate is for node 'n2', but this is node 'n1'",
+        "client, is not a node's: expected OU quorumlb-node",
         "stranger, unable to find valid certification path"
     })
     void aCertificateThatOthersWouldRefuseIsNotUsed(String alias, String reason) {

@@ -41,7 +41,7 @@ class LogQuotaTest {
         nanos.set(60_000_000_000L);
         loud.info("again");
         assertEquals(
-                "9000 lines were left out here: at most 1000 a minute are written",
+                "suppressed 9000 log lines: the limit is 1000 a minute",
                 written.list.get(LogQuota.LINES_MAX + 1).getFormattedMessage());
         assertEquals("again", written.list.getLast().getFormattedMessage());
     }

@@ -26,10 +26,10 @@ class RemovalDetectorTest {
     void whatHasHappenedMeanwhileIsSaidAsItIs() {
         assertEquals(Optional.empty(), RemovalDetector.removalReason(cluster("mine"), N3, "mine"));
         assertEquals(
-                Optional.of("the cluster, which has the nodes [n3], has removed node n4"),
+                Optional.of("the cluster (nodes [n3]) has removed node n4"),
                 RemovalDetector.removalReason(cluster("mine"), new NodeId("n4"), "mine"));
         assertEquals(
-                Optional.of("node n3 was replaced: it sets its Raft log aside and joins again with a new one"),
+                Optional.of("node n3 was replaced: it moves its Raft log aside and rejoins with a new one"),
                 RemovalDetector.removalReason(cluster("another"), N3, "mine"));
     }
 

@@ -296,7 +296,7 @@ final class PackageTable {
                         "net")
                 .with(JACKSON);
         wiring("node.runtime");
-        wiring("node.cli");
+        wiring("node.cli").with("picocli");
         lbctl("run");
         lbctl("file", "run");
         lbctl("output", "file", "run");
@@ -386,9 +386,10 @@ final class PackageTable {
         return row;
     }
 
-    private static void wiring(String name) {
+    private static Row wiring(String name) {
         var row = new Row(false, true, new TreeSet<>(), new ArrayList<>());
         row.with(GRPC, JACKSON, PROTOBUF, SLF4J, "io.micrometer", "ch.qos.logback");
         ROWS.put(name, row);
+        return row;
     }
 }

@@ -1,0 +1,204 @@
+package io.quorumlb.node.cli;
+
+import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.node.config.ConfigurationException;
+import io.quorumlb.node.config.ConfigurationFile;
+import io.quorumlb.node.config.NodeConfiguration;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Builds and writes a node's first configuration from flags, prompts and the host's defaults, for {@code init} and {@code join}. */
+final class ConfigurationWizard {
+
+    private static final int EXAMPLE_BYTES_MAX = 64 << 10;
+    private static final Pattern NO_NODE = Pattern.compile("(?m)^node:[ \\t]*$");
+
+    private final HostFacts host;
+    private final PrintStream out;
+    private final Optional<BufferedReader> terminal;
+
+    ConfigurationWizard(Environment environment) {
+        this.host = environment.host().get();
+        this.out = environment.out();
+        this.terminal = environment.terminal();
+    }
+
+    /**
+     * A valid configuration that has not been written yet.
+     *
+     * @param file the destination
+     */
+    record PendingFile(Path file, String text, NodeConfiguration configuration) {}
+
+    /**
+     * Builds and validates a configuration without writing it.
+     *
+     * @param given the values of each flag on the command line
+     * @throws IllegalArgumentException if flags are missing or invalid; names each
+     * @throws IOException if the file exists
+     */
+    PendingFile prepare(Path file, Map<InitFlag, List<String>> given) throws IOException {
+        InitAnswers answers = answers(given);
+        if (isUsed(file)) {
+            throw new IOException("%s already exists and was not changed: choose another file".formatted(file));
+        }
+        if (terminal.isPresent()) {
+            prompt(answers, terminal.get());
+        } else {
+            applyDefaults(answers);
+        }
+        String text = answers.file().text();
+        try {
+            return new PendingFile(file, text, ConfigurationFile.parse(file.toString(), text));
+        } catch (ConfigurationException e) {
+            throw new IllegalArgumentException("nothing was written: " + e.getMessage(), e);
+        }
+    }
+
+    /** Writes the file. The caller prints the next steps. */
+    void write(PendingFile pending) throws IOException {
+        write(pending.file(), pending.text());
+        NodeConfiguration configuration = pending.configuration();
+        out.printf("%s: node %s of cluster %s%n", pending.file(), configuration.self(), configuration.clusterId());
+    }
+
+    /** Returns true if the file exists and is not the package's unedited example, which has no node ID. */
+    private static boolean isUsed(Path file) throws IOException {
+        return Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+                && !(Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                        && Files.size(file) < EXAMPLE_BYTES_MAX
+                        && NO_NODE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                                .find());
+    }
+
+    private InitAnswers answers(Map<InitFlag, List<String>> given) {
+        var answers = new InitAnswers(host);
+        List<String> problems = new ArrayList<>();
+        given.forEach((flag, values) -> {
+            for (String value : values) {
+                try {
+                    answers.set(flag, value);
+                } catch (IllegalArgumentException e) {
+                    problems.add("%s: %s".formatted(flag.flag(), e.getMessage()));
+                }
+            }
+        });
+        throwIfAny(problems);
+        return answers;
+    }
+
+    private static void throwIfAny(List<String> problems) {
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException(String.join("\n  ", problems));
+        }
+    }
+
+    /** Applies the host's defaults and reports every flag that has none. */
+    private static void applyDefaults(InitAnswers answers) {
+        List<String> problems = new ArrayList<>();
+        for (InitFlag flag : answers.missing()) {
+            Optional<String> suggested = answers.defaultValue(flag);
+            String hint = answers.hint(flag);
+            try {
+                suggested.ifPresent(text -> answers.set(flag, text));
+            } catch (IllegalArgumentException e) {
+                problems.add(
+                        "%s is missing, and this host's default is invalid: %s".formatted(flag.flag(), e.getMessage()));
+            }
+            if (suggested.isEmpty()) {
+                problems.add("%s %s is missing: %s%s"
+                        .formatted(
+                                flag.flag(),
+                                flag.syntax(),
+                                flag.prompt(),
+                                hint.isEmpty() ? "" : " (%s)".formatted(hint)));
+            }
+        }
+        throwIfAny(problems);
+    }
+
+    private void prompt(InitAnswers answers, BufferedReader from) throws IOException {
+        for (InitFlag flag : answers.missing()) {
+            while (!promptOnce(flag, answers, from)) {
+                // The error has been printed; prompt again.
+            }
+            if (flag == InitFlag.SEGMENT) {
+                promptForMoreSegments(answers, from);
+            }
+        }
+    }
+
+    private void promptForMoreSegments(InitAnswers answers, BufferedReader from) throws IOException {
+        while (true) {
+            out.printf("Another segment, or Enter to continue%n  %s: ", InitFlag.SEGMENT.syntax());
+            out.flush();
+            String line = from.readLine();
+            if (line == null || line.isBlank()) {
+                return;
+            }
+            try {
+                answers.set(InitFlag.SEGMENT, line.strip());
+            } catch (IllegalArgumentException e) {
+                out.println("  " + e.getMessage());
+            }
+        }
+    }
+
+    private boolean promptOnce(InitFlag flag, InitAnswers answers, BufferedReader from) throws IOException {
+        Optional<String> suggested = answers.defaultValue(flag);
+        String hint = answers.hint(flag);
+        out.printf(
+                "%s%s%n  %s%s: ",
+                flag.prompt(),
+                hint.isEmpty() ? "" : " (%s)".formatted(hint),
+                flag.syntax(),
+                suggested.map(" [%s]"::formatted).orElse(""));
+        out.flush();
+        String line = from.readLine();
+        if (line == null) {
+            throw new IOException("nothing was written: unexpected end of input");
+        }
+        String answer = line.isBlank() ? suggested.orElse("") : line.strip();
+        try {
+            answers.set(flag, answer);
+            return true;
+        } catch (IllegalArgumentException e) {
+            out.println("  " + e.getMessage());
+            return false;
+        }
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file has a parent directory");
+        DurableFiles.createDirectories(directory);
+        Path temporary = Files.createTempFile(directory, ".node", ".new");
+        try {
+            Files.writeString(temporary, text, StandardCharsets.UTF_8);
+            // The file holds no secret, and the controller does not run as root.
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
+            DurableFiles.force(temporary);
+            if (isUsed(file)) {
+                throw new FileAlreadyExistsException(file.toString());
+            }
+            DurableFiles.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (FileAlreadyExistsException _) {
+            throw new IOException("%s already exists and was not changed".formatted(file));
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+}
