@@ -11,7 +11,7 @@ import io.quorumlb.lbctl.file.PemFile;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.node.peer.PeerAccess;
 import io.quorumlb.node.peer.PeerSettings;
-import io.quorumlb.text.PemKeys;
+import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -80,10 +80,10 @@ class ExternalCaTest {
         openssl("ec -in plain.key -aes128 -passout pass:secret -out encrypted.key");
         var error = assertThrows(
                 GeneralSecurityException.class,
-                () -> PemKeys.read(Files.readAllBytes(directory.resolve("encrypted.key"))));
+                () -> Pem.key(Files.readAllBytes(directory.resolve("encrypted.key"))));
         assertTrue(String.valueOf(error.getMessage()).contains("is encrypted"), error::toString);
 
         String truncated = PemFile.text("EC PRIVATE KEY", new byte[] {0x30, 0x77, 0x02});
-        assertThrows(GeneralSecurityException.class, () -> PemKeys.read(truncated.getBytes(StandardCharsets.UTF_8)));
+        assertThrows(GeneralSecurityException.class, () -> Pem.key(truncated.getBytes(StandardCharsets.UTF_8)));
     }
 }

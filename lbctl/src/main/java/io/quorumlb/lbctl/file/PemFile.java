@@ -1,11 +1,9 @@
 package io.quorumlb.lbctl.file;
 
-import io.quorumlb.text.PemKeys;
-import java.io.ByteArrayInputStream;
+import io.quorumlb.text.Pem;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
@@ -14,8 +12,7 @@ import java.util.regex.Pattern;
 
 /** Reads and writes certificates and keys in PEM format. */
 public final class PemFile {
-    /** Four times the size of a typical system CA bundle. */
-    private static final int BYTES_MAX = 1 << 20;
+    
 
     private static final int LINE_LENGTH = 64;
     private static final byte[] LINE_END = {'\n'};
@@ -28,21 +25,11 @@ public final class PemFile {
      * @throws io.quorumlb.lbctl.run.CommandFailure if the file is unusable
      */
     public static List<X509Certificate> certificates(InputFile file) {
-        byte[] content = file.bytes(BYTES_MAX);
         try {
-            List<X509Certificate> certificates =
-                    CertificateFactory.getInstance("X.509")
-                            .generateCertificates(new ByteArrayInputStream(content))
-                            .stream()
-                            .map(X509Certificate.class::cast)
-                            .toList();
-            if (!certificates.isEmpty()) {
-                return certificates;
-            }
-        } catch (GeneralSecurityException _) {
-            // Reported below.
+            return Pem.certificates(file.bytes(Pem.FILE_BYTES_MAX));
+        } catch (GeneralSecurityException e) {
+            throw file.invalid(String.valueOf(e.getMessage()));
         }
-        throw file.invalid("no readable PEM certificate found");
     }
 
     /**
@@ -52,7 +39,7 @@ public final class PemFile {
      */
     public static PrivateKey key(InputFile file) {
         try {
-            return PemKeys.read(file.bytes(BYTES_MAX));
+            return Pem.key(file.bytes(Pem.FILE_BYTES_MAX));
         } catch (GeneralSecurityException e) {
             throw file.invalid(String.valueOf(e.getMessage()));
         }
@@ -66,7 +53,7 @@ public final class PemFile {
      */
     public static byte[] block(InputFile file, String kind, String missingMessage) {
         Matcher matcher = Pattern.compile("-----BEGIN %1$s-----([A-Za-z0-9+/=\\s]+)-----END %1$s-----".formatted(kind))
-                .matcher(new String(file.bytes(BYTES_MAX), StandardCharsets.ISO_8859_1));
+                .matcher(new String(file.bytes(Pem.FILE_BYTES_MAX), StandardCharsets.ISO_8859_1));
         if (!matcher.find()) {
             throw file.invalid(missingMessage);
         }

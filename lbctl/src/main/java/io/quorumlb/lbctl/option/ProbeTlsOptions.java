@@ -5,10 +5,9 @@ import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ProbeTls;
-import java.io.ByteArrayInputStream;
+import io.quorumlb.text.Pem;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
+import java.security.GeneralSecurityException;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -63,14 +62,10 @@ final class ProbeTlsOptions {
             throw file.invalid("the file contains a private key and was not sent; expected only CA certificates");
         }
         try {
-            var found = CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)));
-            if (found.isEmpty()) {
-                throw file.invalid("the file contains no certificate");
-            }
+            var _ = Pem.certificates(pem.getBytes(StandardCharsets.UTF_8));
             return pem;
-        } catch (CertificateException e) {
-            throw file.invalid("the file contains no PEM certificate: " + e.getMessage());
+        } catch (GeneralSecurityException e) {
+            throw file.invalid(String.valueOf(e.getMessage()));
         }
     }
 }

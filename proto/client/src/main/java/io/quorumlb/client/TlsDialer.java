@@ -2,9 +2,8 @@ package io.quorumlb.client;
 
 import io.grpc.Deadline;
 import io.quorumlb.client.CredentialsException.Kind;
-import io.quorumlb.text.PemKeys;
+import io.quorumlb.text.Pem;
 import io.quorumlb.text.TextFile;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -12,10 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -26,13 +22,11 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Performs TLS handshakes, and reloads the PEM files when they change. Plain-text clients never load this class. Thread-safe. */
 final class TlsDialer {
-    /** Four times the size of a typical system CA bundle. */
-    private static final int FILE_BYTES_MAX = 1 << 20;
+    
 
     private final Optional<Path> ca;
     private final Optional<KeyFiles> identity;
@@ -73,8 +67,8 @@ final class TlsDialer {
             if (loaded.isEmpty()) {
                 throw e;
             }
-        } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("the JDK cannot set up TLS", e);
+        } catch (GeneralSecurityException e) {
+ throw new IllegalStateException("the JDK cannot set up TLS", e);
         }
     }
 
@@ -88,41 +82,21 @@ final class TlsDialer {
         }
     }
 
-    private TrustManager @Nullable [] trustManagers() throws GeneralSecurityException, IOException {
-        if (ca.isEmpty()) {
-            return null;
-        }
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        for (X509Certificate certificate : certificates(Kind.CA, ca.get())) {
-            store.setCertificateEntry("ca-" + store.size(), certificate);
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(store);
-        return factory.getTrustManagers();
+    private TrustManager @Nullable [] trustManagers() throws GeneralSecurityException {
+        return ca.isEmpty() ? null : new TrustManager[] {Pem.trustManager(certificates(Kind.CA, ca.get()))};
     }
 
     private static List<X509Certificate> certificates(Kind kind, Path file) {
         try {
-            List<X509Certificate> certificates = CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(TextFile.bytes(file, FILE_BYTES_MAX)))
-                    .stream()
-                    .map(X509Certificate.class::cast)
-                    .toList();
-            if (!certificates.isEmpty()) {
-                return certificates;
-            }
-        } catch (IOException e) {
+            return Pem.certificates(TextFile.bytes(file, Pem.FILE_BYTES_MAX));
+        } catch (IOException | GeneralSecurityException e) {
             throw new CredentialsException(kind, file, e);
-        } catch (CertificateException _) {
-            // Reported below.
         }
-        throw new CredentialsException(kind, file, new CertificateException("no readable PEM certificate found"));
     }
 
     private static PrivateKey key(Path file) {
         try {
-            return PemKeys.read(TextFile.bytes(file, FILE_BYTES_MAX));
+            return Pem.key(TextFile.bytes(file, Pem.FILE_BYTES_MAX));
         } catch (IOException | GeneralSecurityException e) {
             throw new CredentialsException(Kind.KEY, file, e);
         }

@@ -5,9 +5,9 @@ import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.access.TokenFile;
 import io.quorumlb.node.peer.PeerCredentials;
 import io.quorumlb.node.peer.PeerSettings;
-import io.quorumlb.node.tls.Pem;
 import io.quorumlb.node.tls.ServerIdentity;
 import io.quorumlb.node.tls.WatchedFiles;
+import io.quorumlb.text.Pem;
 import io.quorumlb.text.TextFile;
 import io.quorumlb.text.UnreadableFileException;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /** Validates the configured certificates, keys and tokens before a node starts. */
 public final class CredentialCheck {
-    private static final int BYTES_MAX = 1 << 20;
+    
 
     private final Instant now;
     private final List<String> problems = new ArrayList<>();
@@ -98,7 +98,7 @@ public final class CredentialCheck {
 
     private <T> Optional<T> read(String field, Path file, Parser<T> parser) {
         try {
-            return Optional.of(parser.of(TextFile.bytes(file, BYTES_MAX)));
+            return Optional.of(parser.of(TextFile.bytes(file, Pem.FILE_BYTES_MAX)));
         } catch (UnreadableFileException e) {
             problem(field, file, e.reason());
         } catch (GeneralSecurityException e) {

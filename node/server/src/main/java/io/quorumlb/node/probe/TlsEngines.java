@@ -4,17 +4,14 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
-import java.io.ByteArrayInputStream;
+import io.quorumlb.text.Pem;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -92,38 +89,20 @@ final class TlsEngines {
         return switch (trust) {
             case Trust.AnyCertificate() -> Optional.empty();
             case Trust.CustomCa(var certificates) ->
-                Optional.of(manager(Optional.of(
-                        store(new ByteArrayInputStream(certificates.pem().getBytes(StandardCharsets.US_ASCII))))));
-            case Trust.SystemCas() -> Optional.of(manager(systemTrustStore()));
+                Optional.of(Pem.trustManager(Pem.certificates(certificates.pem().getBytes(StandardCharsets.US_ASCII))));
+            case Trust.SystemCas() -> Optional.of(systemTrustManager());
         };
     }
 
-    /** Returns the system's CAs; empty selects the JDK's default trust store. */
-    private static Optional<KeyStore> systemTrustStore() throws GeneralSecurityException, IOException {
+    /** Trusts the system's CA bundle, or the JDK's default trust store if there is none. */
+    private static X509ExtendedTrustManager systemTrustManager() throws GeneralSecurityException, IOException {
         for (Path file : SYSTEM_CA_BUNDLES) {
             if (Files.isReadable(file)) {
-                try (InputStream pem = Files.newInputStream(file)) {
-                    return Optional.of(store(pem));
-                }
+                return Pem.trustManager(Pem.certificates(Files.readAllBytes(file)));
             }
         }
-        return Optional.empty();
-    }
-
-    private static KeyStore store(InputStream pem) throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        int number = 0;
-        for (Certificate certificate : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-            store.setCertificateEntry("authority-" + number, certificate);
-            number++;
-        }
-        return store;
-    }
-
-    private static X509ExtendedTrustManager manager(Optional<KeyStore> store) throws GeneralSecurityException {
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(store.orElse(null));
+        factory.init((KeyStore) null);
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.tls;
 
+import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -1,8 +1,7 @@
 package io.quorumlb.node.tls;
 
-import java.io.IOException;
+import io.quorumlb.text.Pem;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
@@ -12,8 +11,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** A node's certificate, private key and trusted CAs, as loaded at one time. */
@@ -41,7 +38,7 @@ public final class ServerIdentity {
     public static ServerIdentity of(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> clientCas)
             throws GeneralSecurityException {
         requirePair(chain.getFirst(), key);
-        return new ServerIdentity(chain, key, trust(clientCas));
+        return new ServerIdentity(chain, key, Pem.trustManager(clientCas));
     }
 
     private static void requirePair(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
@@ -66,25 +63,7 @@ public final class ServerIdentity {
         }
     }
 
-    private static X509ExtendedTrustManager trust(List<X509Certificate> cas) throws GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        try {
-            store.load(null, null);
-        } catch (IOException e) {
-            throw new GeneralSecurityException("cannot create an empty key store", e);
-        }
-        for (int i = 0; i < cas.size(); i++) {
-            store.setCertificateEntry("ca-" + i, cas.get(i));
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(store);
-        for (TrustManager manager : factory.getTrustManagers()) {
-            if (manager instanceof X509ExtendedTrustManager extended) {
-                return extended;
-            }
-        }
-        throw new GeneralSecurityException("this JDK has no X.509 trust manager");
-    }
+    
 
     public X509Certificate certificate() {
         return chain.getFirst();

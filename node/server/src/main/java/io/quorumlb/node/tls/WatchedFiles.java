@@ -1,5 +1,6 @@
 package io.quorumlb.node.tls;
 
+import io.quorumlb.text.Pem;
 import io.quorumlb.text.TextFile;
 import io.quorumlb.text.UnreadableFileException;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.util.List;
 
 /** A group of files whose content is checked for changes. Not thread-safe. */
 public final class WatchedFiles {
-    private static final int BYTES_MAX = 1 << 20;
+    
 
     private final List<Path> files;
     private byte[] seen = new byte[0];
@@ -71,7 +72,7 @@ public final class WatchedFiles {
 
     private static byte[] content(Path file) throws IOException {
         try {
-            return TextFile.bytes(file, BYTES_MAX);
+            return TextFile.bytes(file, Pem.FILE_BYTES_MAX);
         } catch (UnreadableFileException e) {
             throw new IOException("%s: %s".formatted(file, e.reason()), e);
         }

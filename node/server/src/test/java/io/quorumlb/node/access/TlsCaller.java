@@ -2,9 +2,9 @@ package io.quorumlb.node.access;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.quorumlb.node.tls.Pem;
 import io.quorumlb.node.tls.ReloadingKeyManager;
 import io.quorumlb.node.tls.ServerIdentity;
+import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

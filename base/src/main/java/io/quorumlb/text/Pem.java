@@ -1,12 +1,18 @@
 package io.quorumlb.text;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
@@ -14,12 +20,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * Reads unencrypted PEM private keys: PKCS #8, PKCS #1 (RSA) and SEC1 (EC). The last two are wrapped in a PKCS #8 envelope (RFC 5208)
- * and parsed by the JDK, because Bouncy Castle is on the class path of {@code lbctl ca} only. Errors never quote the file.
- */
-public final class PemKeys {
+/** Parses PEM certificates and private keys, for the node, the client library and lbctl. Errors never quote the content. */
+public final class Pem {
+    /** The size limit for PEM files: four times a typical system CA bundle. */
+    public static final int FILE_BYTES_MAX = 1 << 20;
+
+
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN (|RSA |EC )PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
@@ -32,14 +41,47 @@ public final class PemKeys {
     private static final byte[] RSA_OID_AND_NULL = HexFormat.of().parseHex("06092a864886f70d0101010500");
     private static final byte[] EC_OID = HexFormat.of().parseHex("06072a8648ce3d0201");
 
-    private PemKeys() {}
+    private Pem() {}
 
     /**
-     * Returns the first private key in a file's content.
+     * Returns the certificates in a file's content, in order; there is at least one.
      *
      * @throws GeneralSecurityException with a message that follows the file's name
      */
-    public static PrivateKey read(byte[] file) throws GeneralSecurityException {
+    public static List<X509Certificate> certificates(byte[] file) throws GeneralSecurityException {
+        try {
+            List<X509Certificate> certificates = CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(file)).stream().map(X509Certificate.class::cast).toList();
+            if (!certificates.isEmpty()) {
+                return certificates;
+            }
+        } catch (CertificateException _) {
+            // Reported below.
+        }
+        throw new CertificateException("no readable PEM certificate found");
+    }
+
+    /** Returns a PKIX trust manager that trusts only the given CAs. */
+    public static X509ExtendedTrustManager trustManager(List<X509Certificate> cas) throws GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        try {
+            store.load(null, null);
+        } catch (IOException e) {
+            throw new GeneralSecurityException("cannot create an empty key store", e);
+        }
+        for (X509Certificate ca : cas) {
+            store.setCertificateEntry("ca-" + store.size(), ca);
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(store);
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    }
+
+    /**
+     * Returns the first unencrypted private key in a file's content. PKCS #1 (RSA) and SEC1 (EC) keys are wrapped in a PKCS #8 envelope (RFC 5208) for the JDK, because Bouncy Castle is on the class path of {@code lbctl ca} only.
+     *
+     * @throws GeneralSecurityException with a message that follows the file's name
+     */
+    public static PrivateKey key(byte[] file) throws GeneralSecurityException {
         String text = new String(file, StandardCharsets.ISO_8859_1);
         Matcher block = KEY.matcher(text);
         if (!block.find()) {
