@@ -28,7 +28,6 @@ public final class Pem {
     /** The size limit for PEM files: four times a typical system CA bundle. */
     public static final int FILE_BYTES_MAX = 1 << 20;
 
-
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN (|RSA |EC )PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
@@ -50,7 +49,12 @@ public final class Pem {
      */
     public static List<X509Certificate> certificates(byte[] file) throws GeneralSecurityException {
         try {
-            List<X509Certificate> certificates = CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(file)).stream().map(X509Certificate.class::cast).toList();
+            List<X509Certificate> certificates =
+                    CertificateFactory.getInstance("X.509")
+                            .generateCertificates(new ByteArrayInputStream(file))
+                            .stream()
+                            .map(X509Certificate.class::cast)
+                            .toList();
             if (!certificates.isEmpty()) {
                 return certificates;
             }

@@ -79,8 +79,7 @@ class ExternalCaTest {
         openssl("ecparam -genkey -noout -name prime256v1 -out plain.key");
         openssl("ec -in plain.key -aes128 -passout pass:secret -out encrypted.key");
         var error = assertThrows(
-                GeneralSecurityException.class,
-                () -> Pem.key(Files.readAllBytes(directory.resolve("encrypted.key"))));
+                GeneralSecurityException.class, () -> Pem.key(Files.readAllBytes(directory.resolve("encrypted.key"))));
         assertTrue(String.valueOf(error.getMessage()).contains("is encrypted"), error::toString);
 
         String truncated = PemFile.text("EC PRIVATE KEY", new byte[] {0x30, 0x77, 0x02});

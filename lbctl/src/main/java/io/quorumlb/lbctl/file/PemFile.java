@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
 
 /** Reads and writes certificates and keys in PEM format. */
 public final class PemFile {
-    
 
     private static final int LINE_LENGTH = 64;
     private static final byte[] LINE_END = {'\n'};

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Performs TLS handshakes, and reloads the PEM files when they change. Plain-text clients never load this class. Thread-safe. */
 final class TlsDialer {
-    
 
     private final Optional<Path> ca;
     private final Optional<KeyFiles> identity;
@@ -68,7 +67,7 @@ final class TlsDialer {
                 throw e;
             }
         } catch (GeneralSecurityException e) {
- throw new IllegalStateException("the JDK cannot set up TLS", e);
+            throw new IllegalStateException("the JDK cannot set up TLS", e);
         }
     }
 

@@ -20,7 +20,7 @@ final class EarlyStartWorkaround {
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-    private static final Path SYSTEM_BUS = Path.of("/run/dbus/system_bus_socket");
+
     private static final String UNIT = "openvswitch-switch.service";
     private static final String FAULT =
             "the kernel datapath forwards nothing, because Open vSwitch started too soon after boot";
@@ -64,7 +64,7 @@ final class EarlyStartWorkaround {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         try {
-            SystemdBus.reload(SYSTEM_BUS, UNIT);
+            Systemctl.SYSTEM.reload(UNIT);
         } catch (IOException e) {
             throw new IOException(
                     "%s, and systemd did not restart it (%s). Run 'systemctl reload openvswitch-switch'"

@@ -21,7 +21,6 @@ import java.util.Optional;
 
 /** Validates the configured certificates, keys and tokens before a node starts. */
 public final class CredentialCheck {
-    
 
     private final Instant now;
     private final List<String> problems = new ArrayList<>();

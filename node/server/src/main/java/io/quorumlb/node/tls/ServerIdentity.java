@@ -63,8 +63,6 @@ public final class ServerIdentity {
         }
     }
 
-    
-
     public X509Certificate certificate() {
         return chain.getFirst();
     }

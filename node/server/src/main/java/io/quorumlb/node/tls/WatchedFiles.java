@@ -15,7 +15,6 @@ import java.util.List;
 
 /** A group of files whose content is checked for changes. Not thread-safe. */
 public final class WatchedFiles {
-    
 
     private final List<Path> files;
     private byte[] seen = new byte[0];

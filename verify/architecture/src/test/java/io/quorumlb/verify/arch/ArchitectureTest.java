@@ -114,13 +114,14 @@ class ArchitectureTest {
     }
 
     @Test
-    void foreignMemoryOnlyInLinuxAndProcessesNowhere() {
+    void foreignMemoryOnlyInLinuxAndProcessesOnlyInSystemctl() {
         assertNone(
-                "only the linux package uses foreign memory, and no package starts processes",
+                "only the linux package uses foreign memory, and only Systemctl starts processes",
                 ProductClasses.classes().stream()
                         .flatMap(type -> ProductClasses.targets(type)
                                 .map(JavaClass::getName)
-                                .filter(name -> name.startsWith("java.lang.ProcessBuilder")
+                                .filter(name -> (name.startsWith("java.lang.ProcessBuilder")
+                                                && !type.getName().equals("io.quorumlb.node.setup.Systemctl"))
                                         || (name.startsWith("java.lang.foreign.")
                                                 && !ProductClasses.packageOf(type)
                                                         .equals("linux")))

@@ -169,7 +169,15 @@ final class PackageTable {
                         "net",
                         "proto.v1")
                 .with(PROTOBUF);
-        shell("node.probe", "text",  "node.core", "consensus.monitor", "consensus.model", "consensus.pool", "maglev", "net")
+        shell(
+                        "node.probe",
+                        "text",
+                        "node.core",
+                        "consensus.monitor",
+                        "consensus.model",
+                        "consensus.pool",
+                        "maglev",
+                        "net")
                 .with(PROTOBUF, GRPC, NETTY, "com.github.benmanes.caffeine.cache");
         shell("node.tls", "text", "consensus.machine", "consensus.model").with(SLF4J);
         shell(
