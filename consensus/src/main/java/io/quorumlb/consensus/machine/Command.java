@@ -9,9 +9,12 @@ import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.MemberFields;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Patch;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PoolFields;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.HealthMonitor;
@@ -92,6 +95,23 @@ public sealed interface Command {
     /** Adds a pool. */
     record CreatePool(Pool pool) implements Edit {}
 
+    /** Sets fields of a pool; see {@link PoolFields}. */
+    record UpdatePool(String pool, Patch<Pool> patch) implements Edit {
+        /** Orders the assignments as they are applied. */
+        public UpdatePool {
+            patch = patch.inOrder(PoolFields.ALL);
+        }
+
+        /** Returns the same change as one edit per field. Older feature levels can express only those. */
+        public List<Edit> split() {
+            return patch.split().stream()
+                    .map(part -> part.get(PoolFields.LABELS)
+                            .<Edit>map(labels -> new SetLabels(ObjectKind.POOL, pool, labels))
+                            .orElseGet(() -> new UpdatePool(pool, part)))
+                    .toList();
+        }
+    }
+
     /**
      * Requests another algorithm or slot count for a pool. A running pool keeps its table until a generation with basis
      * {@link CommitGeneration.Basis#UPGRADE} replaces it. Requesting the current values cancels a pending upgrade.
@@ -109,25 +129,25 @@ public sealed interface Command {
     /** Adds a member to an existing pool and segment. The member's pool ID and segment ID are ignored. */
     record CreateMember(String pool, String segment, Member member) implements Edit {}
 
+    /** Sets fields of a member; see {@link MemberFields}. */
+    record UpdateMember(String pool, String member, Patch<Member> patch) implements Edit {
+        /** Orders the assignments as they are applied. */
+        public UpdateMember {
+            patch = patch.inOrder(MemberFields.ALL);
+        }
+
+        /** Returns the same change as one edit per field. Older feature levels can express only those. */
+        public List<Edit> split() {
+            return patch.split().stream()
+                    .map(part -> part.get(MemberFields.LABELS)
+                            .<Edit>map(labels -> new SetLabels(ObjectKind.MEMBER, pool + "/" + member, labels))
+                            .orElseGet(() -> new UpdateMember(pool, member, part)))
+                    .toList();
+        }
+    }
+
     /** Removes a member. */
     record DeleteMember(String pool, String member) implements Edit {}
-
-    /** Drains or enables a member. */
-    record SetMemberAdmin(String pool, String member, AdminState admin) implements Edit {}
-
-    /**
-     * Caps a member's effective weight, or lifts the cap, without changing the base of the table.
-     *
-     * @param ceiling the upper bound of the effective weight, 0..weight
-     */
-    record SetMemberCeiling(String pool, String member, int ceiling) implements Edit {}
-
-    /**
-     * Sets or clears a member's static MAC address.
-     *
-     * @param mac the address; empty to resolve it by ARP/ND again
-     */
-    record SetMemberMac(String pool, String member, Optional<MacAddress> mac) implements Edit {}
 
     /**
      * Removes the retired members from a pool's base; rejected if that would move too many slots.
@@ -135,9 +155,6 @@ public sealed interface Command {
      * @param movedMax the maximum number of slots to move, 0..M
      */
     record CompactPool(String pool, int movedMax) implements Command {}
-
-    /** Changes the weight of a member, 0..1000. */
-    record SetMemberWeight(String pool, String member, int weight) implements Edit {}
 
     /** Adds a listener for an existing pool. The listener's pool ID is ignored. */
     record CreateListener(String pool, Listener listener) implements Edit {}
@@ -325,23 +342,6 @@ public sealed interface Command {
     record SetFeatureLevel(int level) implements Command {}
 
     /**
-     * Sets the number of eligible members that an empty pool needs to recover.
-     *
-     * @param minEligible 1..{@value Pool#MIN_ELIGIBLE_MAX}
-     */
-    record SetMinEligible(String pool, int minEligible) implements Edit {}
-
-    /**
-     * Links a pool to another pool, or unlinks it.
-     *
-     * @param follow the pool whose members replace its own; empty to unlink and keep the current members
-     */
-    record SetPoolFollow(String pool, Optional<FollowedPool> follow) implements Edit {}
-
-    /** Replaces a pool's health monitor. */
-    record SetPoolMonitor(String pool, HealthMonitor monitor) implements Edit {}
-
-    /**
      * A client's write, with its request ID and preconditions.
      *
      * @param origin the request ID, preconditions and audit information
@@ -360,9 +360,6 @@ public sealed interface Command {
             return new Requested(origin.withStampMillis(millis), command);
         }
     }
-
-    /** Replaces a pool's guard settings. */
-    record SetPoolGuards(String pool, PoolGuards guards) implements Edit {}
 
     /**
      * Lets a pool's next generation bypass guards.
@@ -417,5 +414,45 @@ public sealed interface Command {
         public AdvanceClock atLeast(long other) {
             return new AdvanceClock(Math.max(millis, other));
         }
+    }
+
+    /** Replaces a pool's health monitor. */
+    static UpdatePool setPoolMonitor(String pool, HealthMonitor monitor) {
+        return new UpdatePool(pool, PoolFields.MONITOR.to(monitor));
+    }
+
+    /** Replaces a pool's guard settings. */
+    static UpdatePool setPoolGuards(String pool, PoolGuards guards) {
+        return new UpdatePool(pool, PoolFields.GUARDS.to(guards));
+    }
+
+    /** Sets the number of eligible members that an empty pool needs to recover. */
+    static UpdatePool setMinEligible(String pool, int minEligible) {
+        return new UpdatePool(pool, PoolFields.MIN_ELIGIBLE.to(minEligible));
+    }
+
+    /** Links a pool to another pool's members, or unlinks it and keeps the current members. */
+    static UpdatePool setPoolFollow(String pool, Optional<FollowedPool> follow) {
+        return new UpdatePool(pool, PoolFields.FOLLOW.to(follow));
+    }
+
+    /** Drains or enables a member. */
+    static UpdateMember setMemberAdmin(String pool, String member, AdminState admin) {
+        return new UpdateMember(pool, member, MemberFields.ADMIN.to(admin));
+    }
+
+    /** Sets a member's weight, 0..1000. */
+    static UpdateMember setMemberWeight(String pool, String member, int weight) {
+        return new UpdateMember(pool, member, MemberFields.WEIGHT.to(weight));
+    }
+
+    /** Caps a member's effective weight, 0..weight, without changing the base of the table. */
+    static UpdateMember setMemberCeiling(String pool, String member, int ceiling) {
+        return new UpdateMember(pool, member, MemberFields.CEILING.to(ceiling));
+    }
+
+    /** Sets or clears a member's static MAC address. */
+    static UpdateMember setMemberMac(String pool, String member, Optional<MacAddress> mac) {
+        return new UpdateMember(pool, member, MemberFields.STATIC_MAC.to(mac));
     }
 }

@@ -325,8 +325,8 @@ final class ConfigTransaction {
         touched.tables.put(member.poolId(), subject);
     }
 
-    /** Replaces a member whose ceiling changed. */
-    void putWithCeiling(Member member) {
+    /** Replaces a member whose weight, administrative state and static MAC address are unchanged. */
+    void put(Member member) {
         members = members.with(member.id(), member);
     }
 
@@ -334,11 +334,6 @@ final class ConfigTransaction {
     void putWithMac(Member member) {
         members = members.with(member.id(), member);
         touched.macs.put(member.id(), subject);
-    }
-
-    /** Replaces a member whose labels changed. */
-    void putLabelled(Member member) {
-        members = members.with(member.id(), member);
     }
 
     /** Replaces a listener whose labels changed. */

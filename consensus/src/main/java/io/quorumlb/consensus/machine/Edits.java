@@ -3,8 +3,11 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.machine.ConfigValidator.ValidationError;
 import io.quorumlb.consensus.machine.Outcome.Done;
 import io.quorumlb.consensus.machine.Outcome.Rejected;
+import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Patch;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Applies an edit or a batch of edits atomically. */
@@ -80,23 +83,13 @@ final class Edits {
             case Command.SetSegmentGateways(var segment) -> SegmentEdits.setNetworks(transaction, segment);
             case Command.DeleteSegment(String name) -> SegmentEdits.delete(transaction, name);
             case Command.CreatePool(var pool) -> PoolEdits.create(transaction, pool);
-            case Command.SetPoolMonitor(String pool, var monitor) -> PoolEdits.setMonitor(transaction, pool, monitor);
-            case Command.SetPoolGuards(String pool, var guards) -> PoolEdits.setGuards(transaction, pool, guards);
-            case Command.SetMinEligible(String pool, int minEligible) ->
-                PoolEdits.setMinEligible(transaction, pool, minEligible);
-            case Command.SetPoolFollow(String pool, var follow) -> PoolEdits.setFollow(transaction, pool, follow);
+            case Command.UpdatePool(String pool, var patch) -> PoolEdits.update(transaction, pool, patch);
             case Command.PreparePoolUpgrade prepare -> PoolEdits.prepareUpgrade(transaction, prepare);
             case Command.CancelPoolUpgrade(String pool) -> PoolEdits.cancelUpgrade(transaction, pool);
             case Command.DeletePool(String name) -> PoolEdits.delete(transaction, name);
             case Command.CreateMember create -> MemberEdits.create(transaction, create);
-            case Command.SetMemberAdmin(String pool, String member, var admin) ->
-                MemberEdits.setAdmin(transaction, pool, member, admin);
-            case Command.SetMemberWeight(String pool, String member, int weight) ->
-                MemberEdits.setWeight(transaction, pool, member, weight);
-            case Command.SetMemberCeiling(String pool, String member, int ceiling) ->
-                MemberEdits.setCeiling(transaction, pool, member, ceiling);
-            case Command.SetMemberMac(String pool, String member, var mac) ->
-                MemberEdits.setMac(transaction, pool, member, mac);
+            case Command.UpdateMember(String pool, String member, var patch) ->
+                MemberEdits.update(transaction, pool, member, patch);
             case Command.DeleteMember(String pool, String member) -> MemberEdits.delete(transaction, pool, member);
             case Command.CreateListener(String pool, var listener) -> ListenerEdits.create(transaction, pool, listener);
             case Command.SetListener(String pool, var listener) -> ListenerEdits.set(transaction, pool, listener);
@@ -108,6 +101,24 @@ final class Edits {
             case Command.SetLoadBalancer set -> LoadBalancerEdits.set(transaction, set);
             case Command.DeleteLoadBalancer(String name) -> LoadBalancerEdits.delete(transaction, name);
         };
+    }
+
+    /**
+     * Applies a patch and stores the result, or rejects the first invalid value.
+     *
+     * @param kind the prefix of the object's field paths
+     */
+    static <T extends ConfigObject> Outcome patch(String kind, T object, Patch<T> patch, Consumer<T> store) {
+        T next = object;
+        for (Patch.Assignment<T, ?> assignment : patch.assignments()) {
+            try {
+                next = assignment.applyTo(next);
+            } catch (IllegalArgumentException e) {
+                return Rejections.invalid(kind + "." + assignment.field(), String.valueOf(e.getMessage()));
+            }
+        }
+        store.accept(next);
+        return success(object.id());
     }
 
     /** Returns the success of one edit. Its revision is not known yet. */

@@ -3,7 +3,8 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.MemberFields;
+import io.quorumlb.consensus.model.PoolFields;
 import io.quorumlb.consensus.model.Segment;
 import java.util.Optional;
 
@@ -14,7 +15,7 @@ final class LabelEdits {
     static Outcome set(ConfigTransaction transaction, Command.SetLabels set) {
         return switch (set.kind()) {
             case SEGMENT -> segment(transaction, set.name(), set.labels());
-            case POOL -> pool(transaction, set.name(), set.labels());
+            case POOL -> PoolEdits.update(transaction, set.name(), PoolFields.LABELS.to(set.labels()));
             case MEMBER -> member(transaction, set.name(), set.labels());
             case LISTENER -> listener(transaction, set.name(), set.labels());
             case LOAD_BALANCER ->
@@ -33,18 +34,11 @@ final class LabelEdits {
                 .orElseGet(() -> Rejections.notFound("segment.name", "segment '%s'".formatted(name)));
     }
 
-    private static Outcome pool(ConfigTransaction transaction, String name, Labels labels) {
-        Optional<Pool> pool = transaction.pool(name);
-        pool.ifPresent(it -> transaction.put(it.withMeta(it.meta().withLabels(labels))));
-        return pool.map(it -> Edits.success(it.id()))
-                .orElseGet(() -> Rejections.notFound("pool.name", "pool '%s'".formatted(name)));
-    }
-
     private static Outcome member(ConfigTransaction transaction, String path, Labels labels) {
         String pool = path.substring(0, Math.max(0, path.indexOf('/')));
         String name = path.substring(path.indexOf('/') + 1);
         Optional<Member> member = transaction.pool(pool).flatMap(it -> transaction.member(it.id(), name));
-        member.ifPresent(it -> transaction.putLabelled(it.withMeta(it.meta().withLabels(labels))));
+        member.ifPresent(it -> transaction.put(MemberFields.LABELS.set(it, labels)));
         return member.map(it -> Edits.success(it.id()))
                 .orElseGet(() -> Rejections.notFound("member.name", "member '%s'".formatted(path)));
     }

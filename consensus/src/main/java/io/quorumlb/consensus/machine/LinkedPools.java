@@ -7,8 +7,10 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.MemberFields;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Patch;
 import io.quorumlb.consensus.model.Pool;
 import java.util.List;
 import java.util.Optional;
@@ -144,30 +146,16 @@ final class LinkedPools {
     }
 
     private void addCopy(Pool pool, FollowedPool follow, Member original) {
-        Member copy = new Member(
-                0,
-                0,
-                0,
-                original.name(),
-                follow.key(original),
-                original.weight(),
-                original.admin(),
-                original.ceiling(),
-                original.staticMac(),
-                original.meta().withRevision(0));
+        Member copy =
+                original.withKey(follow.key(original)).withMeta(original.meta().withRevision(0));
         int id = transaction.add(copy, pool.id(), original.segmentId());
         if (original.ceiling() != original.weight()) {
-            transaction.putWithCeiling(
-                    copy.withIds(id, pool.id(), original.segmentId()).withCeiling(original.ceiling()));
+            transaction.put(copy.withIds(id, pool.id(), original.segmentId()).withCeiling(original.ceiling()));
         }
     }
 
     private void updateCopy(Member copy, Member original) {
-        Member desired = copy.withWeight(original.weight())
-                .withCeiling(original.ceiling())
-                .withAdmin(original.admin())
-                .withStaticMac(original.staticMac())
-                .withMeta(copy.meta().withLabels(original.meta().labels()));
+        Member desired = Patch.copying(MemberFields.ALL, original).applyTo(copy);
         if (!desired.equals(copy)) {
             transaction.putReweighted(desired);
         }
@@ -218,13 +206,22 @@ final class LinkedPools {
                 switch (edit) {
                     case Command.CreateMember _ -> "create";
                     case Command.DeleteMember _ -> "delete";
-                    case Command.SetMemberAdmin(String _, String _, var admin) ->
-                        admin == AdminState.ENABLED ? "enable" : "drain";
-                    case Command.SetMemberWeight _ -> "weight";
-                    case Command.SetMemberCeiling _ -> "ramp";
-                    case Command.SetMemberMac _ -> "mac";
+                    case Command.UpdateMember update -> verb(update.patch());
                     default -> "set";
                 });
+    }
+
+    /** Returns the lbctl command that makes an update. */
+    private static String verb(Patch<Member> patch) {
+        if (patch.assignments().size() != 1) {
+            return "set";
+        }
+        return patch.get(MemberFields.ADMIN)
+                .map(admin -> admin == AdminState.ENABLED ? "enable" : "drain")
+                .or(() -> patch.get(MemberFields.WEIGHT).map(_ -> "weight"))
+                .or(() -> patch.get(MemberFields.CEILING).map(_ -> "ramp"))
+                .or(() -> patch.get(MemberFields.STATIC_MAC).map(_ -> "mac"))
+                .orElse("set");
     }
 
     /**

@@ -2,16 +2,16 @@ package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.machine.Outcome.Rejected;
-import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.MemberFields;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Patch;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.net.MacAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -122,44 +122,22 @@ final class MemberEdits {
         return members.stream().mapToLong(Member::weight).sum();
     }
 
-    static Outcome setAdmin(ConfigTransaction transaction, String poolName, String memberName, AdminState admin) {
-        return withMember(transaction, poolName, memberName, (_, member) -> {
-            transaction.putReweighted(member.withAdmin(admin));
-            return Edits.success(member.id());
-        });
-    }
-
-    static Outcome setWeight(ConfigTransaction transaction, String poolName, String memberName, int weight) {
-        return withMember(transaction, poolName, memberName, (_, member) -> {
-            if (weight < 0 || weight > TableMember.WEIGHT_MAX) {
-                return Rejections.invalid(
-                        "member.weight",
-                        "weight %d of member '%s' is outside 0..%d"
-                                .formatted(weight, member.name(), TableMember.WEIGHT_MAX));
-            }
-            transaction.putReweighted(member.withWeight(weight));
-            return Edits.success(member.id());
-        });
-    }
-
-    static Outcome setCeiling(ConfigTransaction transaction, String poolName, String memberName, int ceiling) {
-        return withMember(transaction, poolName, memberName, (_, member) -> {
-            if (ceiling < 0 || ceiling > member.weight()) {
-                return Rejections.invalid(
-                        "member.ceiling",
-                        "ceiling %d of member '%s' is outside 0..%d (its weight)"
-                                .formatted(ceiling, member.name(), member.weight()));
-            }
-            transaction.putWithCeiling(member.withCeiling(ceiling));
-            return Edits.success(member.id());
-        });
-    }
-
-    static Outcome setMac(ConfigTransaction transaction, String poolName, String memberName, Optional<MacAddress> mac) {
-        return withMember(transaction, poolName, memberName, (_, member) -> {
-            transaction.putWithMac(member.withStaticMac(mac));
-            return Edits.success(member.id());
-        });
+    static Outcome update(ConfigTransaction transaction, String poolName, String memberName, Patch<Member> patch) {
+        return withMember(
+                transaction,
+                poolName,
+                memberName,
+                (_, member) -> Edits.patch("member", member, patch, next -> {
+                    // A field is validated whenever it is set, even to its current value, as in released versions.
+                    if (patch.sets(MemberFields.WEIGHT) || patch.sets(MemberFields.ADMIN)) {
+                        transaction.putReweighted(next);
+                    } else {
+                        transaction.put(next);
+                    }
+                    if (patch.sets(MemberFields.STATIC_MAC)) {
+                        transaction.putWithMac(next);
+                    }
+                }));
     }
 
     private static Outcome withMember(

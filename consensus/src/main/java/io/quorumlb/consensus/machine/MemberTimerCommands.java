@@ -142,7 +142,7 @@ final class MemberTimerCommands {
                 drain,
                 member -> new Step(
                         member,
-                        List.of(new Command.SetMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED)),
+                        List.of(Command.setMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED)),
                         timers -> timers.withDrain(deadline)));
     }
 
@@ -167,8 +167,8 @@ final class MemberTimerCommands {
             return new Step(
                     member,
                     List.of(
-                            new Command.SetMemberAdmin(ramp.pool(), ramp.member(), AdminState.ENABLED),
-                            new Command.SetMemberCeiling(ramp.pool(), ramp.member(), started.ceiling(member.weight()))),
+                            Command.setMemberAdmin(ramp.pool(), ramp.member(), AdminState.ENABLED),
+                            Command.setMemberCeiling(ramp.pool(), ramp.member(), started.ceiling(member.weight()))),
                     timers -> timers.withRamp(Optional.of(started)));
         });
     }
@@ -190,8 +190,8 @@ final class MemberTimerCommands {
             return new Step(
                     member,
                     List.of(
-                            new Command.SetMemberWeight(ramp.pool(), ramp.member(), ramp.weight()),
-                            new Command.SetMemberCeiling(ramp.pool(), ramp.member(), started.ceiling(ramp.weight()))),
+                            Command.setMemberWeight(ramp.pool(), ramp.member(), ramp.weight()),
+                            Command.setMemberCeiling(ramp.pool(), ramp.member(), started.ceiling(ramp.weight()))),
                     timers -> timers.withRamp(Optional.of(started)));
         });
     }

@@ -113,7 +113,7 @@ final class MemberTimerExpiry {
                 ramp.at(clock).map(after -> after.ceiling(member.weight())).orElse(member.weight());
         return ceiling == member.ceiling()
                 ? Optional.empty()
-                : Optional.of(new Command.SetMemberCeiling(pool, member.name(), ceiling));
+                : Optional.of(Command.setMemberCeiling(pool, member.name(), ceiling));
     }
 
     /** Applies the edits. A member that cannot be deleted now stays drained. */

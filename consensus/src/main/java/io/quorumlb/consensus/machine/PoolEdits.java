@@ -1,11 +1,10 @@
 package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.machine.Outcome.Rejected;
-import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Patch;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.revision.MemberTimers;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 
 /** Applies pool edits. Members and generations are handled elsewhere. */
 public final class PoolEdits {
@@ -82,16 +80,20 @@ public final class PoolEdits {
     }
 
     static Outcome cancelUpgrade(ConfigTransaction transaction, String name) {
-        Optional<Pool> idle =
-                transaction.pool(name).filter(pool -> pool.upgrade().isEmpty());
-        return idle.isPresent()
-                ? new Rejected(
-                        Outcome.Cause.STALE,
-                        "pool.upgrade",
-                        "pool '%s' has no pending upgrade: it uses algorithm %s and %d slots"
-                                .formatted(
-                                        name, idle.get().algorithm(), idle.get().slots()))
-                : update(transaction, name, pool -> pool.withUpgrade(Optional.empty()));
+        Optional<Pool> found = transaction.pool(name);
+        if (found.isEmpty()) {
+            return notFound(name);
+        }
+        Pool pool = found.get();
+        if (pool.upgrade().isEmpty()) {
+            return new Rejected(
+                    Outcome.Cause.STALE,
+                    "pool.upgrade",
+                    "pool '%s' has no pending upgrade: it uses algorithm %s and %d slots"
+                            .formatted(name, pool.algorithm(), pool.slots()));
+        }
+        transaction.put(pool.withUpgrade(Optional.empty()));
+        return Edits.success(pool.id());
     }
 
     /** Drops the pending upgrades that have expired. Returns the same state if there are none. */
@@ -112,12 +114,21 @@ public final class PoolEdits {
         return state.withConfiguration(model, state.lastIds());
     }
 
-    static Outcome setMonitor(ConfigTransaction transaction, String name, HealthMonitor monitor) {
-        return update(
-                transaction,
-                name,
-                pool -> pool.withMonitor(monitor)
-                        .withMonitorUntried(pool.monitorUntried() || needsTrial(transaction.before(), pool, monitor)));
+    static Outcome update(ConfigTransaction transaction, String name, Patch<Pool> patch) {
+        return transaction
+                .pool(name)
+                .map(pool -> Edits.patch("pool", pool, patch, next -> store(transaction, pool, next)))
+                .orElseGet(() -> notFound(name));
+    }
+
+    private static void store(ConfigTransaction transaction, Pool pool, Pool patched) {
+        Pool next = patched.withMonitorUntried(
+                pool.monitorUntried() || needsTrial(transaction.before(), pool, patched.monitor()));
+        if (next.follow().equals(pool.follow())) {
+            transaction.put(next);
+        } else {
+            transaction.putRelinked(next);
+        }
     }
 
     /**
@@ -130,32 +141,6 @@ public final class PoolEdits {
                 && before.generation(pool.id())
                         .filter(generation -> !generation.eligible().isEmpty())
                         .isPresent();
-    }
-
-    static Outcome setGuards(ConfigTransaction transaction, String name, PoolGuards guards) {
-        return update(transaction, name, pool -> pool.withGuards(guards));
-    }
-
-    static Outcome setMinEligible(ConfigTransaction transaction, String name, int minEligible) {
-        if (minEligible < 1 || minEligible > Pool.MIN_ELIGIBLE_MAX) {
-            return Rejections.invalid(
-                    "pool.min_eligible",
-                    "min_eligible %d of pool '%s' is outside 1..%d"
-                            .formatted(minEligible, name, Pool.MIN_ELIGIBLE_MAX));
-        }
-        return update(transaction, name, pool -> pool.withMinEligible(minEligible));
-    }
-
-    static Outcome setFollow(ConfigTransaction transaction, String name, Optional<FollowedPool> follow) {
-        Optional<Pool> pool = transaction.pool(name);
-        pool.filter(it -> !it.follow().equals(follow)).ifPresent(it -> transaction.putRelinked(it.withFollow(follow)));
-        return pool.map(it -> Edits.success(it.id())).orElseGet(() -> notFound(name));
-    }
-
-    private static Outcome update(ConfigTransaction transaction, String name, UnaryOperator<Pool> change) {
-        Optional<Pool> pool = transaction.pool(name);
-        pool.map(change).ifPresent(transaction::put);
-        return pool.map(it -> Edits.success(it.id())).orElseGet(() -> notFound(name));
     }
 
     static Outcome delete(ConfigTransaction transaction, String name) {

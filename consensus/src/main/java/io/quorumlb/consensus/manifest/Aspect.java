@@ -1,29 +1,21 @@
 package io.quorumlb.consensus.manifest;
 
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.MemberFields;
+import io.quorumlb.consensus.model.ObjectField;
+import io.quorumlb.consensus.model.Patch;
 
-/** The part of an object that an edit changes. Edits of different aspects do not conflict. */
-enum Aspect {
-    EXISTENCE("existence"),
-    GATEWAYS("gateways"),
-    MONITOR("health monitor"),
-    GUARDS("guards"),
-    TABLE("algorithm or slot count"),
-    MIN_ELIGIBLE("min-eligible"),
-    FOLLOW("followed pool"),
-    ADMIN("administrative state"),
-    WEIGHT("weight"),
-    CEILING("ceiling"),
-    MAC("MAC address"),
-    DEFINITION("definition"),
-    LABELS("labels");
+/**
+ * The part of an object that an edit changes. Edits of different aspects do not conflict.
+ *
+ * @param displayName the name used in messages, unique per kind of object
+ */
+record Aspect(String displayName) implements Comparable<Aspect> {
+    static final Aspect EXISTENCE = new Aspect("existence");
+    static final Aspect WEIGHT = of(MemberFields.WEIGHT);
+    static final Aspect CEILING = of(MemberFields.CEILING);
 
-    private final String displayName;
-
-    Aspect(String displayName) {
-        this.displayName = displayName;
-    }
-
+    /** Returns the aspect of an edit from the manifest diff, which changes one field per edit. */
     static Aspect of(Command.Edit edit) {
         return switch (edit) {
             case Command.CreateSegment _,
@@ -36,22 +28,28 @@ enum Aspect {
                     Command.DeleteListener _,
                     Command.CreateLoadBalancer _,
                     Command.DeleteLoadBalancer _ -> EXISTENCE;
-            case Command.SetSegmentGateways _ -> GATEWAYS;
-            case Command.SetPoolMonitor _ -> MONITOR;
-            case Command.SetPoolGuards _ -> GUARDS;
-            case Command.SetMinEligible _ -> MIN_ELIGIBLE;
-            case Command.SetPoolFollow _ -> FOLLOW;
-            case Command.PreparePoolUpgrade _, Command.CancelPoolUpgrade _ -> TABLE;
-            case Command.SetMemberAdmin _ -> ADMIN;
-            case Command.SetMemberWeight _ -> WEIGHT;
-            case Command.SetMemberCeiling _ -> CEILING;
-            case Command.SetMemberMac _ -> MAC;
-            case Command.SetListener _, Command.SetWhenEmpty _, Command.SetLoadBalancer _ -> DEFINITION;
-            case Command.SetLabels _ -> LABELS;
+            case Command.UpdatePool update -> of(update.patch());
+            case Command.UpdateMember update -> of(update.patch());
+            case Command.SetSegmentGateways _ -> new Aspect("gateways");
+            case Command.PreparePoolUpgrade _, Command.CancelPoolUpgrade _ -> new Aspect("algorithm or slot count");
+            case Command.SetListener _, Command.SetWhenEmpty _, Command.SetLoadBalancer _ -> new Aspect("definition");
+            case Command.SetLabels _ -> new Aspect("labels");
         };
     }
 
-    /** Returns the name used in messages. */
+    private static Aspect of(Patch<?> patch) {
+        return of(patch.assignments().getFirst().field());
+    }
+
+    private static Aspect of(ObjectField<?, ?> field) {
+        return new Aspect(field.displayName());
+    }
+
+    @Override
+    public int compareTo(Aspect other) {
+        return displayName.compareTo(other.displayName);
+    }
+
     @Override
     public String toString() {
         return displayName;

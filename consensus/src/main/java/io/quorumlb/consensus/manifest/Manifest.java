@@ -180,19 +180,15 @@ public record Manifest(
 
     /** A pending upgrade counts as the desired algorithm and slot count. */
     private static Pool normalize(Pool pool) {
-        return new Pool(
-                0,
-                pool.name(),
-                pool.upgrade().map(PoolUpgrade::algorithm).orElse(pool.algorithm()),
-                pool.upgrade().map(PoolUpgrade::slots).orElse(pool.slots()),
-                pool.monitor(),
-                pool.guards(),
-                Optional.empty(),
-                pool.minEligible(),
-                false,
-                pool.follow(),
-                Optional.empty(),
-                pool.meta().withRevision(0));
+        return pool.with()
+                .id(0)
+                .algorithm(pool.upgrade().map(PoolUpgrade::algorithm).orElse(pool.algorithm()))
+                .slots(pool.upgrade().map(PoolUpgrade::slots).orElse(pool.slots()))
+                .override(Optional.empty())
+                .monitorUntried(false)
+                .upgrade(Optional.empty())
+                .meta(pool.meta().withRevision(0))
+                .build();
     }
 
     private static CreateMember normalize(CreateMember entry) {

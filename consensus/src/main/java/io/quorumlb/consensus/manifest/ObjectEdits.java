@@ -6,13 +6,18 @@ import io.quorumlb.consensus.machine.Command.CreateMember;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.MemberFields;
+import io.quorumlb.consensus.model.ObjectField;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.ObjectMeta;
+import io.quorumlb.consensus.model.Patch;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PoolFields;
 import io.quorumlb.consensus.model.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -35,6 +40,19 @@ final class ObjectEdits<T> {
         if (!next.equals(reached)) {
             edits.add(edit);
             reached = next;
+        }
+        return this;
+    }
+
+    /** Adds one edit for each field that differs, so that undo can merge the fields separately. */
+    private ObjectEdits<T> update(
+            List<ObjectField<T, ?>> fields, T desired, Function<Patch<T>, List<Command.Edit>> toEdits) {
+        for (ObjectField<T, ?> field : fields) {
+            if (!field.get(reached).equals(field.get(desired))) {
+                Patch<T> patch = field.asIn(desired);
+                edits.addAll(toEdits.apply(patch));
+                reached = patch.applyTo(reached);
+            }
         }
         return this;
     }
@@ -66,13 +84,7 @@ final class ObjectEdits<T> {
                 .edit(
                         pool -> pool.withTable(after.algorithm(), after.slots()),
                         new Command.PreparePoolUpgrade(name, after.algorithm(), after.slots()))
-                .edit(pool -> pool.withMonitor(after.monitor()), new Command.SetPoolMonitor(name, after.monitor()))
-                .edit(pool -> pool.withGuards(after.guards()), new Command.SetPoolGuards(name, after.guards()))
-                .edit(
-                        pool -> pool.withMinEligible(after.minEligible()),
-                        new Command.SetMinEligible(name, after.minEligible()))
-                .edit(pool -> pool.withFollow(after.follow()), new Command.SetPoolFollow(name, after.follow()))
-                .edit(pool -> pool.withMeta(after.meta()), labels(ObjectKind.POOL, name, after.meta()))
+                .update(PoolFields.ALL, after, patch -> new Command.UpdatePool(name, patch).split())
                 .verifyReached(after);
     }
 
@@ -86,16 +98,10 @@ final class ObjectEdits<T> {
             throw immutableMemberField(name, "segment", before.segment(), after.segment());
         }
         return new ObjectEdits<>(before.member())
-                .edit(
-                        member -> member.withWeight(desired.weight()),
-                        new Command.SetMemberWeight(after.pool(), desired.name(), desired.weight()))
-                .edit(
-                        member -> member.withAdmin(desired.admin()),
-                        new Command.SetMemberAdmin(after.pool(), desired.name(), desired.admin()))
-                .edit(
-                        member -> member.withStaticMac(desired.staticMac()),
-                        new Command.SetMemberMac(after.pool(), desired.name(), desired.staticMac()))
-                .edit(member -> member.withMeta(desired.meta()), labels(ObjectKind.MEMBER, name, desired.meta()))
+                .update(
+                        MemberFields.ALL,
+                        desired,
+                        patch -> new Command.UpdateMember(after.pool(), desired.name(), patch).split())
                 .verifyReached(desired);
     }
 

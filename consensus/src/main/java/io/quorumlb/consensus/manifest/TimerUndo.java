@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.MemberFields;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.consensus.revision.MemberTimers;
@@ -63,7 +64,7 @@ final class TimerUndo {
     private Optional<UndoPlan> planBatch(SortedSet<Integer> members, List<Command.Edit> edits) {
         SortedMap<String, Command.Edit> adminEdits = new TreeMap<>();
         for (Command.Edit edit : edits) {
-            if (!(edit instanceof Command.SetMemberAdmin set)) {
+            if (!(edit instanceof Command.UpdateMember set && set.patch().sets(MemberFields.ADMIN))) {
                 // The timers changed only as a side effect, for example of unlinking a pool.
                 return Optional.empty();
             }
@@ -159,8 +160,8 @@ final class TimerUndo {
         return edits.isEmpty()
                 ? member.admin() == AdminState.DRAINED
                 : edits.size() == 1
-                        && edits.getFirst() instanceof Command.SetMemberAdmin set
-                        && set.admin() == AdminState.DRAINED;
+                        && edits.getFirst() instanceof Command.UpdateMember update
+                        && update.patch().equals(MemberFields.ADMIN.to(AdminState.DRAINED));
     }
 
     private MemberTimers timers(long number, int member) {

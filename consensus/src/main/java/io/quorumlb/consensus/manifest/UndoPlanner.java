@@ -7,9 +7,11 @@ import io.quorumlb.consensus.manifest.UndoPlan.Conflict;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.MemberFields;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PoolFields;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.consensus.revision.Revision;
 import java.util.ArrayList;
@@ -167,7 +169,8 @@ public final class UndoPlanner {
     /** Relinking a pool would discard later changes to its members, so those are conflicts. */
     private void checkRelinkedPools(SortedSet<String> touched) {
         for (Command.Edit edit : edits) {
-            if (edit instanceof Command.SetPoolFollow(String pool, var follow) && follow.isPresent()) {
+            if (edit instanceof Command.UpdatePool(String pool, var patch)
+                    && patch.get(PoolFields.FOLLOW).filter(Optional::isPresent).isPresent()) {
                 touched.stream()
                         .filter(key -> key.startsWith(key(ObjectKind.MEMBER, pool + "/")))
                         .findFirst()
@@ -186,8 +189,11 @@ public final class UndoPlanner {
             switch (edit) {
                 case Command.CreatePool(var created)
                 when created.name().equals(pool) -> follows = created.follow().isPresent();
-                case Command.SetPoolFollow(String name, var follow)
-                when name.equals(pool) -> follows = follow.isPresent();
+                case Command.UpdatePool(String name, var patch)
+                when name.equals(pool) ->
+                    follows = patch.get(PoolFields.FOLLOW)
+                            .map(Optional::isPresent)
+                            .orElse(follows);
                 default -> {
                     // No other edit changes the link.
                 }
@@ -213,8 +219,8 @@ public final class UndoPlanner {
     }
 
     private void addConflict(ObjectKind kind, String name, Aspect aspect) {
-        long later =
-                lastChange(kind, name, aspect == Aspect.EXISTENCE ? _ -> true : aspects -> aspects.contains(aspect));
+        long later = lastChange(
+                kind, name, aspect.equals(Aspect.EXISTENCE) ? _ -> true : aspects -> aspects.contains(aspect));
         String object = "%s %s".formatted(kind.displayName(), name);
         Manifest current = Manifest.of(now, kind, name);
         boolean deleted = current.equals(Manifest.of(Model.empty(), kind, name));
@@ -224,7 +230,7 @@ public final class UndoPlanner {
             reason = object + " has been deleted since";
         } else if (!existed) {
             reason = "another %s has been created since".formatted(object);
-        } else if (aspect == Aspect.EXISTENCE) {
+        } else if (aspect.equals(Aspect.EXISTENCE)) {
             reason = object + " has changed since";
         } else {
             reason = "%s of %s has changed since".formatted(aspect, object);
@@ -252,8 +258,8 @@ public final class UndoPlanner {
         edits.forEach(edit -> {
             switch (edit) {
                 case Command.CreateMember create -> done.put(Manifest.name(create), Aspect.EXISTENCE);
-                case Command.SetMemberWeight(String pool, String member, int _) ->
-                    done.put(pool + "/" + member, Aspect.WEIGHT);
+                case Command.UpdateMember(String pool, String member, var patch)
+                when patch.sets(MemberFields.WEIGHT) -> done.put(pool + "/" + member, Aspect.WEIGHT);
                 default -> {
                     // No other edit changes a ceiling.
                 }
@@ -275,7 +281,7 @@ public final class UndoPlanner {
         boolean whole = old.ceiling() == old.weight();
         if (done.equals(Optional.of(Aspect.EXISTENCE))) {
             if (!whole) {
-                edits.add(new Command.SetMemberCeiling(pool, old.name(), old.ceiling()));
+                edits.add(Command.setMemberCeiling(pool, old.name(), old.ceiling()));
             }
             return;
         }
@@ -294,7 +300,7 @@ public final class UndoPlanner {
                     "%s of member %s has changed since".formatted(Aspect.CEILING, name(before, old)), later));
         } else if (done.isPresent() ? !whole : current.get().ceiling() != old.ceiling()) {
             int weight = done.isPresent() ? old.weight() : current.get().weight();
-            edits.add(new Command.SetMemberCeiling(pool, old.name(), Math.min(old.ceiling(), weight)));
+            edits.add(Command.setMemberCeiling(pool, old.name(), Math.min(old.ceiling(), weight)));
         }
     }
 

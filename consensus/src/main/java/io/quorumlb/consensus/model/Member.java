@@ -38,11 +38,11 @@ public record Member(
         ObjectName.require("member name", name);
         if (weight < 0 || weight > TableMember.WEIGHT_MAX) {
             throw new IllegalArgumentException(
-                    "weight %d of member %s is outside 0..%d".formatted(weight, name, TableMember.WEIGHT_MAX));
+                    "weight %d of member '%s' is outside 0..%d".formatted(weight, name, TableMember.WEIGHT_MAX));
         }
         if (ceiling < 0 || ceiling > weight) {
             throw new IllegalArgumentException(
-                    "ceiling %d of member %s is outside 0..%d (its weight)".formatted(ceiling, name, weight));
+                    "ceiling %d of member '%s' is outside 0..%d (its weight)".formatted(ceiling, name, weight));
         }
     }
 

@@ -47,8 +47,25 @@ public record Pool(
         SlotTable.requireSlots(slots);
         if (minEligible < 1 || minEligible > MIN_ELIGIBLE_MAX) {
             throw new IllegalArgumentException(
-                    "pool min_eligible %d is outside 1..%d".formatted(minEligible, MIN_ELIGIBLE_MAX));
+                    "min_eligible %d of pool '%s' is outside 1..%d".formatted(minEligible, name, MIN_ELIGIBLE_MAX));
         }
+    }
+
+    /** Returns a pool whose other fields have their defaults. */
+    public static Pool withDefaults(int id, String name, HashAlgoVersion algorithm, int slots, HealthMonitor monitor) {
+        return new Pool(
+                id,
+                name,
+                algorithm,
+                slots,
+                monitor,
+                PoolGuards.DEFAULT,
+                Optional.empty(),
+                1,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                ObjectMeta.NONE);
     }
 
     /** Returns a copy with the given algorithm and slot count in use and no pending upgrade. */

@@ -3,11 +3,8 @@ package io.quorumlb.consensus.wire;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.PoolGuards;
-import io.quorumlb.net.MacAddress;
 import io.quorumlb.proto.v1.AssignGateways;
 import io.quorumlb.proto.v1.Batch;
 import io.quorumlb.proto.v1.CommitGeneration;
@@ -19,19 +16,10 @@ import io.quorumlb.proto.v1.OverrideGuards;
 import io.quorumlb.proto.v1.PassTime;
 import io.quorumlb.proto.v1.PreparePoolUpgrade;
 import io.quorumlb.proto.v1.SetLabels;
-import io.quorumlb.proto.v1.SetMemberAdmin;
-import io.quorumlb.proto.v1.SetMemberCeiling;
-import io.quorumlb.proto.v1.SetMemberMac;
-import io.quorumlb.proto.v1.SetMemberWeight;
-import io.quorumlb.proto.v1.SetMinEligible;
-import io.quorumlb.proto.v1.SetPoolFollow;
-import io.quorumlb.proto.v1.SetPoolGuards;
-import io.quorumlb.proto.v1.SetPoolMonitor;
 import io.quorumlb.proto.v1.SetService;
 import io.quorumlb.proto.v1.SetWhenEmpty;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -52,26 +40,12 @@ public final class EntryCodec {
             case Command.SetSegmentGateways(var segment) -> entry.setSetSegmentGateways(ModelCodec.toWire(segment));
             case Command.DeleteSegment(String name) -> entry.setDeleteSegment(name);
             case Command.CreatePool(var pool) -> entry.setCreatePool(ModelCodec.toWire(pool));
+            case Command.UpdatePool update -> UpdateCodec.toWire(update);
             case Command.DeletePool(String name) -> entry.setDeletePool(name);
             case Command.CreateMember(String pool, String segment, var member) ->
                 entry.setCreateMember(ModelCodec.toWire(member, pool, segment));
+            case Command.UpdateMember update -> UpdateCodec.toWire(update);
             case Command.DeleteMember(String pool, String member) -> entry.setDeleteMember(name(pool, member));
-            case Command.SetMemberAdmin(String pool, String member, var admin) ->
-                entry.setSetMemberAdmin(SetMemberAdmin.newBuilder()
-                        .setMember(name(pool, member))
-                        .setAdmin(WireEnums.ADMIN_STATE.toWire(admin)));
-            case Command.SetMemberWeight(String pool, String member, int weight) ->
-                entry.setSetMemberWeight(SetMemberWeight.newBuilder()
-                        .setMember(name(pool, member))
-                        .setWeight(weight));
-            case Command.SetMemberCeiling(String pool, String member, int ceiling) ->
-                entry.setSetMemberCeiling(SetMemberCeiling.newBuilder()
-                        .setMember(name(pool, member))
-                        .setCeiling(ceiling));
-            case Command.SetMemberMac(String pool, String member, var mac) ->
-                entry.setSetMemberMac(SetMemberMac.newBuilder()
-                        .setMember(name(pool, member))
-                        .setMac(mac.map(MacAddress::toString).orElse("")));
             case Command.CompactPool(String pool, int movedMax) ->
                 entry.setCompactPool(CompactPool.newBuilder().setPool(pool).setMovedMax(movedMax));
             case Command.PreparePoolUpgrade(String pool, var algorithm, int slots) ->
@@ -99,15 +73,6 @@ public final class EntryCodec {
             case Command.SetSlotFunction(var function) ->
                 entry.setSetSlotFunction(WireEnums.SLOT_FUNCTION.toWire(function));
             case Command.SetFeatureLevel(int level) -> entry.setSetFeatureLevel(level);
-            case Command.SetMinEligible(String pool, int minEligible) ->
-                entry.setSetMinEligible(
-                        SetMinEligible.newBuilder().setPool(pool).setMinEligible(minEligible));
-            case Command.SetPoolFollow(String pool, var follow) -> entry.setSetPoolFollow(toWire(pool, follow));
-            case Command.SetPoolMonitor(String pool, var monitor) ->
-                entry.setSetPoolMonitor(
-                        SetPoolMonitor.newBuilder().setPool(pool).setMonitor(MonitorCodec.toWire(monitor)));
-            case Command.SetPoolGuards(String pool, var guards) ->
-                entry.setSetPoolGuards(SetPoolGuards.newBuilder().setPool(pool).setGuards(GuardCodec.toWire(guards)));
             case Command.OverrideGuards(String pool, var override) ->
                 entry.setOverrideGuards(
                         OverrideGuards.newBuilder().setPool(pool).setOverride(GuardCodec.toWire(override)));
@@ -171,6 +136,16 @@ public final class EntryCodec {
                 new Command.SetSegmentGateways(ModelCodec.fromWire(entry.getSetSegmentGateways()));
             case DELETE_SEGMENT -> new Command.DeleteSegment(entry.getDeleteSegment());
             case CREATE_POOL -> new Command.CreatePool(ModelCodec.fromWire(entry.getCreatePool()));
+            case UPDATE_POOL,
+                    UPDATE_MEMBER,
+                    SET_POOL_MONITOR,
+                    SET_POOL_GUARDS,
+                    SET_MIN_ELIGIBLE,
+                    SET_POOL_FOLLOW,
+                    SET_MEMBER_ADMIN,
+                    SET_MEMBER_WEIGHT,
+                    SET_MEMBER_CEILING,
+                    SET_MEMBER_MAC -> UpdateCodec.fromWire(entry);
             case DELETE_POOL -> new Command.DeletePool(entry.getDeletePool());
             case CREATE_MEMBER -> {
                 var member = entry.getCreateMember();
@@ -179,30 +154,6 @@ public final class EntryCodec {
             case DELETE_MEMBER -> {
                 MemberName name = entry.getDeleteMember();
                 yield new Command.DeleteMember(name.getPool(), name.getMember());
-            }
-            case SET_MEMBER_ADMIN -> {
-                SetMemberAdmin set = entry.getSetMemberAdmin();
-                yield new Command.SetMemberAdmin(
-                        set.getMember().getPool(),
-                        set.getMember().getMember(),
-                        WireEnums.ADMIN_STATE.fromWire("set_member_admin.admin", set.getAdmin()));
-            }
-            case SET_MEMBER_WEIGHT -> {
-                SetMemberWeight set = entry.getSetMemberWeight();
-                yield new Command.SetMemberWeight(
-                        set.getMember().getPool(), set.getMember().getMember(), set.getWeight());
-            }
-            case SET_MEMBER_CEILING -> {
-                SetMemberCeiling set = entry.getSetMemberCeiling();
-                yield new Command.SetMemberCeiling(
-                        set.getMember().getPool(), set.getMember().getMember(), set.getCeiling());
-            }
-            case SET_MEMBER_MAC -> {
-                SetMemberMac set = entry.getSetMemberMac();
-                yield new Command.SetMemberMac(
-                        set.getMember().getPool(),
-                        set.getMember().getMember(),
-                        ModelCodec.staticMac("mac", set.getMac()));
             }
             case COMPACT_POOL ->
                 new Command.CompactPool(
@@ -228,10 +179,6 @@ public final class EntryCodec {
                 yield new Command.SetWhenEmpty(
                         set.getListener(), EmptyPolicyCodec.fromWire(set.getWhenEmpty(), set.getFallbackPool()));
             }
-            case SET_MIN_ELIGIBLE ->
-                new Command.SetMinEligible(
-                        entry.getSetMinEligible().getPool(),
-                        entry.getSetMinEligible().getMinEligible());
             case DELETE_LISTENER -> new Command.DeleteListener(entry.getDeleteListener());
             case SET_SERVICE -> fromWire(entry.getSetService());
             case FOUND_CLUSTER -> NodesCodec.fromWire(entry.getFoundCluster());
@@ -246,20 +193,6 @@ public final class EntryCodec {
                         WireEnums.SLOT_FUNCTION.fromWire("set_slot_function", entry.getSetSlotFunction()));
             case SET_FEATURE_LEVEL ->
                 new Command.SetFeatureLevel(FeatureLevels.requireSupported(entry.getSetFeatureLevel()));
-            case SET_POOL_FOLLOW ->
-                new Command.SetPoolFollow(
-                        entry.getSetPoolFollow().getPool(),
-                        ModelCodec.follow(
-                                entry.getSetPoolFollow().getFollow(),
-                                entry.getSetPoolFollow().getPort()));
-            case SET_POOL_MONITOR ->
-                new Command.SetPoolMonitor(
-                        entry.getSetPoolMonitor().getPool(),
-                        MonitorCodec.fromWire(entry.getSetPoolMonitor().getMonitor()));
-            case SET_POOL_GUARDS ->
-                new Command.SetPoolGuards(
-                        entry.getSetPoolGuards().getPool(),
-                        GuardCodec.fromWire(entry.getSetPoolGuards().getGuards(), PoolGuards.DEFAULT));
             case OVERRIDE_GUARDS ->
                 new Command.OverrideGuards(
                         entry.getOverrideGuards().getPool(),
@@ -320,12 +253,6 @@ public final class EntryCodec {
         return MemberName.newBuilder().setPool(pool).setMember(member).build();
     }
 
-    private static SetPoolFollow toWire(String pool, Optional<FollowedPool> follow) {
-        var message = SetPoolFollow.newBuilder().setPool(pool);
-        follow.ifPresent(followed -> message.setFollow(followed.name()).setPort(followed.port()));
-        return message.build();
-    }
-
     private static SetService toWire(Command.SetService set) {
         return SetService.newBuilder()
                 .setNode(set.node().value())
@@ -378,8 +305,8 @@ public final class EntryCodec {
         for (GatewayOwner message : messages) {
             var gateway = new GatewayId(
                     message.getSegmentId(), WireField.parse(field + ".home", message.getHome(), NodeId::new));
-            NodeId loadBalancer = WireField.parse(field + ".owner", message.getOwner(), NodeId::new);
-            if (owners.putIfAbsent(gateway, loadBalancer) != null) {
+            NodeId owner = WireField.parse(field + ".owner", message.getOwner(), NodeId::new);
+            if (owners.putIfAbsent(gateway, owner) != null) {
                 throw new IllegalArgumentException("%s names %s twice".formatted(field, gateway));
             }
         }

@@ -2,11 +2,14 @@ package io.quorumlb.consensus.wire;
 
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.FieldMask;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.ObjectName;
 import io.quorumlb.proto.v1.LevelProto;
+import io.quorumlb.proto.v1.UpdateMember;
+import io.quorumlb.proto.v1.UpdatePool;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -42,6 +45,15 @@ public final class FeatureLevels {
                 .orElse(0);
     }
 
+    /** A masked field counts even if it is unset, because an older version could not decode the mask. */
+    static int requiredByMask(FieldMask mask, Message values) {
+        return values.getDescriptorForType().getFields().stream()
+                .filter(field -> mask.getPathsList().contains(field.getName()))
+                .mapToInt(field -> field.getOptions().getExtension(LevelProto.since))
+                .max()
+                .orElse(0);
+    }
+
     private static int requiredByText(FieldDescriptor field, String text) {
         int wideSince = field.getOptions().getExtension(LevelProto.wideSince);
         return wideSince == 0 || ObjectName.isNarrow(text) ? 0 : wideSince;
@@ -49,6 +61,10 @@ public final class FeatureLevels {
 
     private static int requiredByValue(Object value) {
         return switch (value) {
+            case UpdatePool update ->
+                Math.max(required(update), requiredByMask(update.getUpdateMask(), update.getValues()));
+            case UpdateMember update ->
+                Math.max(required(update), requiredByMask(update.getUpdateMask(), update.getValues()));
             case Message part -> required(part);
             case EnumValueDescriptor enumValue -> enumValue.getOptions().getExtension(LevelProto.valueSince);
             case List<?> parts ->

@@ -1,7 +1,5 @@
 package io.quorumlb.consensus.wire;
 
-import io.quorumlb.consensus.model.AdminState;
-import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Listener;
@@ -9,10 +7,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.model.PoolGuards;
-import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -108,71 +103,12 @@ public final class ModelCodec {
 
     /** Returns the pool as a message. */
     public static io.quorumlb.proto.v1.Pool toWire(Pool pool) {
-        var message = io.quorumlb.proto.v1.Pool.newBuilder()
-                .setId(pool.id())
-                .setName(pool.name())
-                .setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(pool.algorithm()))
-                .setSlots(pool.slots())
-                .setMonitor(MonitorCodec.toWire(pool.monitor()))
-                .setGuards(GuardCodec.toWire(pool.guards()))
-                .putAllLabels(pool.meta().labels().values())
-                .setRevision(pool.meta().revision());
-        if (pool.minEligible() > 1) {
-            message.setMinEligible(pool.minEligible());
-        }
-        if (pool.monitorUntried()) {
-            message.setMonitorUntried(true);
-        }
-        pool.follow().ifPresent(followed -> message.setFollow(followed.name()).setPort(followed.port()));
-        pool.override().ifPresent(override -> message.setOverride(GuardCodec.toWire(override)));
-        pool.upgrade()
-                .ifPresent(upgrade -> message.setUpgrade(io.quorumlb.proto.v1.PoolUpgrade.newBuilder()
-                        .setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(upgrade.algorithm()))
-                        .setSlots(upgrade.slots())
-                        .setRevision(upgrade.revision())
-                        .setUntilMillis(upgrade.untilMillis())));
-        return message.build();
+        return PoolCodec.toWire(pool);
     }
 
     /** Returns the pool of a message. */
     public static Pool fromWire(io.quorumlb.proto.v1.Pool message) {
-        if (!message.hasMonitor()) {
-            throw WireField.missing("pool.monitor");
-        }
-        return new Pool(
-                WireField.number("pool.id", message.getId()),
-                message.getName(),
-                WireEnums.HASH_ALGORITHM.fromWire("pool.algorithm", message.getAlgorithm()),
-                WireField.number("pool.slots", message.getSlots()),
-                MonitorCodec.fromWire(message.getMonitor()),
-                GuardCodec.fromWire(message.getGuards(), PoolGuards.DEFAULT),
-                message.hasOverride() ? Optional.of(GuardCodec.fromWire(message.getOverride())) : Optional.empty(),
-                message.getMinEligible() == 0 ? 1 : WireField.number("pool.min_eligible", message.getMinEligible()),
-                message.getMonitorUntried(),
-                follow(message.getFollow(), message.getPort()),
-                message.hasUpgrade() ? Optional.of(fromWire(message.getUpgrade())) : Optional.empty(),
-                MetaCodec.fromWire("pool", message.getLabelsMap(), message.getRevision()));
-    }
-
-    private static PoolUpgrade fromWire(io.quorumlb.proto.v1.PoolUpgrade message) {
-        return new PoolUpgrade(
-                WireEnums.HASH_ALGORITHM.fromWire("pool.upgrade.algorithm", message.getAlgorithm()),
-                WireField.number("pool.upgrade.slots", message.getSlots()),
-                WireField.number("pool.upgrade.revision", message.getRevision()),
-                WireField.number("pool.upgrade.until_millis", message.getUntilMillis()));
-    }
-
-    /** Returns the followed pool, or empty if the pool is not linked. */
-    static Optional<FollowedPool> follow(String name, int port) {
-        if (!name.isEmpty()) {
-            return Optional.of(new FollowedPool(name, WireField.number("pool.port", port)));
-        }
-        if (port != 0) {
-            throw new IllegalArgumentException(
-                    "pool.port %s is set without follow: only a linked pool has one port for all members"
-                            .formatted(Integer.toUnsignedString(port)));
-        }
-        return Optional.empty();
+        return PoolCodec.fromWire(message);
     }
 
     /** Returns a member of the model as a message with the names of its pool and segment. */
@@ -185,42 +121,12 @@ public final class ModelCodec {
 
     /** Returns the member as a message that names its pool and segment. */
     public static io.quorumlb.proto.v1.Member toWire(Member member, String pool, String segment) {
-        var message = io.quorumlb.proto.v1.Member.newBuilder()
-                .setId(member.id())
-                .setName(member.name())
-                .setPool(pool)
-                .setSegment(segment)
-                .setAddress(member.key().toString())
-                .setWeight(member.weight())
-                .setAdmin(WireEnums.ADMIN_STATE.toWire(member.admin()))
-                .putAllLabels(member.meta().labels().values())
-                .setRevision(member.meta().revision());
-        if (member.ceiling() < member.weight()) {
-            message.setCeiling(member.ceiling());
-        }
-        member.staticMac().ifPresent(mac -> message.setStaticMac(mac.toString()));
-        return message.build();
+        return MemberCodec.toWire(member, pool, segment);
     }
 
-    /**
-     * Returns the member of a message, with pool ID and segment ID 0. An unspecified administrative state means
-     * enabled. An absent weight means 0, because versions without field presence wrote 0 that way.
-     */
+    /** Returns the member of a message, with pool ID and segment ID 0. */
     public static Member fromWire(io.quorumlb.proto.v1.Member message) {
-        boolean unspecified = message.getAdmin() == io.quorumlb.proto.v1.AdminState.ADMIN_STATE_UNSPECIFIED;
-        return new Member(
-                WireField.number("member.id", message.getId()),
-                0,
-                0,
-                message.getName(),
-                WireField.parse("member.address", message.getAddress(), MemberKey::parse),
-                WireField.number("member.weight", message.getWeight()),
-                unspecified ? AdminState.ENABLED : WireEnums.ADMIN_STATE.fromWire("member.admin", message.getAdmin()),
-                message.hasCeiling()
-                        ? WireField.number("member.ceiling", message.getCeiling())
-                        : WireField.number("member.weight", message.getWeight()),
-                staticMac("member.static_mac", message.getStaticMac()),
-                MetaCodec.fromWire("member", message.getLabelsMap(), message.getRevision()));
+        return MemberCodec.fromWire(message, 0, 0);
     }
 
     /** Parses a MAC address field. An empty field means no address. */

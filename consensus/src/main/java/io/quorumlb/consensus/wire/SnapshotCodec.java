@@ -132,18 +132,10 @@ public final class SnapshotCodec {
     }
 
     static Member fromWire(SnapshotMember message) {
-        Member member = ModelCodec.fromWire(message.getMember());
-        return new Member(
-                member.id(),
+        return MemberCodec.fromWire(
+                message.getMember(),
                 WireField.number("snapshot.members.pool_id", message.getPoolId()),
-                WireField.number("snapshot.members.segment_id", message.getSegmentId()),
-                member.name(),
-                member.key(),
-                member.weight(),
-                member.admin(),
-                member.ceiling(),
-                member.staticMac(),
-                member.meta());
+                WireField.number("snapshot.members.segment_id", message.getSegmentId()));
     }
 
     static SnapshotListener toWire(Listener listener, Model model) {

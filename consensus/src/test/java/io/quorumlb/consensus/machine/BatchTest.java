@@ -120,8 +120,8 @@ class BatchTest {
         configure();
         assertEquals(1, state.revision());
         assertEquals(2, state.model().members().size());
-        assertEquals(new Outcome.Done(0, 1), done(new Command.SetMemberWeight("web", "be1", 1)), "nothing to change");
-        assertEquals(new Outcome.Done(0, 2), done(new Command.SetMemberWeight("web", "be1", 2)));
+        assertEquals(new Outcome.Done(0, 1), done(Command.setMemberWeight("web", "be1", 1)), "nothing to change");
+        assertEquals(new Outcome.Done(0, 2), done(Command.setMemberWeight("web", "be1", 2)));
     }
 
     @Test
@@ -131,7 +131,7 @@ class BatchTest {
                 Cause.INVALID,
                 "members[web/be9].address",
                 "members[web/be9]: address 10.30.0.9 is outside segment 'p2'",
-                new Command.SetMemberWeight("web", "be1", 7),
+                Command.setMemberWeight("web", "be1", 7),
                 member("web", "be9", "10.30.0.9:80", 1));
         refused(Cause.NOT_FOUND, "members[web/be7].name", "does not exist", new Command.DeleteMember("web", "be7"));
         refused(Cause.ALREADY_EXISTS, "pools[web].name", "exists already", pool("web"));
@@ -139,7 +139,7 @@ class BatchTest {
                 Cause.IN_USE,
                 "segments[p2].name",
                 "is used by member 'be1'",
-                new Command.SetMemberWeight("web", "be1", 7),
+                Command.setMemberWeight("web", "be1", 7),
                 new Command.DeleteSegment("p2"));
         refused(
                 Cause.INVALID,
@@ -151,7 +151,7 @@ class BatchTest {
     @Test
     void hasABound() {
         configure();
-        Command.Edit part = new Command.SetMemberWeight("web", "be1", 7);
+        Command.Edit part = Command.setMemberWeight("web", "be1", 7);
         int size = Command.Batch.PARTS_MAX + 1;
         refused(
                 Cause.LIMIT,
@@ -182,12 +182,8 @@ class BatchTest {
                 "192.0.2.2", state.model().listener("a").orElseThrow().vip().toString());
         assertEquals(a, state.model().listener("a").orElseThrow().id());
         // Alone the first of the two would leave be1 less than a slot.
-        var _ = done(new Command.SetMemberWeight("one", "be2", 1000), new Command.SetMemberWeight("one", "be1", 1000));
-        refused(
-                Cause.INVALID,
-                "members[one/be1].weight",
-                "less than one",
-                new Command.SetMemberWeight("one", "be1", 1));
+        var _ = done(Command.setMemberWeight("one", "be2", 1000), Command.setMemberWeight("one", "be1", 1000));
+        refused(Cause.INVALID, "members[one/be1].weight", "less than one", Command.setMemberWeight("one", "be1", 1));
     }
 
     @Test
@@ -197,14 +193,14 @@ class BatchTest {
         var two = Optional.of(MacAddress.parse("02:00:00:00:00:02"));
         var _ = done(
                 member("web", "be3", "10.20.0.2:81", 1),
-                new Command.SetMemberMac("web", "be1", one),
-                new Command.SetMemberMac("web", "be3", one));
+                Command.setMemberMac("web", "be1", one),
+                Command.setMemberMac("web", "be3", one));
         refused(
                 Cause.INVALID,
                 "members[web/be3].static_mac",
                 "member 'be1' at the same address",
-                new Command.SetMemberMac("web", "be3", two));
-        var _ = done(new Command.SetMemberMac("web", "be1", two), new Command.SetMemberMac("web", "be3", two));
+                Command.setMemberMac("web", "be3", two));
+        var _ = done(Command.setMemberMac("web", "be1", two), Command.setMemberMac("web", "be3", two));
     }
 
     @Test
@@ -266,9 +262,9 @@ class BatchTest {
     void aPoolsMonitorChanges() {
         configure();
         var http = TestObjects.monitor(TestObjects.http("/"), Duration.ofSeconds(2), Duration.ofSeconds(1), 1, 1);
-        ApplyResult applied = StateMachine.apply(state, new Command.SetPoolMonitor("web", http));
+        ApplyResult applied = StateMachine.apply(state, Command.setPoolMonitor("web", http));
         assertEquals(http, applied.state().model().pool("web").orElseThrow().monitor());
-        refused(Cause.NOT_FOUND, "pools[nil].name", "does not exist", new Command.SetPoolMonitor("nil", http));
+        refused(Cause.NOT_FOUND, "pools[nil].name", "does not exist", Command.setPoolMonitor("nil", http));
     }
 
     /** Returns a configuration without a word on what changed its objects last. */
@@ -294,7 +290,7 @@ class BatchTest {
     private static ClusterState freed(ClusterState state) {
         ClusterState freed = state;
         for (Pool pool : state.model().pools().values()) {
-            freed = StateMachine.apply(freed, new Command.SetPoolFollow(pool.name(), Optional.empty()))
+            freed = StateMachine.apply(freed, Command.setPoolFollow(pool.name(), Optional.empty()))
                     .state();
         }
         return freed;

@@ -91,7 +91,7 @@ class EmptyPoolsTest {
         generation();
         generation(2);
         emptySince(1);
-        done(new Command.SetMinEligible("web", 1));
+        done(Command.setMinEligible("web", 1));
         emptySince(0);
     }
 
@@ -100,9 +100,9 @@ class EmptyPoolsTest {
         generation();
         generation(2);
         emptySince(1);
-        done(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
+        done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         emptySince(1);
-        done(new Command.SetMemberWeight("web", "be3", 0));
+        done(Command.setMemberWeight("web", "be3", 0));
         emptySince(0);
     }
 

@@ -39,7 +39,7 @@ class IdempotentWritesTest {
                 .findFirst()
                 .orElseThrow()
                 .name();
-        return new Command.SetMemberAdmin(pool, member.name(), admin);
+        return Command.setMemberAdmin(pool, member.name(), admin);
     }
 
     private static Command.Requested write(String id, Command command, Duration at, OptionalLong expected) {
@@ -101,7 +101,7 @@ class IdempotentWritesTest {
 
     @Test
     void whatWasRefusedMayBeAskedAgain() {
-        Command gone = new Command.SetMemberAdmin("nowhere", "m0", AdminState.DRAINED);
+        Command gone = Command.setMemberAdmin("nowhere", "m0", AdminState.DRAINED);
         refused(Cause.NOT_FOUND, write("b", gone, Duration.ZERO));
         done(write("b", drain, Duration.ZERO));
     }

@@ -102,14 +102,14 @@ class LinkedPoolsTest {
     @Test
     void whatIsAskedOfAMemberIsAskedOfItsCopyInTheSameRevision() {
         long before = state.revision();
-        done(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
+        done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         assertEquals(before + 1, state.revision());
         assertEquals(AdminState.DRAINED, member("web-tls", "be1").admin());
         assertEquals(before + 1, member("web-tls", "be1").meta().revision());
-        done(new Command.SetMemberWeight("web", "be2", 30));
-        done(new Command.SetMemberCeiling("web", "be2", 10));
+        done(Command.setMemberWeight("web", "be2", 30));
+        done(Command.setMemberCeiling("web", "be2", 10));
         var mac = Optional.of(MacAddress.parse("02:00:0a:14:00:02"));
-        done(new Command.SetMemberMac("web", "be2", mac));
+        done(Command.setMemberMac("web", "be2", mac));
         var labels = new Labels(new TreeMap<>(Map.of("rack", "r1")));
         done(new Command.SetLabels(ObjectKind.MEMBER, "web/be2", labels));
         Member copy = member("web-tls", "be2");
@@ -122,20 +122,19 @@ class LinkedPoolsTest {
     @Test
     void aMemberThatIsAskedNothingStaysAsItIs() {
         Member be2 = member("web-tls", "be2");
-        done(new Command.SetMemberWeight("web", "be1", 30));
+        done(Command.setMemberWeight("web", "be1", 30));
         assertEquals(be2, member("web-tls", "be2"));
     }
 
     @Test
     void whatIsAskedOfACopyIsRefusedWithTheCommandToType() {
         String why = "pool 'web-tls' follows 'web', and has its members as they are there: use 'lbctl member ";
-        assertEquals(why + "drain web/be1'", refused(new Command.SetMemberAdmin("web-tls", "be1", AdminState.DRAINED)));
+        assertEquals(why + "drain web/be1'", refused(Command.setMemberAdmin("web-tls", "be1", AdminState.DRAINED)));
         assertEquals(
                 why + "drain web/be1'", refused(new Command.DrainMember("web-tls", "be1", OptionalLong.of(5_000))));
-        assertEquals(
-                why + "enable web/be1'", refused(new Command.SetMemberAdmin("web-tls", "be1", AdminState.ENABLED)));
+        assertEquals(why + "enable web/be1'", refused(Command.setMemberAdmin("web-tls", "be1", AdminState.ENABLED)));
         assertEquals(why + "enable web/be1'", refused(new Command.RampMember("web-tls", "be1", 5_000, 5)));
-        assertEquals(why + "weight web/be1'", refused(new Command.SetMemberWeight("web-tls", "be1", 5)));
+        assertEquals(why + "weight web/be1'", refused(Command.setMemberWeight("web-tls", "be1", 5)));
         assertEquals(why + "weight web/be1'", refused(new Command.RampWeight("web-tls", "be1", 200, 5_000, 5)));
         assertEquals(why + "delete web/be1'", refused(new Command.DeleteMember("web-tls", "be1")));
         assertEquals(why + "create web/be9'", refused(create("web-tls", "be9", "10.20.0.9:443")));
@@ -180,9 +179,9 @@ class LinkedPoolsTest {
         done(new Command.RampMember("web", "be1", 10_000, 4));
         done(new Command.DrainMember("web", "be2", OptionalLong.of(20_000)));
         var ids = state.model().members();
-        done(new Command.SetPoolFollow("web-tls", Optional.empty()));
+        done(Command.setPoolFollow("web-tls", Optional.empty()));
         assertEquals(ids, state.model().members());
-        done(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
+        done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         assertEquals(AdminState.ENABLED, member("web-tls", "be1").admin());
         done(new Command.AdvanceClock(10_000));
         assertEquals(100, member("web-tls", "be1").ceiling());
@@ -196,7 +195,7 @@ class LinkedPoolsTest {
         done(create("old", "be1", "10.20.0.1:8443"));
         done(create("old", "x", "10.20.0.7:8443"));
         int id = member("old", "be1").id();
-        done(new Command.SetPoolFollow("old", follow("web", 8443)));
+        done(Command.setPoolFollow("old", follow("web", 8443)));
         assertEquals(List.of("be1 10.20.0.1:8443", "be2 10.20.0.2:8443"), members("old"));
         assertEquals(id, member("old", "be1").id());
     }
@@ -204,7 +203,7 @@ class LinkedPoolsTest {
     @Test
     void theOrderWithinAWriteDoesNotMatter() {
         done(new Command.Batch(List.of(
-                new Command.DeleteMember("web-tls", "be1"), new Command.SetPoolFollow("web-tls", Optional.empty()))));
+                new Command.DeleteMember("web-tls", "be1"), Command.setPoolFollow("web-tls", Optional.empty()))));
         assertEquals(List.of("be2 10.20.0.2:443"), members("web-tls"));
         done(new Command.Batch(List.of(
                 new Command.CreatePool(pool("b").withFollow(follow("c", 1))),
@@ -237,11 +236,11 @@ class LinkedPoolsTest {
         done(new Command.CreatePool(pool("c")));
         assertEquals(
                 "pool 'web' cannot follow 'c', as 'web-tls' follows it: have that follow 'c' first",
-                refused(new Command.SetPoolFollow("web", follow("c", 1))));
+                refused(Command.setPoolFollow("web", follow("c", 1))));
         assertEquals(
                 "pool 'c' cannot follow itself: the name of another pool expected",
-                refused(new Command.SetPoolFollow("c", follow("c", 1))));
-        assertEquals("pool 'wbe' does not exist", refused(new Command.SetPoolFollow("c", follow("wbe", 1))));
+                refused(Command.setPoolFollow("c", follow("c", 1))));
+        assertEquals("pool 'wbe' does not exist", refused(Command.setPoolFollow("c", follow("wbe", 1))));
     }
 
     @Test

@@ -138,8 +138,7 @@ class ObjectRevisionTest {
                 StateMachine.apply(state, label(ObjectKind.SEGMENT, other, "x")).outcome());
         state = StateMachine.apply(state, label(ObjectKind.SEGMENT, other, "x")).state();
         String[] path = name.split("/", 2);
-        assertInstanceOf(
-                Outcome.Done.class, write(new Command.SetMemberAdmin(path[0], path[1], AdminState.DRAINED), seen));
+        assertInstanceOf(Outcome.Done.class, write(Command.setMemberAdmin(path[0], path[1], AdminState.DRAINED), seen));
     }
 
     @Test

@@ -8,8 +8,11 @@ import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.LoadBalancer.State;
+import io.quorumlb.consensus.model.MemberFields;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Patch;
+import io.quorumlb.consensus.model.PoolFields;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.model.VotingRole;
@@ -35,6 +38,8 @@ public final class RandomCommands {
     private final SplittableRandom random;
     private final SplittableRandom labelling;
     private final SplittableRandom upgrading;
+    private final SplittableRandom updating;
+    private final RandomObjects updateValues;
     private final RandomObjects objects;
     private final RandomGenerations generations;
     private long millis;
@@ -43,6 +48,8 @@ public final class RandomCommands {
         random = new SplittableRandom(seed);
         labelling = new SplittableRandom(seed + 1_000_000);
         upgrading = new SplittableRandom(seed + 2_000_000);
+        updating = new SplittableRandom(seed + 3_000_000);
+        updateValues = new RandomObjects(updating, updating);
         objects = new RandomObjects(random, labelling);
         generations = new RandomGenerations(random, upgrading, objects);
     }
@@ -62,10 +69,27 @@ public final class RandomCommands {
      * take at the present feature level has that raised instead.
      */
     public Command next(ClusterState state) {
-        Command command = command(state);
+        Command command = withMoreFields(command(state));
         Command next = random.nextInt(3) == 0 ? new Command.Requested(origin(state, command), command) : command;
         OptionalInt missing = FeatureLevels.unmetLevel(next, state.featureLevel());
         return missing.isPresent() ? new Command.SetFeatureLevel(missing.getAsInt()) : next;
+    }
+
+    /** Replaces some updates with ones of random fields. It draws from its own source, so a seed's other commands stay the same. */
+    private Command withMoreFields(Command command) {
+        return switch (command) {
+            case Command.UpdatePool(String pool, var _)
+            when updating.nextInt(4) == 0 ->
+                new Command.UpdatePool(pool, Patch.copying(someOf(PoolFields.ALL), updateValues.pool()));
+            case Command.UpdateMember(String pool, String member, var _)
+            when updating.nextInt(4) == 0 ->
+                new Command.UpdateMember(pool, member, Patch.copying(someOf(MemberFields.ALL), updateValues.member()));
+            default -> command;
+        };
+    }
+
+    private <T> List<T> someOf(List<T> all) {
+        return all.stream().filter(_ -> updating.nextBoolean()).toList();
     }
 
     private Origin origin(ClusterState state, Command command) {
@@ -101,26 +125,23 @@ public final class RandomCommands {
             case 4, 5 -> new Command.CreateMember(name("p"), name("s"), objects.member());
             case 6 -> rarely() ? new Command.DeleteMember(name("p"), name("m")) : generations.next(state);
             case 7 ->
-                new Command.SetMemberAdmin(
+                Command.setMemberAdmin(
                         name("p"), name("m"), random.nextBoolean() ? AdminState.DRAINED : AdminState.ENABLED);
-            case 8 -> new Command.SetMemberWeight(name("p"), name("m"), random.nextInt(-1, TableMember.WEIGHT_MAX + 2));
+            case 8 -> Command.setMemberWeight(name("p"), name("m"), random.nextInt(-1, TableMember.WEIGHT_MAX + 2));
             case 9 ->
                 rarely()
                         ? new Command.DeleteListener(name("l"))
                         : new Command.CreateListener(name("p"), objects.listener(state));
             case 10 ->
                 random.nextBoolean()
-                        ? new Command.SetMemberCeiling(
-                                name("p"), name("m"), random.nextInt(-1, TableMember.WEIGHT_MAX + 2))
-                        : new Command.SetMemberMac(name("p"), name("m"), objects.mac());
+                        ? Command.setMemberCeiling(name("p"), name("m"), random.nextInt(-1, TableMember.WEIGHT_MAX + 2))
+                        : Command.setMemberMac(name("p"), name("m"), objects.mac());
             case 11 ->
                 rarely()
                         ? new Command.CompactPool(name("p"), random.nextInt(SlotTable.SLOTS_MAX))
                         : generations.next(state);
             case 13 ->
-                random.nextBoolean()
-                        ? new Command.SetPoolGuards(name("p"), objects.guards())
-                        : override(state, name("p"));
+                random.nextBoolean() ? Command.setPoolGuards(name("p"), objects.guards()) : override(state, name("p"));
             case 12 -> service();
             case 14 -> new Command.SetWhenEmpty(name("l"), objects.policy());
             case 15 -> minEligible(state, name("p"), random.nextInt(0, 5));
@@ -166,9 +187,9 @@ public final class RandomCommands {
             case 0 -> new Command.SetFeatureLevel(labelling.nextInt(FeatureLevel.known() + 1));
             case 1, 2 -> nodes(state);
             case 3, 4 ->
-                new Command.SetPoolFollow(
+                Command.setPoolFollow(
                         pool, labelling.nextBoolean() ? Optional.empty() : Optional.of(objects.followed()));
-            default -> new Command.SetMinEligible(pool, members);
+            default -> Command.setMinEligible(pool, members);
         };
     }
 
@@ -210,7 +231,7 @@ public final class RandomCommands {
         }
         return switch (random.nextInt(3)) {
             case 0 -> new Command.SetSegmentGateways(objects.segment());
-            case 1 -> new Command.SetPoolMonitor(name("p"), objects.pool().monitor());
+            case 1 -> Command.setPoolMonitor(name("p"), objects.pool().monitor());
             default -> new Command.SetListener(name("p"), objects.listener(state));
         };
     }

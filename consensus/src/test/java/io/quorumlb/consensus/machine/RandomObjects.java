@@ -112,26 +112,25 @@ final class RandomObjects {
 
     Pool pool() {
         Duration interval = Duration.ofMillis(random.nextInt(100, 10_000));
-        return new Pool(
-                0,
-                name("p"),
-                random.nextBoolean() ? HashAlgoVersion.V1 : HashAlgoVersion.V2,
-                SlotTable.SLOTS_MIN << random.nextInt(3),
-                new HealthMonitor(
-                        check(),
-                        rarely() ? OptionalInt.of(random.nextInt(1, 65_536)) : OptionalInt.empty(),
-                        interval,
-                        Duration.ofMillis(random.nextLong(10, interval.toMillis() + 1)),
-                        random.nextInt(1, 5),
-                        random.nextInt(1, 5),
-                        Duration.ofMillis(random.nextLong(10, interval.toMillis() + 1))),
-                guards(),
-                Optional.empty(),
-                random.nextInt(1, 4),
-                false,
-                labelling.nextInt(4) == 0 ? Optional.of(followed()) : Optional.empty(),
-                Optional.empty(),
-                meta());
+        return Pool.withDefaults(
+                        0,
+                        name("p"),
+                        random.nextBoolean() ? HashAlgoVersion.V1 : HashAlgoVersion.V2,
+                        SlotTable.SLOTS_MIN << random.nextInt(3),
+                        new HealthMonitor(
+                                check(),
+                                rarely() ? OptionalInt.of(random.nextInt(1, 65_536)) : OptionalInt.empty(),
+                                interval,
+                                Duration.ofMillis(random.nextLong(10, interval.toMillis() + 1)),
+                                random.nextInt(1, 5),
+                                random.nextInt(1, 5),
+                                Duration.ofMillis(random.nextLong(10, interval.toMillis() + 1))))
+                .with()
+                .guards(guards())
+                .minEligible(random.nextInt(1, 4))
+                .follow(labelling.nextInt(4) == 0 ? Optional.of(followed()) : Optional.empty())
+                .meta(meta())
+                .build();
     }
 
     FollowedPool followed() {

@@ -139,16 +139,16 @@ class StateMachineTest {
         done(pool("api"));
         done(member("api", "p2", "be1", "10.20.0.2:9090"));
         var mac = Optional.of(MacAddress.parse("02:00:00:00:00:07"));
-        done(new Command.SetMemberMac("web", "be1", mac));
+        done(Command.setMemberMac("web", "be1", mac));
         assertEquals(mac, state.model().members().find(1).flatMap(Member::staticMac));
-        done(new Command.SetMemberMac("api", "be1", mac));
+        done(Command.setMemberMac("api", "be1", mac));
         refused(
                 Cause.INVALID,
                 "member.static_mac",
                 "member 'be1' at the same address 10.20.0.2 has 02:00:00:00:00:07",
-                new Command.SetMemberMac("api", "be1", Optional.of(MacAddress.parse("02:00:00:00:00:08"))));
-        done(new Command.SetMemberMac("api", "be1", Optional.empty()));
-        done(new Command.SetMemberMac("web", "be1", Optional.of(MacAddress.parse("02:00:00:00:00:08"))));
+                Command.setMemberMac("api", "be1", Optional.of(MacAddress.parse("02:00:00:00:00:08"))));
+        done(Command.setMemberMac("api", "be1", Optional.empty()));
+        done(Command.setMemberMac("web", "be1", Optional.of(MacAddress.parse("02:00:00:00:00:08"))));
     }
 
     @Test
@@ -166,8 +166,8 @@ class StateMachineTest {
                 Cause.NOT_FOUND,
                 "member.name",
                 "member 'be9'",
-                new Command.SetMemberAdmin("web", "be9", AdminState.DRAINED));
-        refused(Cause.NOT_FOUND, "member.pool", "pool 'api'", new Command.SetMemberWeight("api", "be1", 3));
+                Command.setMemberAdmin("web", "be9", AdminState.DRAINED));
+        refused(Cause.NOT_FOUND, "member.pool", "pool 'api'", Command.setMemberWeight("api", "be1", 3));
     }
 
     @Test
@@ -248,10 +248,10 @@ class StateMachineTest {
     @Test
     void weightsHaveLimits() {
         configure();
-        refused(Cause.INVALID, "member.weight", "1001", new Command.SetMemberWeight("web", "be1", 1001));
-        refused(Cause.INVALID, "member.weight", "-1", new Command.SetMemberWeight("web", "be1", -1));
-        assertEquals(new Outcome.Done(1, 5), done(new Command.SetMemberWeight("web", "be1", 1000)));
-        assertEquals(new Outcome.Done(1, 6), done(new Command.SetMemberWeight("web", "be1", 0)));
+        refused(Cause.INVALID, "member.weight", "1001", Command.setMemberWeight("web", "be1", 1001));
+        refused(Cause.INVALID, "member.weight", "-1", Command.setMemberWeight("web", "be1", -1));
+        assertEquals(new Outcome.Done(1, 5), done(Command.setMemberWeight("web", "be1", 1000)));
+        assertEquals(new Outcome.Done(1, 6), done(Command.setMemberWeight("web", "be1", 0)));
     }
 
     @Test
@@ -269,8 +269,8 @@ class StateMachineTest {
                 Cause.INVALID,
                 "member.weight",
                 "member 10.20.0.12:8080 with weight 1 of 301 has less than one of 256 slots: at least 512 slots would do",
-                new Command.SetMemberWeight("small", "s1", 300));
-        done(new Command.SetMemberWeight("small", "s1", 255));
+                Command.setMemberWeight("small", "s1", 300));
+        done(Command.setMemberWeight("small", "s1", 255));
         refused(Cause.INVALID, "member.weight", "less than one", member("small", "p2", "s3", "10.20.0.13:8080"));
     }
 
@@ -278,10 +278,10 @@ class StateMachineTest {
     void writingWhatIsThereKeepsTheRevision() {
         configure();
         ClusterState before = state;
-        assertEquals(new Outcome.Done(1, 4), done(new Command.SetMemberAdmin("web", "be1", AdminState.ENABLED)));
-        assertEquals(new Outcome.Done(1, 4), done(new Command.SetMemberWeight("web", "be1", 1)));
+        assertEquals(new Outcome.Done(1, 4), done(Command.setMemberAdmin("web", "be1", AdminState.ENABLED)));
+        assertEquals(new Outcome.Done(1, 4), done(Command.setMemberWeight("web", "be1", 1)));
         assertSame(before, state);
-        assertEquals(new Outcome.Done(1, 5), done(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED)));
+        assertEquals(new Outcome.Done(1, 5), done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED)));
     }
 
     @Test
@@ -323,7 +323,7 @@ class StateMachineTest {
         done(generation(1, 1));
         refused(Cause.STALE, "generation.number", "2 is the next", generation(1, 1));
         Command planned = generation(1, 2);
-        done(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
+        done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         refused(Cause.STALE, "generation.revision", "planned from revision 4, now 5", planned);
         done(generation(1, 2));
     }

@@ -5,7 +5,6 @@ import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.HttpHeaders;
@@ -51,19 +50,7 @@ public final class TestObjects {
 
     /** Returns a pool with the default guards and members of its own. */
     public static Pool pool(int id, String name, HashAlgoVersion algorithm, int slots, HealthMonitor monitor) {
-        return new Pool(
-                id,
-                name,
-                algorithm,
-                slots,
-                monitor,
-                PoolGuards.DEFAULT,
-                Optional.empty(),
-                1,
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                ObjectMeta.NONE);
+        return Pool.withDefaults(id, name, algorithm, slots, monitor);
     }
 
     /** Returns a listener of one port whose members serve on their own ports. */

@@ -129,8 +129,8 @@ class TimerBatchTest {
         Timers timers = state.timers();
         List<String> settings = settings();
         commit(new Command.Batch(List.of(
-                new Command.SetMemberAdmin("web", "be1", AdminState.ENABLED),
-                new Command.SetMemberAdmin("web", "be2", AdminState.ENABLED))));
+                Command.setMemberAdmin("web", "be1", AdminState.ENABLED),
+                Command.setMemberAdmin("web", "be2", AdminState.ENABLED))));
         assertEquals(Timers.none(), state.timers());
         undo(state.revision());
         assertEquals(timers, state.timers());

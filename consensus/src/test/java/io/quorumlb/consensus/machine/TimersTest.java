@@ -177,7 +177,7 @@ class TimersTest {
     @Test
     void whoEnablesAMemberOrDrainsItAnewForgetsTheDeadline() {
         at(0, new Command.DrainMember("web", "be1", OptionalLong.of(10_000)));
-        at(1, new Command.SetMemberAdmin("web", "be1", AdminState.ENABLED));
+        at(1, Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
         assertEquals(Timers.none(), state.timers());
         at(2, new Command.DrainMember("web", "be1", OptionalLong.of(10_000)));
         at(3, new Command.DrainMember("web", "be1", OptionalLong.empty()));
@@ -195,7 +195,7 @@ class TimersTest {
 
     @Test
     void aRampRaisesTheCeilingInEqualStepsAndEndsWithTheWholeWeight() {
-        at(0, new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
+        at(0, Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         at(0, new Command.RampMember("web", "be1", 9_000, 3));
         assertEquals(AdminState.ENABLED, be1().admin());
         assertEquals(25, be1().ceiling());
@@ -222,10 +222,10 @@ class TimersTest {
     @Test
     void whoSetsWeightCeilingOrStateEndsARampWhereItIs() {
         for (Command other : List.of(
-                new Command.SetMemberWeight("web", "be1", 50),
-                new Command.SetMemberCeiling("web", "be1", 40),
-                new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED))) {
-            at(0, new Command.SetMemberWeight("web", "be1", 100));
+                Command.setMemberWeight("web", "be1", 50),
+                Command.setMemberCeiling("web", "be1", 40),
+                Command.setMemberAdmin("web", "be1", AdminState.DRAINED))) {
+            at(0, Command.setMemberWeight("web", "be1", 100));
             at(0, new Command.RampMember("web", "be1", 9_000, 3));
             at(1, other);
             assertEquals(Timers.none(), state.timers(), other::toString);
@@ -234,7 +234,7 @@ class TimersTest {
 
     @Test
     void aWeightOfOneCannotBeRamped() {
-        at(0, new Command.SetMemberWeight("web", "be1", 1));
+        at(0, Command.setMemberWeight("web", "be1", 1));
         String message = refused(Cause.INVALID, new Command.RampMember("web", "be1", 9_000, 3))
                 .message();
         assertTrue(message.contains("larger weights"), message);
@@ -256,7 +256,7 @@ class TimersTest {
 
     @Test
     void aRampOfTheWeightGoesOnFromTheCeiling() {
-        at(0, new Command.SetMemberCeiling("web", "be1", 20));
+        at(0, Command.setMemberCeiling("web", "be1", 20));
         at(0, new Command.RampWeight("web", "be1", 100, 4_000, 1));
         assertEquals(60, be1().ceiling());
         at(1_000, new Command.RampWeight("web", "be1", 120, 4_000, 2));
@@ -264,7 +264,7 @@ class TimersTest {
         assertEquals(state, SnapshotCodec.fromWire(SnapshotCodec.toWire(state)));
         pass(3_000);
         assertEquals(100, be1().ceiling());
-        at(3_500, new Command.SetMemberWeight("web", "be1", 100));
+        at(3_500, Command.setMemberWeight("web", "be1", 100));
         assertEquals(Timers.none(), state.timers(), "any other weight ends it");
     }
 
@@ -282,7 +282,7 @@ class TimersTest {
         refused(Cause.INVALID, new Command.RampWeight("web", "be1", 200, 999, 3));
         refused(Cause.INVALID, new Command.RampWeight("web", "be1", 200, 9_000, 0));
         refused(Cause.NOT_FOUND, new Command.RampWeight("web", "nil", 200, 9_000, 3));
-        at(0, new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
+        at(0, Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         String drained = refused(Cause.LIMIT, new Command.RampWeight("web", "be1", 200, 9_000, 3))
                 .message();
         assertTrue(drained.contains("is drained"), drained);

@@ -149,10 +149,10 @@ class WhenEmptyTest {
                 Cause.INVALID,
                 "pool.min_eligible",
                 "min_eligible 0 of pool 'web' is outside 1..65535",
-                new Command.SetMinEligible("web", 0));
-        refused(Cause.INVALID, "pool.min_eligible", "65536", new Command.SetMinEligible("web", 65_536));
-        refused(Cause.NOT_FOUND, "pool.name", "'gone'", new Command.SetMinEligible("gone", 2));
-        done(new Command.SetMinEligible("web", 2));
+                Command.setMinEligible("web", 0));
+        refused(Cause.INVALID, "pool.min_eligible", "65536", Command.setMinEligible("web", 65_536));
+        refused(Cause.NOT_FOUND, "pool.name", "'gone'", Command.setMinEligible("gone", 2));
+        done(Command.setMinEligible("web", 2));
         assertEquals(2, state.model().pool("web").orElseThrow().minEligible());
     }
 

@@ -196,10 +196,10 @@ class UndoPlannerTest {
 
     @Test
     void aDeletedMemberComesBackWithAllItsFields() {
-        done(new Command.SetMemberCeiling("web", "be1", 40));
+        done(Command.setMemberCeiling("web", "be1", 40));
         Asked before = asked(state.model());
         long slip = done(new Command.DeleteMember("web", "be1"));
-        done(new Command.SetMemberWeight("web", "be2", 50));
+        done(Command.setMemberWeight("web", "be2", 50));
         undo(slip);
         assertEquals(40, member("be1").ceiling());
         assertEquals("rack=be1", member("be1").meta().labels().toString());
@@ -226,9 +226,9 @@ class UndoPlannerTest {
 
     @Test
     void whatWasChangedSinceIsNamedWithItsRevision() {
-        long slip = done(new Command.SetMemberWeight("web", "be1", 1));
-        done(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
-        long later = done(new Command.SetMemberWeight("web", "be1", 2));
+        long slip = done(Command.setMemberWeight("web", "be1", 1));
+        done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
+        long later = done(Command.setMemberWeight("web", "be1", 2));
         done(new Command.SetLabels(ObjectKind.MEMBER, "web/be1", Labels.NONE));
         assertEquals(new UndoPlan.Conflict("weight of member web/be1 was changed since", later), obstacle(slip));
         undo(later);
@@ -242,15 +242,15 @@ class UndoPlannerTest {
         long slip = done(new Command.DeleteMember("web", "be1"));
         long later = done(create("be1", "10.20.0.9:80"));
         assertEquals(new UndoPlan.Conflict("there is another member web/be1 since", later), obstacle(slip));
-        long changed = done(new Command.SetMemberWeight("web", "be2", 7));
+        long changed = done(Command.setMemberWeight("web", "be2", 7));
         long gone = done(new Command.DeleteMember("web", "be2"));
         assertEquals(new UndoPlan.Conflict("member web/be2 was deleted since", gone), obstacle(changed));
     }
 
     @Test
     void whatSomebodyHasTakenBackByHandNeedsNothing() {
-        long slip = done(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
-        long again = done(new Command.SetMemberAdmin("web", "be1", AdminState.ENABLED));
+        long slip = done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
+        long again = done(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
         undo(slip);
         assertEquals(again, state.revision());
     }
@@ -271,7 +271,7 @@ class UndoPlannerTest {
         long longer = done(new Command.HoldMember("web", "be1", Health.DOWN, 70_000, "a longer one"));
         assertEquals(new UndoPlan.Conflict("hold of member web/be1 was changed since", longer), obstacle(held));
         done(new Command.DrainMember("web", "be2", OptionalLong.of(90_000)));
-        long enabled = done(new Command.SetMemberAdmin("web", "be2", AdminState.ENABLED));
+        long enabled = done(Command.setMemberAdmin("web", "be2", AdminState.ENABLED));
         undo(enabled);
         assertEquals(
                 1_100_000,
@@ -292,7 +292,7 @@ class UndoPlannerTest {
     @Test
     void aRampThatHasGoneOnIsNoObstacle() {
         done(new Command.AdvanceClock(1_000_000));
-        done(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
+        done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         long slip = done(new Command.RampMember("web", "be1", 10_000, 10));
         done(new Command.AdvanceClock(1_005_000));
         undo(slip);

@@ -130,8 +130,8 @@ final class BusyCluster {
                 }
             }
             case 5 -> write(new Command.HoldMember(pool.name(), member.name(), Health.DOWN, 120_000, "looks odd"));
-            case 6 -> write(new Command.SetMemberWeight(pool.name(), member.name(), random.nextInt(50, 150)));
-            default -> write(new Command.SetPoolMonitor(pool.name(), MONITOR));
+            case 6 -> write(Command.setMemberWeight(pool.name(), member.name(), random.nextInt(50, 150)));
+            default -> write(Command.setPoolMonitor(pool.name(), MONITOR));
         }
     }
 

@@ -22,7 +22,7 @@ class ChangedMonitorTest {
     private static PoolFixture changed(int members) {
         PoolFixture web = PoolFixture.up(members);
         web.apply(new Command.SetFeatureLevel(1));
-        web.apply(new Command.SetPoolMonitor("web", OTHER));
+        web.apply(Command.setPoolMonitor("web", OTHER));
         return web;
     }
 
@@ -104,14 +104,14 @@ class ChangedMonitorTest {
     void theSameMonitorAgainIsNoChange() {
         PoolFixture web = PoolFixture.up(2);
         web.apply(new Command.SetFeatureLevel(1));
-        web.apply(new Command.SetPoolMonitor("web", web.pool().monitor()));
+        web.apply(Command.setPoolMonitor("web", web.pool().monitor()));
         assertFalse(web.pool().monitorUntried());
     }
 
     @Test
     void beforeTheFirstLevelItCountsAtOnce() {
         PoolFixture web = PoolFixture.up(2);
-        web.apply(new Command.SetPoolMonitor("web", OTHER));
+        web.apply(Command.setPoolMonitor("web", OTHER));
         assertFalse(web.pool().monitorUntried());
     }
 }

@@ -96,7 +96,7 @@ class ConcurrentWritesTest {
     void writesToTheSamePoolTakeEffectInTheNextGeneration() {
         web.see(DOWN, 1);
         var planned = command(web.plan());
-        web.apply(new Command.SetMemberWeight("web", "be2", 2));
+        web.apply(Command.setMemberWeight("web", "be2", 2));
         web.drain(3);
         web.add(5);
         commit(planned);
@@ -112,9 +112,9 @@ class ConcurrentWritesTest {
 
     static Stream<Command> withdrawals() {
         return Stream.of(
-                new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED),
-                new Command.SetMemberWeight("web", "be1", 0),
-                new Command.SetMemberCeiling("web", "be1", 0),
+                Command.setMemberAdmin("web", "be1", AdminState.DRAINED),
+                Command.setMemberWeight("web", "be1", 0),
+                Command.setMemberCeiling("web", "be1", 0),
                 new Command.HoldMember("web", "be1", Health.DOWN, 60_000, "deploy"),
                 new Command.DeleteMember("web", "be1"));
     }
@@ -176,10 +176,10 @@ class ConcurrentWritesTest {
 
     @Test
     void monitorThatWasSetAfterThePlanStaysUntried() {
-        web.apply(new Command.SetPoolMonitor("web", monitor(3)));
+        web.apply(Command.setPoolMonitor("web", monitor(3)));
         var planned = command(web.plan());
         assertTrue(planned.monitorTried());
-        web.apply(new Command.SetPoolMonitor("web", monitor(4)));
+        web.apply(Command.setPoolMonitor("web", monitor(4)));
         commit(planned);
         assertTrue(web.pool().monitorUntried());
     }

@@ -61,9 +61,9 @@ class GuardPropertiesTest {
     private static void configure(PoolFixture pool, SplittableRandom random) {
         String name = "be" + random.nextInt(1, MEMBERS + 1);
         switch (random.nextInt(6)) {
-            case 0 -> pool.apply(new Command.SetMemberAdmin("web", name, AdminState.DRAINED));
-            case 1 -> pool.apply(new Command.SetMemberAdmin("web", name, AdminState.ENABLED));
-            case 2 -> pool.apply(new Command.SetMemberWeight("web", name, random.nextInt(1, 4)));
+            case 0 -> pool.apply(Command.setMemberAdmin("web", name, AdminState.DRAINED));
+            case 1 -> pool.apply(Command.setMemberAdmin("web", name, AdminState.ENABLED));
+            case 2 -> pool.apply(Command.setMemberWeight("web", name, random.nextInt(1, 4)));
             default -> {
                 // Most changes are of health.
             }

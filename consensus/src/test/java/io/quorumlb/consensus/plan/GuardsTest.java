@@ -269,7 +269,7 @@ class GuardsTest {
 
     @Test
     void heldChangesOfWeightDoNotKeepADeadMemberIn() {
-        pool.apply(new Command.SetMemberWeight("web", "be1", 100));
+        pool.apply(Command.setMemberWeight("web", "be1", 100));
         assertEquals(List.of("disruption-held"), pool.held());
         pool.see(PoolFixture.DOWN, 2);
         pool.commit();
@@ -283,13 +283,13 @@ class GuardsTest {
     @Test
     void deletedMembersGoWhateverIsHeld() {
         PoolFixture eight = PoolFixture.up(8);
-        eight.apply(new Command.SetMemberWeight("web", "be1", 100));
+        eight.apply(Command.setMemberWeight("web", "be1", 100));
         eight.apply(new Command.DeleteMember("web", "be2"));
         Plan.Commit commit = eight.commit();
         assertEquals(List.of("disruption-held"), PoolFixture.codes(commit));
         assertEquals(Basis.PREVIOUS, commit.command().basis());
         assertEquals(List.of(1, 3, 4, 5, 6, 7, 8), eight.eligible());
-        eight.apply(new Command.SetMemberWeight("web", "be1", 1));
+        eight.apply(Command.setMemberWeight("web", "be1", 1));
         assertEquals(List.of(), eight.plan().holds(), "what is no longer asked for is no longer held");
     }
 
@@ -347,7 +347,7 @@ class GuardsTest {
         pool.drain(1);
         pool.see(PoolFixture.DOWN, 2);
         assertEquals(new TreeSet<>(List.of(2)), pool.commit().byHealth());
-        pool.apply(new Command.SetMemberAdmin("web", "be1", AdminState.ENABLED));
+        pool.apply(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
         assertEquals(new TreeSet<>(List.of(1)), pool.commit().byHealth());
     }
 
@@ -355,17 +355,17 @@ class GuardsTest {
     void aMemberThatWasUpWhenItWasEnabledIsBackByTheConfiguration() {
         pool.drain(1);
         pool.commit();
-        pool.apply(new Command.SetMemberAdmin("web", "be1", AdminState.ENABLED));
+        pool.apply(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
         pool.letIn.add(1);
         Plan.Commit back = pool.commit();
         assertEquals("be1 enabled", back.command().reason());
         assertEquals(GenerationCause.CONFIGURATION, back.command().cause());
         assertEquals(new TreeSet<>(), back.byHealth());
-        pool.apply(new Command.SetMemberWeight("web", "be1", 0));
+        pool.apply(Command.setMemberWeight("web", "be1", 0));
         pool.commit();
         pool.see(PoolFixture.DOWN, 2);
         pool.commit();
-        pool.apply(new Command.SetMemberWeight("web", "be1", 1));
+        pool.apply(Command.setMemberWeight("web", "be1", 1));
         pool.see(PoolFixture.UP, 2);
         Plan.Commit both = pool.commit();
         assertEquals(

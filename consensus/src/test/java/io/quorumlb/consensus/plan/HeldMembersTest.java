@@ -108,9 +108,9 @@ class HeldMembersTest {
 
     @Test
     void everyRulingHasItsReason() {
-        pool.apply(new Command.SetMemberWeight("web", "be2", 0));
+        pool.apply(Command.setMemberWeight("web", "be2", 0));
         assertEquals(EligibilityReason.WEIGHT_ZERO, ruling(2));
-        pool.apply(new Command.SetMemberCeiling("web", "be3", 0));
+        pool.apply(Command.setMemberCeiling("web", "be3", 0));
         assertEquals(EligibilityReason.CEILING_ZERO, ruling(3));
         pool.see(PoolFixture.UNDECIDED, 1);
         assertEquals(EligibilityReason.NO_MAJORITY, ruling(1));

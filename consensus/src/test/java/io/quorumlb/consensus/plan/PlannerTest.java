@@ -146,12 +146,12 @@ class PlannerTest {
     @Test
     void aDrainedMemberLeavesHoweverHealthyAndComesBackOnlyWhenItIsUp() {
         fourUp();
-        apply(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
+        apply(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         Plan.Commit drain = commit(plan(UP, UP, UP, UP));
         assertEquals("be1 drained", drain.command().reason());
         assertEquals("6c5bb0a164d76e61", drain.command().expected().toString());
         keeps(plan(DOWN, UP, UP, UP));
-        apply(new Command.SetMemberAdmin("web", "be1", AdminState.ENABLED));
+        apply(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
         keeps(plan(DOWN, UP, UP, UP));
         keeps(plan(UNDECIDED, UP, UP, UP));
         Plan.Commit enable = commit(plan(UP, UP, UP, UP));
@@ -162,11 +162,11 @@ class PlannerTest {
     @Test
     void weightsFollowTheConfiguration() {
         fourUp();
-        apply(new Command.SetMemberWeight("web", "be1", 3));
+        apply(Command.setMemberWeight("web", "be1", 3));
         Plan.Commit heavier = commit(plan(UNDECIDED, UP, UP, UP));
         assertEquals("10da32ec0424f2ae", heavier.command().expected().toString());
         assertEquals("be1 weight 1 -> 3", heavier.command().reason());
-        apply(new Command.SetMemberWeight("web", "be1", 0));
+        apply(Command.setMemberWeight("web", "be1", 0));
         Plan.Commit none = commit(plan(UP, UP, UP, UP));
         assertEquals("be1 has weight 0", none.command().reason());
         assertEquals("6c5bb0a164d76e61", none.command().expected().toString());
@@ -176,7 +176,7 @@ class PlannerTest {
     void aWeightOfADownMemberIsCommittedAndMovesNothing() {
         fourUp();
         commit(plan(DOWN, UP, UP, UP));
-        apply(new Command.SetMemberWeight("web", "be1", 5));
+        apply(Command.setMemberWeight("web", "be1", 5));
         Plan.Commit commit = commit(plan(DOWN, UP, UP, UP));
         assertEquals("be1 weight 1 -> 5", commit.command().reason());
         assertMovement(0, 0, commit.movement());
@@ -207,7 +207,7 @@ class PlannerTest {
         fourMembers();
         Plan.Commit commit = assertInstanceOf(Plan.Commit.class, plan(UP, UP, UP, UP));
         assertEquals(state.revision(), commit.command().revision());
-        apply(new Command.SetMemberAdmin("web", "be4", AdminState.DRAINED));
+        apply(Command.setMemberAdmin("web", "be4", AdminState.DRAINED));
         var outcome = StateMachine.apply(state, commit.command()).outcome();
         assertEquals(
                 Outcome.Cause.STALE,

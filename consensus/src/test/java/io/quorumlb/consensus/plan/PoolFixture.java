@@ -72,12 +72,12 @@ final class PoolFixture {
     }
 
     void guards(PoolGuards guards) {
-        apply(new Command.SetPoolGuards("web", guards));
+        apply(Command.setPoolGuards("web", guards));
     }
 
     void drain(int... members) {
         for (int member : members) {
-            apply(new Command.SetMemberAdmin("web", "be" + member, AdminState.DRAINED));
+            apply(Command.setMemberAdmin("web", "be" + member, AdminState.DRAINED));
         }
     }
 

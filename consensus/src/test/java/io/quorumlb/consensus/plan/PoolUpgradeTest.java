@@ -195,7 +195,7 @@ class PoolUpgradeTest {
                 "slots 1000: a power of two in 256..65536 expected",
                 assertInstanceOf(Outcome.Rejected.class, asked(HashAlgoVersion.V2, 1000))
                         .message());
-        web.apply(new Command.SetMemberWeight("web", "be1", 300));
+        web.apply(Command.setMemberWeight("web", "be1", 300));
         var starved = assertInstanceOf(Outcome.Rejected.class, asked(HashAlgoVersion.V2, 256));
         assertEquals("member.weight", starved.field());
     }

@@ -111,7 +111,7 @@ class RetiredMembersTest {
     @Test
     void deletingAfterDrainingMovesNothingMore() {
         fiveUp(HashAlgoVersion.V2);
-        done(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
+        done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         Movement drained = plan();
         assertEquals(0, drained.collateral());
         done(delete("be1"));
@@ -163,7 +163,7 @@ class RetiredMembersTest {
         for (int i = 1; i <= MEMBERS; i++) {
             create("new" + i, 10 + i, 10);
             plan();
-            done(new Command.SetMemberAdmin("web", "be" + i, AdminState.DRAINED));
+            done(Command.setMemberAdmin("web", "be" + i, AdminState.DRAINED));
             plan();
             done(delete("be" + i));
         }
@@ -175,7 +175,7 @@ class RetiredMembersTest {
         done(new Command.SetFeatureLevel(1));
         fiveUp(HashAlgoVersion.V2);
         for (int i = 1; i < MEMBERS; i++) {
-            done(new Command.SetMemberAdmin("web", "be" + i, AdminState.DRAINED));
+            done(Command.setMemberAdmin("web", "be" + i, AdminState.DRAINED));
             plan();
             done(delete("be" + i));
             long retired = state.model().membersOf(pool().id()).stream()
@@ -233,7 +233,7 @@ class RetiredMembersTest {
         Digest compacted = digest();
         state = ClusterState.empty();
         fiveUp(HashAlgoVersion.V2);
-        done(new Command.SetMemberWeight("web", "be5", 0));
+        done(Command.setMemberWeight("web", "be5", 0));
         plan();
         assertEquals(compacted, digest());
     }
@@ -284,7 +284,7 @@ class RetiredMembersTest {
     void aRampTakesPartOfTheWeightOnTheSameBase() {
         fiveUp(HashAlgoVersion.V2);
         Digest full = digest();
-        done(new Command.SetMemberCeiling("web", "be1", 3));
+        done(Command.setMemberCeiling("web", "be1", 3));
         plan();
         assertEquals(
                 3,
@@ -296,10 +296,10 @@ class RetiredMembersTest {
         refused(
                 Cause.INVALID,
                 "ceiling 11 of member 'be1' is outside 0..10",
-                new Command.SetMemberCeiling("web", "be1", 11));
-        refused(Cause.INVALID, "ceiling -1", new Command.SetMemberCeiling("web", "be1", -1));
+                Command.setMemberCeiling("web", "be1", 11));
+        refused(Cause.INVALID, "ceiling -1", Command.setMemberCeiling("web", "be1", -1));
         assertEquals(state, SnapshotCodec.fromWire(SnapshotCodec.toWire(state)));
-        done(new Command.SetMemberCeiling("web", "be1", 10));
+        done(Command.setMemberCeiling("web", "be1", 10));
         plan();
         assertEquals(full, digest(), "after the ramp the table is the one from before");
     }
@@ -307,8 +307,8 @@ class RetiredMembersTest {
     @Test
     void anotherWeightEndsTheRamp() {
         fiveUp(HashAlgoVersion.V2);
-        done(new Command.SetMemberCeiling("web", "be1", 3));
-        done(new Command.SetMemberWeight("web", "be1", 20));
+        done(Command.setMemberCeiling("web", "be1", 3));
+        done(Command.setMemberWeight("web", "be1", 20));
         assertEquals(20, state.model().member(pool().id(), "be1").orElseThrow().ceiling());
     }
 
@@ -316,13 +316,13 @@ class RetiredMembersTest {
     void aShareUnderOneSlotIsRefusedWithTheLeastNumberOfSlots() {
         fiveUp(HashAlgoVersion.V2);
         for (int i = 1; i <= MEMBERS; i++) {
-            done(new Command.SetMemberWeight("web", "be" + i, 1000));
+            done(Command.setMemberWeight("web", "be" + i, 1000));
         }
         refused(Cause.INVALID, "10.20.0.6:8080 with weight 1 of 5001", create("be6", "10.20.0.6:8080", 1));
         refused(Cause.INVALID, "at least 8192 slots would do", create("be6", "10.20.0.6:8080", 1));
         create("be6", 6, 1000);
-        refused(Cause.INVALID, "weight 1 of 5001", new Command.SetMemberWeight("web", "be6", 1));
-        done(new Command.SetMemberWeight("web", "be6", 0));
+        refused(Cause.INVALID, "weight 1 of 5001", Command.setMemberWeight("web", "be6", 1));
+        done(Command.setMemberWeight("web", "be6", 0));
     }
 
     @Test

@@ -84,7 +84,7 @@ class EarlierVersionTest {
         assertEquals(state.revision(), read.revision());
         assertEquals(state.lastIds(), read.lastIds());
         read.model().members().values().forEach(it -> assertEquals(new ObjectMeta(Labels.NONE, 0), it.meta()));
-        var again = StateMachine.apply(read, new Command.SetMemberWeight("web", "be0", 7))
+        var again = StateMachine.apply(read, Command.setMemberWeight("web", "be0", 7))
                 .state();
         assertEquals(
                 List.of(0L, 6L),

@@ -76,7 +76,8 @@ class ReleasedLogTest {
         List<Descriptor> messages = new ArrayList<>(ROOTS);
         while (!messages.isEmpty()) {
             Descriptor message = messages.removeLast();
-            if (!seen.add(message.getFullName())) {
+            // A well-known type such as FieldMask comes with the field that uses it.
+            if (message.getFullName().startsWith("google.") || !seen.add(message.getFullName())) {
                 continue;
             }
             for (FieldDescriptor field : message.getFields()) {

@@ -117,12 +117,12 @@ class InjectedDefectTest {
     /** The write makes the nodes receive the state again. */
     private void inject(UnaryOperator<ClusterState> defect) {
         world.nodes().forEach(node -> node.inject(defect));
-        write(new Command.SetMemberCeiling(SimTopology.POOL, SimTopology.hostName(2), 1));
+        write(Command.setMemberCeiling(SimTopology.POOL, SimTopology.hostName(2), 1));
     }
 
     private void changeWeb(int weight) {
         long generation = world.checks.canon.latest().generationNumber(1);
-        write(new Command.SetMemberWeight(SimTopology.POOL, SimTopology.hostName(1), weight));
+        write(Command.setMemberWeight(SimTopology.POOL, SimTopology.hostName(1), weight));
         until("every switch forwards by a new generation of web", () -> {
             operators.overrideWhatIsHeld();
             return world.checks.canon.latest().generationNumber(1) > generation

@@ -100,10 +100,10 @@ final class Operators {
                         SimTopology.POOL,
                         dice.pick(List.of(HashAlgoVersion.values())),
                         world.settings.slots() << dice.below(2));
-            case 0, 1 -> new Command.SetMemberAdmin(SimTopology.POOL, member.name(), AdminState.DRAINED);
-            case 2, 3, 4 -> new Command.SetMemberAdmin(SimTopology.POOL, member.name(), AdminState.ENABLED);
-            case 5 -> new Command.SetMemberWeight(SimTopology.POOL, member.name(), (int) dice.between(0, 4));
-            case 6 -> new Command.SetMemberCeiling(SimTopology.POOL, member.name(), dice.below(member.weight() + 1));
+            case 0, 1 -> Command.setMemberAdmin(SimTopology.POOL, member.name(), AdminState.DRAINED);
+            case 2, 3, 4 -> Command.setMemberAdmin(SimTopology.POOL, member.name(), AdminState.ENABLED);
+            case 5 -> Command.setMemberWeight(SimTopology.POOL, member.name(), (int) dice.between(0, 4));
+            case 6 -> Command.setMemberCeiling(SimTopology.POOL, member.name(), dice.below(member.weight() + 1));
             case 7 -> new Command.HoldMember(SimTopology.POOL, member.name(), Health.DOWN, duration(), "a deploy");
             case 8 ->
                 dice.percent(70)

@@ -119,10 +119,10 @@ final class WriteLoad {
         boolean even = writes % 2 == 0;
         String neighbour = SimTopology.hostName(VICTIM + 1);
         return switch (target) {
-            case OTHER_POOL -> new Command.SetMinEligible(OTHER_POOL, 1 + (int) writes);
-            case WEIGHTS -> new Command.SetMemberWeight(SimTopology.POOL, neighbour, 1 + (int) (writes % 3));
+            case OTHER_POOL -> Command.setMinEligible(OTHER_POOL, 1 + (int) writes);
+            case WEIGHTS -> Command.setMemberWeight(SimTopology.POOL, neighbour, 1 + (int) (writes % 3));
             case DRAINS ->
-                new Command.SetMemberAdmin(SimTopology.POOL, neighbour, even ? AdminState.ENABLED : AdminState.DRAINED);
+                Command.setMemberAdmin(SimTopology.POOL, neighbour, even ? AdminState.ENABLED : AdminState.DRAINED);
             case MEMBERS ->
                 even
                         ? SimTopology.createMember(WorldSettings.HOSTS_MAX, 1)

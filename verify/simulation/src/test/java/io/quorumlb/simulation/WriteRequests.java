@@ -1,10 +1,12 @@
 package io.quorumlb.simulation;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.FieldMask;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.proto.v1.AddNodeRequest;
+import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.CompactPoolRequest;
 import io.quorumlb.proto.v1.CreateListenerRequest;
@@ -26,6 +28,7 @@ import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.proto.v1.HoldMemberRequest;
 import io.quorumlb.proto.v1.LoadBalancerState;
+import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.OfferJoinRequest;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
@@ -49,6 +52,8 @@ import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.SlotFunction;
 import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import io.quorumlb.proto.v1.UndoRequest;
+import io.quorumlb.proto.v1.UpdateMemberRequest;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
 import io.quorumlb.proto.v1.UpgradePoolRequest;
 import io.quorumlb.proto.v1.VotingRole;
 import java.util.ArrayList;
@@ -73,6 +78,14 @@ final class WriteRequests {
             "DeleteListener",
             "Apply",
             "Undo");
+
+    /** Mask paths that neither link an object nor make it prunable, so they are safe for the permanent pool. */
+    private static final List<String> POOL_PATHS =
+            List.of("monitor", "guards", "guards.moved_max_percent", "min_eligible", "labels.tier");
+
+    private static final List<String> OWN_POOL_PATHS =
+            List.of("monitor", "guards", "min_eligible", "follow,port", "labels");
+    private static final List<String> MEMBER_PATHS = List.of("weight", "ceiling", "admin", "static_mac", "labels.tier");
 
     private final World world;
     private final SeededRandom dice;
@@ -117,6 +130,10 @@ final class WriteRequests {
             case "CreatePool" -> CreatePoolRequest.newBuilder().setPool(objects.pool(dice.pick(RequestObjects.POOLS)));
             case "DeletePool" -> DeletePoolRequest.newBuilder().setName(ownPool);
             case "CompactPool" -> CompactPoolRequest.newBuilder().setPool(pool).setMovedMax(dice.below(256));
+            case "UpdatePool" ->
+                UpdatePoolRequest.newBuilder()
+                        .setPool(objects.pool(pool))
+                        .setUpdateMask(mask(pool.equals(SimTopology.POOL) ? POOL_PATHS : OWN_POOL_PATHS));
             case "SetPoolGuards" ->
                 SetPoolGuardsRequest.newBuilder().setPool(pool).setGuards(objects.guards());
             case "OverrideGuards" ->
@@ -164,6 +181,19 @@ final class WriteRequests {
                         .setMember(member)
                         .setWeight(dice.below(7))
                         .setRampMillis(dice.percent(30) ? millis() : 0);
+            case "UpdateMember" ->
+                UpdateMemberRequest.newBuilder()
+                        .setMember(Member.newBuilder()
+                                .setPool(pool)
+                                .setName(member)
+                                .setWeight(dice.below(7))
+                                .setCeiling(dice.below(3))
+                                .setAdmin(
+                                        dice.percent(70)
+                                                ? AdminState.ADMIN_STATE_ENABLED
+                                                : AdminState.ADMIN_STATE_DRAINED)
+                                .putAllLabels(objects.labels()))
+                        .setUpdateMask(mask(MEMBER_PATHS));
             case "SetMemberCeiling" ->
                 SetMemberCeilingRequest.newBuilder()
                         .setPool(pool)
@@ -282,6 +312,15 @@ final class WriteRequests {
                 .map(found -> found.name())
                 .toList();
         return members.isEmpty() ? SimTopology.hostName(1) : dice.pick(members);
+    }
+
+    /** Returns a mask of one to three of the paths. */
+    private FieldMask mask(List<String> paths) {
+        var mask = FieldMask.newBuilder();
+        for (int i = dice.below(3); i >= 0; i--) {
+            mask.addAllPaths(List.of(dice.pick(paths).split(",", -1)));
+        }
+        return mask.build();
     }
 
     private String node() {

@@ -189,7 +189,7 @@ class AddressClaimsTest {
 
     @Test
     void aStaticMacAddressIsUsedAndTheDifferenceIsSaidOnce() {
-        cluster.log.operator(new Command.SetMemberMac("web", "be1", Optional.of(new MacAddress(NEW.value()))));
+        cluster.log.operator(Command.setMemberMac("web", "be1", Optional.of(new MacAddress(NEW.value()))));
         cluster.until(() -> sendsTo(NEW), LIMIT);
         cluster.run(Duration.ofSeconds(5));
         assertEquals(1, told("static-neighbour-differs"));
@@ -197,7 +197,7 @@ class AddressClaimsTest {
         assertEquals(NeighbourView.State.DIFFERS, view().state());
         assertEquals(Optional.of(OLD), view().other());
         assertEquals(NEW, kernelsBe1(), "the kernel follows");
-        cluster.log.operator(new Command.SetMemberMac("web", "be1", Optional.empty()));
+        cluster.log.operator(Command.setMemberMac("web", "be1", Optional.empty()));
         cluster.until(() -> sendsTo(OLD), LIMIT);
         assertFalse(sendsTo(NEW));
         assertEquals(NeighbourView.State.REACHABLE, view().state());

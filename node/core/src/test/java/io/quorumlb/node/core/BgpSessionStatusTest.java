@@ -184,7 +184,7 @@ class BgpSessionStatusTest {
     void nodeThatCannotConfirmItsRoutesStillNoticesALostSession() {
         NodeDriver n1 = cluster.node(N1);
         n1.muted.add(NodeEffect.ChangeSwitch.class);
-        cluster.log.operator(new Command.SetMemberWeight("web", "be1", 3));
+        cluster.log.operator(Command.setMemberWeight("web", "be1", 3));
         cluster.run(Duration.ofMillis(500));
         n1.forget();
         setSessions(false, N1);

@@ -34,7 +34,7 @@ class ChangedMonitorTest {
     private void change(String path) {
         cluster.until(() -> cluster.log.state().featureLevel() > 0, Duration.ofMinutes(2));
         var monitor = TestObjects.monitor(TestObjects.http(path), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
-        cluster.log.operator(new Command.SetPoolMonitor("web", monitor));
+        cluster.log.operator(Command.setPoolMonitor("web", monitor));
     }
 
     private boolean untried() {

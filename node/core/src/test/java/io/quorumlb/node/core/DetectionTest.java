@@ -74,7 +74,7 @@ class DetectionTest {
     private static List<Duration> times(Failure failure) {
         List<Duration> times = new ArrayList<>();
         SimCluster cluster = SimCluster.converged();
-        cluster.log.operator(new Command.SetPoolGuards("web", WITHOUT_DAMPING));
+        cluster.log.operator(Command.setPoolGuards("web", WITHOUT_DAMPING));
         for (int i = 0; i < TRIALS; i++) {
             // Each trial meets the three observers at another moment of their second.
             cluster.run(Duration.ofSeconds(5).plus(Duration.ofMillis(20L * 37 * i % 1000)));

@@ -238,7 +238,7 @@ class DigestAgreementTest {
         start(3);
         node.muted.add(NodeEffect.TransferLeadership.class);
         others(OTHER, OTHER);
-        log.operator(new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED));
+        log.operator(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         run(Duration.ofSeconds(9));
         NodeEffect.TransferLeadership effect =
                 node.wanted(NodeEffect.TransferLeadership.class).getFirst();

@@ -180,7 +180,7 @@ class EmptyPoolPolicyTest {
 
     @Test
     void rejectHoldsUntilEnoughMembersAreBackAndTheRouteStays() {
-        cluster.log.operator(new Command.SetMinEligible("web", 2));
+        cluster.log.operator(Command.setMinEligible("web", 2));
         policy(new EmptyPolicy.Reject());
         assertEquals(only(ClusterFixture.WEB), found(), "nothing changes while members are up");
         allDie();
@@ -194,7 +194,7 @@ class EmptyPoolPolicyTest {
 
     @Test
     void itHoldsUntilEnoughMembersAreBack() {
-        cluster.log.operator(new Command.SetMinEligible("web", 2));
+        cluster.log.operator(Command.setMinEligible("web", 2));
         policy(new EmptyPolicy.FailOpen());
         allDie();
         comesBack(1);

@@ -241,7 +241,7 @@ class GenerationProposerTest {
 
     @Test
     void weightsAndNewMembersAreCommitted() {
-        cluster.log.operator(new Command.SetMemberWeight("web", "be1", 3));
+        cluster.log.operator(Command.setMemberWeight("web", "be1", 3));
         cluster.until(
                 () -> cluster.proven("10da32ec0424f2ae", ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(1));

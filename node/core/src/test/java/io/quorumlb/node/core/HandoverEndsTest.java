@@ -84,7 +84,7 @@ class HandoverEndsTest {
 
     @Test
     void panicStaysPanicAndIsSaidOnce() {
-        cluster.log.operator(new Command.SetPoolGuards(
+        cluster.log.operator(Command.setPoolGuards(
                 "web",
                 new PoolGuards(
                         100, 100, 50, PoolGuards.Flapping.DEFAULT, Duration.ZERO, PoolGuards.DEFAULT.settleMax())));

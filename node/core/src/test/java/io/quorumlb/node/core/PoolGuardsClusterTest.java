@@ -58,7 +58,7 @@ class PoolGuardsClusterTest {
     }
 
     private void guards(PoolGuards guards) {
-        cluster.log.operator(new Command.SetPoolGuards("web", guards));
+        cluster.log.operator(Command.setPoolGuards("web", guards));
     }
 
     private void elect(NodeId node) {

@@ -109,7 +109,7 @@ class ReplicatedClockDriverTest {
 
     @Test
     void withoutAnythingToComeNothingIsWritten() {
-        operator(new Command.SetMemberAdmin("web", "be1", AdminState.ENABLED));
+        operator(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
         cluster.forget();
         cluster.run(Duration.ofMinutes(3));
         assertEquals(List.of(), passed());
@@ -134,7 +134,7 @@ class ReplicatedClockDriverTest {
     @Test
     void aDrainedMemberIsDeletedAndARampIsClimbed() {
         operator(new Command.DrainMember("web", "be1", OptionalLong.of(5_000)));
-        operator(new Command.SetMemberWeight("web", "be2", 4));
+        operator(Command.setMemberWeight("web", "be2", 4));
         operator(new Command.RampMember("web", "be2", 8_000, 3));
         cluster.run(Duration.ofSeconds(4));
         assertEquals(2, be2().ceiling());

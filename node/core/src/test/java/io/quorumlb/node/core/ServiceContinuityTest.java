@@ -42,7 +42,7 @@ class ServiceContinuityTest {
 
     @Test
     void weightChangeNeverInterruptsServing() {
-        cluster.log.operator(new Command.SetMemberWeight("web", "be1", 3));
+        cluster.log.operator(Command.setMemberWeight("web", "be1", 3));
         assertServingThroughout();
     }
 
@@ -55,7 +55,7 @@ class ServiceContinuityTest {
     @Test
     void slowInstallationStillServes() {
         cluster.nodes().forEach(node -> node.muted.add(NodeEffect.ChangeSwitch.class));
-        cluster.log.operator(new Command.SetMemberWeight("web", "be1", 3));
+        cluster.log.operator(Command.setMemberWeight("web", "be1", 3));
         assertServingThroughout();
     }
 

@@ -63,7 +63,7 @@ class ServiceHealthEvaluatorTest {
     @Test
     void withoutAMemberItSaysWhatClientsGet() {
         cluster.log.operator(new Command.SetWhenEmpty("web-http", new EmptyPolicy.Reject()));
-        cluster.log.operator(new Command.SetPoolGuards(
+        cluster.log.operator(Command.setPoolGuards(
                 "web",
                 new PoolGuards(
                         100, 100, 0, PoolGuards.Flapping.DEFAULT, Duration.ZERO, PoolGuards.DEFAULT.settleMax())));

@@ -191,7 +191,7 @@ final class SimCluster {
     }
 
     void admin(String member, AdminState state) {
-        log.operator(new Command.SetMemberAdmin("web", member, state));
+        log.operator(Command.setMemberAdmin("web", member, state));
     }
 
     long generation() {

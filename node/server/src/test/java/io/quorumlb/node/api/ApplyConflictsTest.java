@@ -94,7 +94,7 @@ class ApplyConflictsTest {
                 .setOptions(WriteOptions.newBuilder().setRequestId("site-1"))
                 .build();
         assertEquals(1, site.api().apply(request).getRevision());
-        site.node.commit(new Command.SetMemberWeight("web", "be2", 7));
+        site.node.commit(Command.setMemberWeight("web", "be2", 7));
         assertEquals(1, site.api().apply(request).getRevision());
         assertEquals(
                 7,
@@ -115,7 +115,7 @@ class ApplyConflictsTest {
         AtomicInteger proposals = new AtomicInteger();
         site.node.log.answer(command -> {
             if (command instanceof Command.Requested && proposals.getAndIncrement() == 0) {
-                site.node.commit(new Command.SetMemberWeight("web", "be2", 7));
+                site.node.commit(Command.setMemberWeight("web", "be2", 7));
             }
             return site.node.commit(command);
         });
@@ -134,7 +134,7 @@ class ApplyConflictsTest {
         AtomicInteger proposals = new AtomicInteger();
         site.node.log.answer(command -> {
             if (proposals.getAndIncrement() == 0) {
-                site.node.commit(new Command.SetMemberWeight("web", "be2", 7));
+                site.node.commit(Command.setMemberWeight("web", "be2", 7));
             }
             return site.node.commit(command);
         });
@@ -155,7 +155,7 @@ class ApplyConflictsTest {
         AtomicInteger weight = new AtomicInteger(200);
         site.node.log.answer(command -> {
             if (command instanceof Command.Requested) {
-                site.node.commit(new Command.SetMemberWeight("web", "be2", weight.incrementAndGet()));
+                site.node.commit(Command.setMemberWeight("web", "be2", weight.incrementAndGet()));
             }
             return site.node.commit(command);
         });

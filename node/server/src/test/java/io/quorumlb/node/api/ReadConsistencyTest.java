@@ -40,7 +40,7 @@ class ReadConsistencyTest {
     @Test
     void aReadWaitsForEntriesThatWatchersHaveSeen() throws Exception {
         try (var slow = new LaggingNode(site.node, site.node.journal)) {
-            var _ = site.node.commit(new Command.SetMemberWeight("web", "be2", 7));
+            var _ = site.node.commit(Command.setMemberWeight("web", "be2", 7));
             refused(Code.UNAVAILABLE, "has not caught up", () -> call(slow.channel, "Export", ""));
         }
     }

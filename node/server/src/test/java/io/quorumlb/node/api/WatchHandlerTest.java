@@ -135,7 +135,7 @@ class WatchHandlerTest {
         Iterator<WatchResponse> answers = watch(after(0));
         answers.next();
         var _ = node.commit(new Command.CreatePool(POOL));
-        var _ = node.commit(new Command.SetMinEligible("web", 2));
+        var _ = node.commit(Command.setMinEligible("web", 2));
         var _ = node.commit(new Command.DeletePool("web"));
         assertEquals(
                 List.of(

@@ -86,10 +86,16 @@ class WriteRetryTest {
         write("OverrideGuards", "pool: 'idle'");
         write("SetPoolMinEligible", "pool: 'spare' min_eligible: 2");
         write("SetHealthMonitor", "pool: 'spare' " + MONITOR.replace("rise: 1", "rise: 2"));
+        write(
+                "UpdatePool",
+                "pool { name: 'spare' min_eligible: 3 monitor { fall: 2 } } update_mask { paths: ['min_eligible', 'monitor.fall'] }");
         write("CompactPool", "pool: 'spare'");
         write("CreateMember", "member { name: 'be3' pool: 'spare' segment: 'p3' address: '10.30.0.4:80' }");
         write("SetMemberCeiling", BE1 + "ceiling: 90");
         write("SetMemberMac", BE1 + "mac: '02:00:00:00:02:02'");
+        write(
+                "UpdateMember",
+                "member { pool: 'spare' name: 'be3' weight: 7 ceiling: 5 } update_mask { paths: ['weight', 'ceiling'] }");
         write("HoldMember", BE1 + "held_as: HELD_AS_UP duration_millis: 600000");
         write("ReleaseMember", BE1);
         write("DrainMember", "pool: 'spare' member: 'be3'");

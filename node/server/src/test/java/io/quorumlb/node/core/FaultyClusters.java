@@ -73,7 +73,7 @@ final class FaultyClusters {
 
     SortedMap<NodeId, Supplier<String>> noMemberLeft() {
         SimCluster cluster = cluster();
-        cluster.log.operator(new Command.SetPoolGuards(
+        cluster.log.operator(Command.setPoolGuards(
                 "web",
                 new PoolGuards(
                         100, 100, 0, PoolGuards.Flapping.DEFAULT, Duration.ZERO, PoolGuards.DEFAULT.settleMax())));
@@ -121,7 +121,7 @@ final class FaultyClusters {
     SortedMap<NodeId, Supplier<String>> otherTable() {
         SimCluster cluster = cluster();
         ClusterState before = cluster.log.state();
-        var drain = new Command.SetMemberAdmin("web", "be1", AdminState.DRAINED);
+        var drain = Command.setMemberAdmin("web", "be1", AdminState.DRAINED);
         cluster.log.cutOff.add(ClusterFixture.N3);
         cluster.log.operator(drain);
         cluster.run(Duration.ofSeconds(1));

@@ -155,13 +155,13 @@ class NeighbourMoveTest {
     @Test
     void aStaticMacAddressIsUsedWhateverAnswersAndTheDifferenceIsSaidOnce() throws Exception {
         var fixed = MacAddress.parse("02:00:00:00:77:77");
-        node().operator(new Command.SetMemberMac("web", "be1", Optional.of(fixed)));
+        node().operator(Command.setMemberMac("web", "be1", Optional.of(fixed)));
         until("the switch has it", LIMIT, () -> flows(EGRESS).contains(fixed.toString()));
         until("the difference is said", LIMIT, () -> node().said("static-neighbour-differs") == 1);
         assertEquals(NeighbourView.State.DIFFERS, view(MEMBER).state());
         assertEquals(NeighbourView.Source.STATIC, view(MEMBER).source());
         until("probes follow", LIMIT, () -> kernelHas(fixed.toString()));
-        node().operator(new Command.SetMemberMac("web", "be1", Optional.empty()));
+        node().operator(Command.setMemberMac("web", "be1", Optional.empty()));
         until(
                 "the network is believed again",
                 LIMIT,
@@ -175,8 +175,8 @@ class NeighbourMoveTest {
         // A member that strangers have pushed out of a table has no route for longer than this; a busy machine is not
         // that slow.
         var patient = TestObjects.monitor(TestObjects.http("/"), Duration.ofSeconds(5), Duration.ofSeconds(5), 2, 3);
-        node().operator(new Command.SetPoolMonitor("web", patient));
-        node().operator(new Command.SetPoolMonitor("web6", patient));
+        node().operator(Command.setPoolMonitor("web", patient));
+        node().operator(Command.setPoolMonitor("web6", patient));
         long flows = flows("").lines().count();
         long kernel = site().kernelNeighbours(TwoNetworks.SEGMENT);
         long suspicions = node().said("member-suspect");

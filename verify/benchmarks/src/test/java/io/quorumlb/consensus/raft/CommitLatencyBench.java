@@ -104,7 +104,7 @@ public final class CommitLatencyBench {
     /** Returns a command that changes the state without growing it. */
     private Command next() {
         number++;
-        return new Command.SetMemberWeight("web", "be1", number % TableMember.WEIGHT_MAX);
+        return Command.setMemberWeight("web", "be1", number % TableMember.WEIGHT_MAX);
     }
 
     private static void print(String what, long[] nanos) {

@@ -148,14 +148,14 @@ public final class RollbackHandler {
             return;
         }
         if (previous.weight() != now.weight()) {
-            edits.add(new Command.SetMemberWeight(pool.name(), now.name(), previous.weight()));
+            edits.add(Command.setMemberWeight(pool.name(), now.name(), previous.weight()));
         }
         if (previous.admin() != now.admin()) {
-            edits.add(new Command.SetMemberAdmin(pool.name(), now.name(), previous.admin()));
+            edits.add(Command.setMemberAdmin(pool.name(), now.name(), previous.admin()));
         }
         int ceiling = previous.weight() == now.weight() ? now.ceiling() : previous.weight();
         if (previous.ceiling() != ceiling) {
-            edits.add(new Command.SetMemberCeiling(pool.name(), now.name(), previous.ceiling()));
+            edits.add(Command.setMemberCeiling(pool.name(), now.name(), previous.ceiling()));
         }
         members.add(MemberRollback.newBuilder()
                 .setMember(now.name())

@@ -120,11 +120,12 @@ public final class GuardHandler {
 
     public static WritePlan set(SetPoolGuardsRequest request, NodeState state) {
         Pool pool = Listings.pool(state, "pool", Commands.requireName("pool", request.getPool()));
-        Command.SetPoolGuards command = Commands.of(request, pool.guards());
+        Command.UpdatePool command = Commands.of(request, pool.guards());
         return WritePlan.of(
                 command,
                 SetPoolGuardsResponse.newBuilder()
-                        .setGuards(GuardCodec.toWire(command.guards()))
+                        .setGuards(
+                                GuardCodec.toWire(command.patch().applyTo(pool).guards()))
                         .build());
     }
 

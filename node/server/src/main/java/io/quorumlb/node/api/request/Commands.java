@@ -113,14 +113,14 @@ public final class Commands {
         if (ceiling > TableMember.WEIGHT_MAX) {
             throw ApiErrors.outOfRange("ceiling", Long.toString(ceiling), "0.." + TableMember.WEIGHT_MAX);
         }
-        return new Command.SetMemberCeiling(
+        return Command.setMemberCeiling(
                 requireName("pool", request.getPool()),
                 requireName("member", request.getMember()),
                 request.getCeiling());
     }
 
     public static Command of(SetMemberMacRequest request) {
-        return new Command.SetMemberMac(
+        return Command.setMemberMac(
                 requireName("pool", request.getPool()),
                 requireName("member", request.getMember()),
                 validated("mac", () -> ModelCodec.staticMac("mac", request.getMac())));
@@ -145,8 +145,8 @@ public final class Commands {
      *
      * @param before the current guards
      */
-    public static Command.SetPoolGuards of(SetPoolGuardsRequest request, PoolGuards before) {
-        return new Command.SetPoolGuards(
+    public static Command.UpdatePool of(SetPoolGuardsRequest request, PoolGuards before) {
+        return Command.setPoolGuards(
                 requireName("pool", request.getPool()),
                 validated("guards", () -> GuardCodec.fromWire(request.getGuards(), before)));
     }
@@ -208,14 +208,14 @@ public final class Commands {
         if (members < 1 || members > Pool.MIN_ELIGIBLE_MAX) {
             throw ApiErrors.outOfRange("min_eligible", Long.toString(members), "1.." + Pool.MIN_ELIGIBLE_MAX);
         }
-        return new Command.SetMinEligible(requireName("pool", request.getPool()), request.getMinEligible());
+        return Command.setMinEligible(requireName("pool", request.getPool()), request.getMinEligible());
     }
 
     public static Command of(SetHealthMonitorRequest request) {
         if (!request.hasMonitor()) {
             throw ApiErrors.invalid("monitor", "monitor is required: send the pool's complete health monitor");
         }
-        return new Command.SetPoolMonitor(
+        return Command.setPoolMonitor(
                 requireName("pool", request.getPool()),
                 validated("monitor", () -> MonitorCodec.fromWire(RequestDefaults.fill(request.getMonitor()))));
     }

@@ -88,7 +88,7 @@ public final class MemberCommands {
         String member = Commands.requireName("member", request.getMember());
         if (request.getRampMillis() == 0) {
             requireNoSteps(request.getRampSteps());
-            return new Command.SetMemberAdmin(pool, member, AdminState.ENABLED);
+            return Command.setMemberAdmin(pool, member, AdminState.ENABLED);
         }
         return new Command.RampMember(
                 pool, member, duration("ramp_millis", request.getRampMillis()), steps(request.getRampSteps()));
@@ -103,7 +103,7 @@ public final class MemberCommands {
         }
         if (request.getRampMillis() == 0) {
             requireNoSteps(request.getRampSteps());
-            return new Command.SetMemberWeight(pool, member, request.getWeight());
+            return Command.setMemberWeight(pool, member, request.getWeight());
         }
         return new Command.RampWeight(
                 pool,

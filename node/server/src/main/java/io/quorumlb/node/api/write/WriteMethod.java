@@ -27,6 +27,8 @@ public final class WriteMethod<Q extends Message, A> {
     private static final Set<String> LEVEL_ONE_BY_REQUEST = Set.of(
             "Apply",
             "Undo",
+            "UpdatePool",
+            "UpdateMember",
             "RollbackPool",
             "AddNode",
             "SetNodeRole",

@@ -1,0 +1,30 @@
+package io.quorumlb.consensus.model;
+
+import io.quorumlb.consensus.monitor.HealthMonitor;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The fields of a {@link Pool} that clients can update in place. Field masks, the manifest diff, undo and the codec all follow {@link
+ * #ALL}. The algorithm and the slot count are missing because they change through an upgrade.
+ */
+public final class PoolFields {
+    public static final ObjectField<Pool, HealthMonitor> MONITOR =
+            new ObjectField<>("monitor", "health monitor", Pool::monitor, Pool::withMonitor);
+    public static final ObjectField<Pool, PoolGuards> GUARDS =
+            new ObjectField<>("guards", "guards", Pool::guards, Pool::withGuards);
+    public static final ObjectField<Pool, Integer> MIN_ELIGIBLE =
+            new ObjectField<>("min_eligible", "min-eligible", Pool::minEligible, Pool::withMinEligible);
+    public static final ObjectField<Pool, Optional<FollowedPool>> FOLLOW =
+            new ObjectField<>("follow,port", "followed pool", Pool::follow, Pool::withFollow);
+    public static final ObjectField<Pool, Labels> LABELS = new ObjectField<>(
+            "labels",
+            "labels",
+            pool -> pool.meta().labels(),
+            (pool, labels) -> pool.withMeta(pool.meta().withLabels(labels)));
+
+    /** All fields, in the order in which an update applies them. */
+    public static final List<ObjectField<Pool, ?>> ALL = List.of(MONITOR, GUARDS, MIN_ELIGIBLE, FOLLOW, LABELS);
+
+    private PoolFields() {}
+}

@@ -1,0 +1,113 @@
+package io.quorumlb.consensus.wire;
+
+import com.google.protobuf.FieldMask;
+import io.quorumlb.consensus.model.FollowedPool;
+import io.quorumlb.consensus.model.ObjectMeta;
+import io.quorumlb.consensus.model.Patch;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PoolFields;
+import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.model.PoolUpgrade;
+import io.quorumlb.consensus.wire.FieldBindings.Binding;
+import io.quorumlb.proto.v1.Pool.Builder;
+import io.quorumlb.proto.v1.PoolOrBuilder;
+import java.util.List;
+import java.util.Optional;
+
+/** Converts pools and pool updates. Errors are reported as in {@link ModelCodec}. */
+public final class PoolCodec {
+    /** A default value is left unset, so that the entry needs no higher feature level than it did before the field existed. */
+    static final FieldBindings<Pool, PoolOrBuilder, Builder> FIELDS = new FieldBindings<>(
+            PoolFields.ALL,
+            List.of(
+                    new Binding<>(
+                            PoolFields.MONITOR,
+                            message -> MonitorCodec.fromWire(message.getMonitor()),
+                            (message, monitor) -> message.setMonitor(MonitorCodec.toWire(monitor))),
+                    new Binding<>(
+                            PoolFields.GUARDS,
+                            message -> GuardCodec.fromWire(message.getGuards(), PoolGuards.DEFAULT),
+                            (message, guards) -> message.setGuards(GuardCodec.toWire(guards))),
+                    new Binding<>(
+                            PoolFields.MIN_ELIGIBLE,
+                            message -> Math.max(1, WireField.number("pool.min_eligible", message.getMinEligible())),
+                            (message, count) -> message.setMinEligible(count == 1 ? 0 : count)),
+                    new Binding<>(
+                            PoolFields.FOLLOW,
+                            message -> follow(message.getFollow(), message.getPort()),
+                            (message, follow) -> follow.ifPresent(
+                                    source -> message.setFollow(source.name()).setPort(source.port()))),
+                    new Binding<>(
+                            PoolFields.LABELS,
+                            message -> ModelCodec.labels("pool.labels", message.getLabelsMap()),
+                            (message, labels) -> message.putAllLabels(labels.values()))));
+
+    private PoolCodec() {}
+
+    static io.quorumlb.proto.v1.Pool toWire(Pool pool) {
+        Builder message = io.quorumlb.proto.v1.Pool.newBuilder()
+                .setId(pool.id())
+                .setName(pool.name())
+                .setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(pool.algorithm()))
+                .setSlots(pool.slots())
+                .setMonitorUntried(pool.monitorUntried())
+                .setRevision(pool.meta().revision());
+        FIELDS.encode(pool, message);
+        pool.override().ifPresent(override -> message.setOverride(GuardCodec.toWire(override)));
+        pool.upgrade()
+                .ifPresent(upgrade -> message.getUpgradeBuilder()
+                        .setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(upgrade.algorithm()))
+                        .setSlots(upgrade.slots())
+                        .setRevision(upgrade.revision())
+                        .setUntilMillis(upgrade.untilMillis()));
+        return message.build();
+    }
+
+    static Pool fromWire(PoolOrBuilder message) {
+        if (!message.hasMonitor()) {
+            throw WireField.missing("pool.monitor");
+        }
+        Pool pool = Pool.withDefaults(
+                        WireField.number("pool.id", message.getId()),
+                        message.getName(),
+                        WireEnums.HASH_ALGORITHM.fromWire("pool.algorithm", message.getAlgorithm()),
+                        WireField.number("pool.slots", message.getSlots()),
+                        MonitorCodec.fromWire(message.getMonitor()))
+                .with()
+                .monitorUntried(message.getMonitorUntried())
+                .override(
+                        message.hasOverride()
+                                ? Optional.of(GuardCodec.fromWire(message.getOverride()))
+                                : Optional.empty())
+                .upgrade(message.hasUpgrade() ? Optional.of(upgrade(message.getUpgrade())) : Optional.empty())
+                .meta(ObjectMeta.NONE.withRevision(WireField.number("pool.revision", message.getRevision())))
+                .build();
+        return FIELDS.decode(pool, message);
+    }
+
+    /** Returns the patch that sets the masked fields to their values in the message. The mask must name whole fields. */
+    public static Patch<Pool> patch(PoolOrBuilder message, FieldMask mask) {
+        return FIELDS.decodePatch(message, mask);
+    }
+
+    private static PoolUpgrade upgrade(io.quorumlb.proto.v1.PoolUpgrade message) {
+        return new PoolUpgrade(
+                WireEnums.HASH_ALGORITHM.fromWire("pool.upgrade.algorithm", message.getAlgorithm()),
+                WireField.number("pool.upgrade.slots", message.getSlots()),
+                WireField.number("pool.upgrade.revision", message.getRevision()),
+                WireField.number("pool.upgrade.until_millis", message.getUntilMillis()));
+    }
+
+    /** Returns the followed pool, or empty if the pool is not linked. */
+    static Optional<FollowedPool> follow(String name, int port) {
+        if (!name.isEmpty()) {
+            return Optional.of(new FollowedPool(name, WireField.number("pool.port", port)));
+        }
+        if (port != 0) {
+            throw new IllegalArgumentException(
+                    "pool.port %s is set without follow: only a linked pool has one port for all members"
+                            .formatted(Integer.toUnsignedString(port)));
+        }
+        return Optional.empty();
+    }
+}
