@@ -184,7 +184,7 @@ final class ApiClients {
                 if (status.getCode() == Status.Code.INTERNAL) {
                     throw new InvariantViolation(
                             Invariant.CORE_NEVER_THROWS,
-                            "%s fails on %s by a defect".formatted(text(request), node.id));
+                            "%s fails on %s with an internal error".formatted(text(request), node.id));
                 }
                 if (first.isPresent() && status.getCode() != Status.Code.UNAVAILABLE) {
                     throw differs(request, first.get(), status);

@@ -50,7 +50,7 @@ final class CommittedHistory {
         if (known != null && !known.equals(state)) {
             throw new InvariantViolation(
                     Invariant.ONE_HISTORY,
-                    "%s has another state at index %d: revision %d, first seen %d"
+                    "%s has a different state at index %d: revision %d, first seen %d"
                             .formatted(node, index, state.revision(), known.revision()));
         }
         state.history().forEach((pool, history) -> generations(node, pool, history, state.featureLevel()));
@@ -220,7 +220,7 @@ final class CommittedHistory {
         if (known != null && before >= known.revision() && !applied.outcome().equals(known)) {
             throw new InvariantViolation(
                     Invariant.WRITE_APPLIED_ONCE,
-                    "write %s made revision %d, asked again at revision %d it got %s"
+                    "write %s created revision %d, but its retry at revision %d returned %s"
                             .formatted(request, known.revision(), before, applied.outcome()));
         }
         if (applied.state().revision() > before && applied.outcome() instanceof Outcome.Done done) {

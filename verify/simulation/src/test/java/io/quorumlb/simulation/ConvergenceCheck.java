@@ -21,23 +21,23 @@ import java.util.TreeSet;
 /** Reports the first condition that keeps the cluster from forwarding with one correct table on all nodes. */
 final class ConvergenceCheck {
     private static final int PACKETS = 8;
-    /** A deletion that was refused at its deadline is tried again after ten minutes: nobody waits for that. */
+    /** A deletion that was rejected at its deadline is retried after ten minutes. Convergence does not wait for that. */
     private static final Duration FAR = Duration.ofMinutes(5);
 
     private final World world;
     private final List<SimNode> among;
     private final SortedSet<String> dead;
 
-    /** All nodes, all members well. */
+    /** Checks all nodes, with all members healthy. */
     ConvergenceCheck(World world) {
         this(world, world.nodes(), new TreeSet<>());
     }
 
     /**
-     * Some of the nodes.
+     * Checks a subset of the nodes.
      *
-     * @param among nodes that are not lost
-     * @param dead names of members that are
+     * @param among the nodes that are up
+     * @param dead the names of the members that are down
      */
     ConvergenceCheck(World world, List<SimNode> among, SortedSet<String> dead) {
         this.world = world;
@@ -49,7 +49,7 @@ final class ConvergenceCheck {
         return among.size() == world.nodes().size();
     }
 
-    /** Returns what is missing, for people; empty if the cluster has converged. */
+    /** Returns the unmet conditions; empty if the cluster has converged. */
     List<String> gaps() {
         List<String> gaps = new ArrayList<>();
         ClusterState latest = world.checks.canon.latest();
@@ -60,15 +60,15 @@ final class ConvergenceCheck {
         latest.model().pools().keySet().forEach(id -> gaps.addAll(wrong(latest, id)));
         long farMillis = Duration.ofNanos(world.now()).plus(FAR).toMillis();
         if (latest.timers().nextMillis().orElse(Long.MAX_VALUE) < farMillis) {
-            gaps.add("still to become of members: " + latest.timers());
+            gaps.add("member timers are pending: " + latest.timers());
         }
         boolean mayRise = all() && among.stream().allMatch(node -> node.featureLevel() == FeatureLevel.known());
         if (mayRise && latest.featureLevel() < FeatureLevel.known()) {
-            gaps.add("every node is new, the feature level is " + latest.featureLevel());
+            gaps.add("all nodes are upgraded, but the feature level is " + latest.featureLevel());
         }
         latest.model().pools().values().stream()
                 .filter(other -> all() && other.upgrade().isPresent())
-                .forEach(other -> gaps.add("another table of the pool waits: " + other.upgrade()));
+                .forEach(other -> gaps.add("a pool upgrade is pending: " + other.upgrade()));
         if (all()) {
             gaps.addAll(GatewayChecks.gaps(latest, among));
         }
@@ -97,7 +97,7 @@ final class ConvergenceCheck {
                     .orElse(-1);
             int wanted = latest.acceptsTraffic(member) && !dead.contains(member.name()) ? member.ceiling() : 0;
             if (effective != wanted) {
-                wrong.add("%s takes %d, should take %d".formatted(member.name(), effective, wanted));
+                wrong.add("%s has effective weight %d, expected %d".formatted(member.name(), effective, wanted));
             }
         }
         return wrong;
@@ -105,28 +105,27 @@ final class ConvergenceCheck {
 
     private Optional<String> of(SimNode node, ClusterState latest, int pool) {
         if (!node.acting()) {
-            return Optional.of("does not run");
+            return Optional.of("is not running");
         }
         if (node.state().cluster().revision() != latest.revision()) {
             return Optional.of("has revision " + node.state().cluster().revision() + " of " + latest.revision());
         }
         if (all() && !latest.outOfService().isEmpty()) {
-            return Optional.of("knows of nodes out of service: " + latest.outOfService());
+            return Optional.of("sees nodes out of service: " + latest.outOfService());
         }
         if (all() && !latest.nodes().maintenance().isEmpty()) {
-            return Optional.of(
-                    "knows of nodes in maintenance: " + latest.nodes().maintenance());
+            return Optional.of("sees nodes in maintenance: " + latest.nodes().maintenance());
         }
         ClusterView view = ClusterViews.of(node.state(), node.now());
         if (all() && !view.converged()) {
-            return Optional.of("says " + view.summary());
+            return Optional.of("reports " + view.summary());
         }
         boolean withdraws = latest.empty(pool) && world.settings.whenEmpty() instanceof EmptyPolicy.Withdraw;
         if (withdraws
                 && latest.model().listeners().size() == 1
                 && latest.model().loadBalancers().isEmpty()
                 && node.announced()) {
-            return Optional.of("is announced, but no member is left");
+            return Optional.of("announces its VIP although the pool is empty");
         }
         if (!withdraws && !node.announced()) {
             return Optional.of("is not announced: "
@@ -138,7 +137,9 @@ final class ConvergenceCheck {
                 .filter(committed -> SlotOwners.holds(node.ovs.owners(), pool, committed.owners()))
                 .isPresent();
         return holds
-                ? world.checks.switches.astray(node, 0, PACKETS)
-                : Optional.of("holds another table than it should");
+                ? SwitchChecks.deletedListenerFlow(
+                                node.ovs.flows(), latest.model().listeners().keySet())
+                        .or(() -> world.checks.switches.astray(node, 0, PACKETS))
+                : Optional.of("has an outdated or wrong slot table");
     }
 }

@@ -22,10 +22,10 @@ final class FailureReport {
         }));
         String first = line(result);
         String second = line(again);
-        return "%s%n%s%nsee all of it: verify/simulation/simulate %d --nodes %d%s%nthe last %d lines:%n%s"
+        return "%s%n%s%nfull transcript: verify/simulation/simulate %d --nodes %d%s%nthe last %d lines:%n%s"
                 .formatted(
                         first,
-                        first.equals(second) ? result.settings() : "RUN AGAIN IT GIVES SOMETHING ELSE: " + second,
+                        first.equals(second) ? result.settings() : "NOT DETERMINISTIC, the second run gave: " + second,
                         result.settings().seed(),
                         result.settings().nodes(),
                         planted == PlantedBug.NOTHING ? "" : " --planted " + planted,

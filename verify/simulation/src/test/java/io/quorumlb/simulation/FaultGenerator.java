@@ -337,7 +337,9 @@ final class FaultGenerator {
     private Fault foreignFlows() {
         SimNode node = node();
         return new Fault(
-                "somebody puts flows into the switch of " + node.id, node.ovs::addForeign, node.ovs::removeForeign);
+                "another program adds flows to the switch of " + node.id,
+                node.ovs::addForeign,
+                node.ovs::removeForeign);
     }
 
     private Fault alteredFlows() {

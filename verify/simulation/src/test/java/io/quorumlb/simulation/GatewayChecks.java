@@ -29,19 +29,19 @@ final class GatewayChecks {
     void told(SimNode node, NodeEffect.SendFrames send) {
         long index = node.state().appliedIndex();
         if (index < node.indexWhenWoken()) {
-            throw broken("%s tells of gateways by the state at index %d, but %d was committed when it woke"
+            throw broken("%s advertises gateways from the state at index %d, but %d was committed when it resumed"
                     .formatted(node.id, index, node.indexWhenWoken()));
         }
         for (AddressFrame frame : send.frames()) {
             if (!(frame instanceof ArpFrame arp) || !arp.sender().equals(arp.target())) {
-                throw broken("%s tells of a gateway by %s".formatted(node.id, frame));
+                throw broken("%s advertises a gateway with %s".formatted(node.id, frame));
             }
             String name = segmentAt(send.port());
             boolean owns = canon.at(index).model().segment(name).stream()
                     .anyMatch(segment ->
                             canon.at(index).gatewaysOf(segment, node.id).contains(arp.sender()));
             if (!owns || !arp.senderMac().equals(SimTopology.ownMac(node.id, name))) {
-                throw broken("%s tells in segment %s: %s, which the log gives to another at index %d"
+                throw broken("%s advertises in segment %s: %s, which the Raft log assigns to another node at index %d"
                         .formatted(node.id, name, arp, index));
             }
         }
@@ -71,7 +71,7 @@ final class GatewayChecks {
                 SortedSet<IpAddress> wanted = latest.gatewaysOf(segment, node.id);
                 SortedSet<IpAddress> answered = answered(node, segment, nodes);
                 if (!wanted.equals(answered)) {
-                    gaps.add("switch of %s answers in segment %s for %s, should for %s"
+                    gaps.add("switch of %s responds in segment %s for %s, expected %s"
                             .formatted(node.id, segment.name(), answered, wanted));
                 }
             }

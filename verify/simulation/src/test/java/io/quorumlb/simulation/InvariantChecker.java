@@ -131,7 +131,7 @@ final class InvariantChecker {
                 && Math.max(state.featureLevel(), world.log.needed(index)) > node.featureLevel()) {
             throw new InvariantViolation(
                     Invariant.ENTRIES_WITHIN_FEATURE_LEVEL,
-                    "%s runs a version of feature level %d, index %d needs %d in a cluster at %d"
+                    "%s supports feature level %d, but index %d needs %d in a cluster at %d"
                             .formatted(
                                     node.id,
                                     node.featureLevel(),
@@ -182,7 +182,7 @@ final class InvariantChecker {
                     world.settings.kind() == WorldSettings.Kind.BLIND_MAJORITY
                             ? Invariant.BLIND_MAJORITY_IS_HELD
                             : Invariant.BLIND_OBSERVER_CHANGES_NOTHING,
-                    "a generation is committed although only blind observers see trouble: "
+                    "a generation is committed although only blind observers see failures: "
                             + canon.latest().history().values().stream()
                                     .map(history -> history.getLast().reason())
                                     .toList());

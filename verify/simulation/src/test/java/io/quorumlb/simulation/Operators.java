@@ -172,7 +172,7 @@ final class Operators {
                 asked);
         world.note(node, () -> "operator writes " + command);
         attempt(node, command, world.now(), outcome -> {
-            world.note(node, () -> "operator is told " + outcome + " of " + command);
+            world.note(node, () -> "operator receives " + outcome + " of " + command);
             switch (outcome) {
                 case ProposeOutcome.Committed(Outcome.Done done) -> {
                     acknowledge(new Acknowledged(command, done));
@@ -263,7 +263,7 @@ final class Operators {
         if (!done.contains(write.command)) {
             throw new InvariantViolation(
                     Invariant.ACKNOWLEDGED_WRITE_SURVIVES,
-                    "%s was acknowledged with revision %d, at which was done: %s"
+                    "%s was acknowledged with revision %d, which was created by: %s"
                             .formatted(write.command, write.done.revision(), done));
         }
     }

@@ -46,7 +46,7 @@ final class Simulate {
                 return one();
             }
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
-            System.err.println("cannot use the arguments: " + e.getMessage());
+            System.err.println("invalid arguments: " + e.getMessage());
         }
         System.err.println(
                 "usage: simulate SEED [--nodes N] [--planted FAULT] [--clients api] | --seeds COUNT [--from SEED] [--nodes N] [--planted FAULT]");
@@ -88,7 +88,7 @@ final class Simulate {
             failed.addAll(part(from, count / 5, 5));
         }
         failed.stream().limit(TRANSCRIPTS_MAX).forEach(result -> out.println(FailureReport.text(result, planted())));
-        out.println("in so many worlds nodes told operators: " + saidIn);
+        out.println("runs in which each event was logged: " + saidIn);
         out.printf(
                 Locale.ROOT,
                 "%d generations, %d acknowledged writes, longest convergence %d ms%n",

@@ -55,7 +55,7 @@ class SimulationTest {
                         THREE_NODES_FIRST,
                         result -> result.said().keySet().forEach(code -> said.merge(code, 1, Integer::sum))),
                 DynamicTest.dynamicTest("all kinds of trouble were told to operators", () -> {
-                    System.err.println("simulation: in so many worlds nodes told operators: " + said);
+                    System.err.println("simulation: runs in which each event was logged: " + said);
                     assertTrue(said.keySet().containsAll(TOLD), () -> "%s is not all of %s".formatted(said, TOLD));
                 }));
     }

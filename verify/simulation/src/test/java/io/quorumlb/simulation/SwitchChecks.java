@@ -13,8 +13,10 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** Checks the flow changes, installed flows and forwarding of each switch against the committed state. */
@@ -40,7 +42,7 @@ final class SwitchChecks {
         if (node.state().appliedIndex() < node.indexWhenWoken()) {
             throw new InvariantViolation(
                     Invariant.NO_STALE_CHANGE_AFTER_PAUSE,
-                    "%s changes its switch with the state at index %d, but %d was committed when it woke"
+                    "%s changes its switch with the state at index %d, but %d was committed when it resumed"
                             .formatted(node.id, node.state().appliedIndex(), node.indexWhenWoken()));
         }
         for (Flow flow : delta.add()) {
@@ -129,7 +131,7 @@ final class SwitchChecks {
                 if (!touched && !canon.wasFailOpen(set - FAIL_OPEN, owners)) {
                     throw new InvariantViolation(
                             Invariant.ONLY_ELIGIBLE_MEMBERS,
-                            "the table of %s for want of members is not that over the members enabled at any time"
+                            "the fail-open table of %s matches no set of members that was ever enabled"
                                     .formatted(node.id));
                 }
                 return;
@@ -146,8 +148,7 @@ final class SwitchChecks {
             if (!touched && !canon.isCommitted(pool, owners)) {
                 throw new InvariantViolation(
                         Invariant.ONLY_COMMITTED_IS_INSTALLED,
-                        "the table in the switch of %s after its change is that of no committed generation"
-                                .formatted(node.id));
+                        "after a change, the slot table of %s matches no committed generation".formatted(node.id));
             }
         });
         if (!touched) {
@@ -172,14 +173,13 @@ final class SwitchChecks {
             if (rejects && !(canon.hadPolicy(pool, new EmptyPolicy.Reject()) && canon.wasEmpty(pool))) {
                 throw new InvariantViolation(
                         Invariant.ONLY_ELIGIBLE_MEMBERS,
-                        "%s refuses clients of pool %d, which has had members all the time".formatted(node.id, pool));
+                        "%s rejects clients of pool %d, which was never empty".formatted(node.id, pool));
             }
             boolean reason = canon.hadPolicy(pool, new EmptyPolicy.FailOpen()) && canon.wasEmpty(pool);
             if (opens && !reason) {
                 throw new InvariantViolation(
                         Invariant.ONLY_ELIGIBLE_MEMBERS,
-                        "%s gives packets to all enabled members, but its pool has had some that are up all the time"
-                                .formatted(node.id));
+                        "%s fails open, but its pool always had healthy members".formatted(node.id));
             }
         }
     }
@@ -234,11 +234,24 @@ final class SwitchChecks {
                 if (!proven) {
                     throw new InvariantViolation(
                             Invariant.VERIFIED_BY_READ_BACK,
-                            "%s says that it has proven generation %d of pool %d with digest %s, but the switch held something else"
+                            "%s reports generation %d of pool %d as verified with digest %s, but the switch held different flows"
                                     .formatted(node.id, report.generation(), report.poolId(), report.installed()));
                 }
             }
         }
+    }
+
+    /** Describes a listener-table flow of a listener that is no longer configured; empty if the switch has none. */
+    static Optional<String> deletedListenerFlow(Collection<Flow> flows, Set<Integer> listenerIds) {
+        return flows.stream()
+                .filter(flow -> flow.key().table() == LISTENER_TABLE)
+                .filter(flow -> {
+                    // A listener's flow writes the listener's ID; the table's drop flows write none.
+                    int listenerId = (int) written(flow, Field.REG3);
+                    return listenerId != 0 && !listenerIds.contains(listenerId);
+                })
+                .findFirst()
+                .map(flow -> "keeps a flow of a deleted listener: " + flow);
     }
 
     /** Every packet of the corpus goes where the committed table says. */
@@ -262,7 +275,7 @@ final class SwitchChecks {
         List<Integer> owners = opens ? canon.failOpen(pool) : committed.owners();
         if (owners.stream().allMatch(owner -> owner == SlotTable.NO_OWNER)) {
             return fate.member()
-                    .map(member -> "client %d on %s goes to %s, but nobody is eligible"
+                    .map(member -> "client %d on %s goes to %s, but no member is eligible"
                             .formatted(fate.client(), node.id, member));
         }
         if (fate.slot() < 0 || fate.member().isEmpty()) {

@@ -34,7 +34,7 @@ final class UpgradeChecks {
         if (!missing.isEmpty()) {
             throw new InvariantViolation(
                     Invariant.UPGRADE_NEEDS_ALL_NODES,
-                    "%s brings %s of pool %d into use, which %s have not built"
+                    "%s activates table %s of pool %d, which %s have not built"
                             .formatted(leader.id, wanted, command.poolId(), missing));
         }
     }

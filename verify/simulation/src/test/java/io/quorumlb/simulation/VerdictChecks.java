@@ -75,7 +75,7 @@ final class VerdictChecks {
         if (voters.size() < world.majority()) {
             throw new InvariantViolation(
                     voters.size() == 1 ? Invariant.BLIND_OBSERVER_CHANGES_NOTHING : Invariant.VERDICT_BY_MAJORITY,
-                    "%s proposes %s %s, but of %d nodes only %s found that within %d ms"
+                    "%s proposes %s %s, but of %d nodes only %s observed that within %d ms"
                             .formatted(
                                     leader.id,
                                     member.name(),

@@ -90,9 +90,9 @@ class AddressClaimsTest {
         cluster.run(LIMIT);
         assertEquals(1, told("neighbour-changed"));
         assertEquals(
-                List.of("address moved address=10.20.0.2 interface=p2 from=%s to=%s heard_from=NETWORK"
+                List.of("neighbour MAC address changed address=10.20.0.2 interface=p2 from=%s to=%s heard_from=NETWORK"
                         .formatted(OLD, NEW)),
-                n2.said("address moved"));
+                n2.said("neighbour MAC address changed"));
         assertEquals(0, told("neighbour-conflict"));
         assertEquals(1, n2.state().neighbourChanges());
     }

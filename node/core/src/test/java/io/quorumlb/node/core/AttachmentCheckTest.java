@@ -87,7 +87,7 @@ class AttachmentCheckTest {
                 trouble(BOTH, IpFamily.IPV6, uplink, "10.20.0.11 fe80::1"));
         assertEquals("", trouble(BOTH, IpFamily.IPV4, uplink, "10.20.0.11 fe80::1"));
         assertEquals(
-                "interface uplink of the uplink has no address of IPV6",
+                "uplink interface uplink has no IPV6 address",
                 trouble(BOTH, IpFamily.IPV6, "10.10.0.11 fe80::1", "10.20.0.11 fd00:20::11"));
     }
 
@@ -95,7 +95,7 @@ class AttachmentCheckTest {
     void aNextHopThatIsMissingIsNamed() {
         SortedMap<IpFamily, IpAddress> four = new TreeMap<>(BOTH.headMap(IpFamily.IPV6));
         assertEquals(
-                "no next hop of IPV6 is configured on the uplink",
+                "no IPV6 next hop is configured on the uplink",
                 trouble(four, IpFamily.IPV6, "10.10.0.11", "10.20.0.11"));
         assertEquals("", trouble(four, IpFamily.IPV4, "10.10.0.11", "10.20.0.11"));
     }

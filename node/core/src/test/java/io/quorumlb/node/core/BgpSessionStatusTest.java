@@ -104,7 +104,7 @@ class BgpSessionStatusTest {
         setSessions(false, N3);
         ServiceHealth web = services().getFirst();
         assertEquals(List.of(State.DEGRADED, 2), List.of(web.state(), web.nodes()));
-        assertEquals(List.of("not over node n3", "on n3 " + NO_SESSION), web.reasons());
+        assertEquals(List.of("node n3 is not forwarding", "on n3 " + NO_SESSION), web.reasons());
         assertEquals(Optional.empty(), objection(N3));
     }
 
@@ -113,7 +113,7 @@ class BgpSessionStatusTest {
         setSessions(false, N1, N2);
         assertEquals(
                 Optional.of(
-                        "without n3 nobody else would be left: n1 carries no traffic (%1$s); n2 carries no traffic (%1$s)"
+                        "this would lose quorum (2 of 3 required): without n3, no other node would remain; n1 is not forwarding (%1$s); n2 is not forwarding (%1$s)"
                                 .formatted(NO_SESSION)),
                 objection(N3));
     }
@@ -142,7 +142,7 @@ class BgpSessionStatusTest {
         String objection = objection(N3).orElseThrow();
         assertTrue(
                 objection.contains(
-                        "n1 does not carry listener other: no Established BGP session exports VIP 10.99.0.11"),
+                        "n1 is not forwarding listener other: no Established BGP session exports VIP 10.99.0.11"),
                 objection);
 
         unexported.put(N3, OTHER_VIP::equals);

@@ -80,8 +80,8 @@ class ClusterViewsTest {
         cluster.run(Duration.ofSeconds(1));
         assertEquals(
                 List.of(
-                        "the certificate that clients see has ended at 2030-01-02T03:04:04Z: put another one and its key in the place of the old ones",
-                        "the certificate that other nodes see ends at 2030-01-15T03:04:05Z: put another one and its key in the place of the old ones"),
+                        "the API certificate expired at 2030-01-02T03:04:04Z; replace the certificate and key files",
+                        "the peer certificate expires at 2030-01-15T03:04:05Z; replace the certificate and key files"),
                 certificateProblems());
         Instant later = now.plus(Duration.ofDays(15));
         n3.deliver(new NodeEvent.CertificatesChecked(soon.withClients(later).withPeers(later, PeerTls.REQUIRE), now));
@@ -98,7 +98,7 @@ class ClusterViewsTest {
         fresh.run(Duration.ofSeconds(4));
         String verdict = ClusterViews.of(fresh.node(ClusterFixture.N1).state(), fresh.now())
                 .summary();
-        assertEquals("NOT CONVERGED 2/3: n3 has not been heard of", verdict);
+        assertEquals("NOT CONVERGED 2/3: n3 has never reported", verdict);
     }
 
     @Test
@@ -170,7 +170,7 @@ class ClusterViewsTest {
         cluster.log.operator(
                 new Command.CreatePool(TestObjects.pool(0, "api", HashAlgoVersion.V1, 1024, ClusterFixture.MONITOR)));
         cluster.run(Duration.ofSeconds(1));
-        assertEquals("NOT CONVERGED 2/3: n3 does not know pool api yet", verdict());
+        assertEquals("NOT CONVERGED 2/3: n3 has not applied pool api yet", verdict());
     }
 
     @Test

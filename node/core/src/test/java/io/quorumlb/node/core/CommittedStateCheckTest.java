@@ -71,7 +71,7 @@ class CommittedStateCheckTest {
         cluster.run(Duration.ofSeconds(1));
         List<NodeEffect.TransferLeadership> transfers = leader.wanted(NodeEffect.TransferLeadership.class);
         assertEquals(1, transfers.size(), () -> leader.state().committed() + " " + leader.said(""));
-        assertTrue(transfers.getFirst().reason().startsWith("what is committed differs"), transfers::toString);
+        assertTrue(transfers.getFirst().reason().startsWith("committed state differs"), transfers::toString);
     }
 
     @Test
@@ -83,9 +83,9 @@ class CommittedStateCheckTest {
         cluster.run(LOOKED);
         assertEquals(1, findings(n2).size());
         String sentence = findings(n2).getFirst();
-        assertTrue(sentence.startsWith("what is committed differs: after log entry " + index), sentence);
+        assertTrue(sentence.startsWith("committed state differs from the majority: at Raft index " + index), sentence);
         assertTrue(n2.report().problems().contains(sentence), n2.report()::toString);
-        assertEquals(1, n2.said("what is committed differs").size());
+        assertEquals(1, n2.said("committed state differs").size());
         assertEquals(List.of(), findings(cluster.node(ClusterFixture.N1)));
         assertEquals(List.of(), findings(cluster.node(ClusterFixture.N3)));
 
@@ -95,9 +95,9 @@ class CommittedStateCheckTest {
         cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N3);
         cluster.run(LOOKED);
         assertEquals(List.of(sentence), findings(n2), "what cannot be compared says nothing");
-        assertEquals(List.of(), n2.said("what is committed is the same"));
+        assertEquals(List.of(), n2.said("committed state matches the majority"));
         cluster.run(Duration.ofMinutes(1).plus(LOOKED));
         assertEquals(List.of(), findings(n2));
-        assertEquals(1, n2.said("what is committed is the same").size());
+        assertEquals(1, n2.said("committed state matches the majority").size());
     }
 }

@@ -276,7 +276,7 @@ class DigestAgreementTest {
         assertEquals(wrong + 1, corrected.number());
         assertEquals(TABLE, corrected.expected());
         assertEquals(
-                "digest abababababababab of generation %d is not what a majority built from it".formatted(wrong),
+                "a majority built a different digest than abababababababab from generation %d".formatted(wrong),
                 corrected.reason());
         assertEquals(1, proposals());
         assertEquals("", node.report().wantsOut());

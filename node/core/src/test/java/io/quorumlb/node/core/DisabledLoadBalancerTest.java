@@ -60,7 +60,7 @@ class DisabledLoadBalancerTest {
         cluster.until(() -> announcing() == 0, LIMIT);
         assertEquals(before, flows());
         assertEquals(
-                "no VIP is left that is not of a disabled load balancer",
+                "all VIPs belong to disabled load balancers",
                 cluster.node(ClusterFixture.N1).report().notAnnouncedReason());
         assertTrue(cluster.node(ClusterFixture.N1).state().ready(), "it has nothing to announce, and is well");
         cluster.run(Duration.ofSeconds(30));

@@ -124,7 +124,9 @@ class EmptyPoolPolicyTest {
         assertTrue(announced());
         assertEquals(
                 1,
-                cluster.node(ClusterFixture.N2).said("pool has no member left").size());
+                cluster.node(ClusterFixture.N2)
+                        .said("pool has no eligible members")
+                        .size());
         comesBack(3);
         assertFalse(cluster.log.state().empty(ClusterFixture.WEB));
         assertEquals(
@@ -138,8 +140,7 @@ class EmptyPoolPolicyTest {
                 List.of(),
                 UnservedListeners.of(cluster.node(ClusterFixture.N2).state().cluster()));
         allDie();
-        List<String> found =
-                List.of("pool web has nobody for the clients of web-http: 0 of its 4 members take traffic");
+        List<String> found = List.of("web-http is down: pool web has no healthy members (0 of 4 eligible)");
         for (NodeDriver node : cluster.nodes()) {
             assertEquals(found, UnservedListeners.of(node.state().cluster()));
             assertTrue(
@@ -260,7 +261,7 @@ class EmptyPoolPolicyTest {
         cluster.until(
                 () -> cluster.nodes().stream().noneMatch(node -> node.report().announced()), LIMIT);
         assertEquals(
-                "no VIP has a listener with a member left",
+                "no listener has an eligible member",
                 cluster.node(ClusterFixture.N1).report().notAnnouncedReason());
         assertTrue(cluster.node(ClusterFixture.N1).state().ready(), "it has nothing to announce, and is well");
         cluster.log.operator(new Command.SetService(
@@ -272,7 +273,7 @@ class EmptyPoolPolicyTest {
         assertTrue(
                 cluster.node(ClusterFixture.N1).wanted(NodeEffect.Propose.class).stream()
                         .noneMatch(proposal -> proposal.command() instanceof Command.SetService set
-                                && set.reason().equals("no other node serves")),
+                                && set.reason().equals("no other node is forwarding")),
                 "that nothing is announced is no reason to bring a node back");
         comesBack(2);
         cluster.until(this::announced, LIMIT);

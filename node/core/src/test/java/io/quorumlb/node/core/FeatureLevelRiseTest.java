@@ -47,7 +47,7 @@ class FeatureLevelRiseTest {
         assertEquals(List.of(new NodeEffect.Propose(new Command.SetFeatureLevel(known))), raises());
         assertEquals("", heldBy(known));
         assertEquals(
-                "node n1 runs a version that has %1$d, node n2 runs a version that has %1$d, node n3 runs a version that has %1$d"
+                "node n1 supports only level %1$d, node n2 supports only level %1$d, node n3 supports only level %1$d"
                         .formatted(known),
                 heldBy(known + 1));
     }
@@ -57,7 +57,7 @@ class FeatureLevelRiseTest {
         restart(0);
         cluster.log.elect(ClusterFixture.N1);
         cluster.run(MINUTE);
-        assertEquals("node n3 runs a version that has 0", heldBy(1));
+        assertEquals("node n3 supports only level 0", heldBy(1));
         cluster.node(ClusterFixture.N3).frozen = true;
         cluster.run(MINUTE);
         assertTrue(heldBy(1).startsWith("node n3 unreachable for "), () -> heldBy(1));

@@ -178,7 +178,9 @@ class FlowReconcilerTest {
         assertTrue(took.compareTo(Duration.ofSeconds(3)) < 0, took::toString);
         cluster.run(TICK.multipliedBy(3));
         assertEquals(1, n2.report().datapath().repaired().total());
-        assertEquals(1, n2.said("somebody changed our flows: repairs 1").size());
+        assertEquals(
+                1,
+                n2.said("another program changed quorumlb flows; repairing 1").size());
         assertEquals(InstallState.CONVERGED, n2.web().state());
     }
 
@@ -211,7 +213,7 @@ class FlowReconcilerTest {
         assertEquals(0, n2.report().datapath().repaired().total());
         assertTrue(n2.report().problems().getFirst().contains("cookie=0xbad"), n2.report()::toString);
         assertEquals(0, changes(n2));
-        assertEquals(1, n2.said("flows of others").size(), "said once");
+        assertEquals(1, n2.said("foreign flow").size(), "said once");
     }
 
     @Test
@@ -312,7 +314,7 @@ class FlowReconcilerTest {
         assertEquals("br-lb.mgmt: connection refused", n2.report().datapath().detail());
         assertEquals(Optional.empty(), n2.web().installed(), "what it held is not known any more");
         cluster.run(Duration.ofSeconds(5));
-        assertEquals(1, n2.said("switch cannot be used").size(), "said once");
+        assertEquals(1, n2.said("switch unavailable").size(), "said once");
         n2.ovs.reachable = true;
         cluster.until(
                 () -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N2)
@@ -331,7 +333,8 @@ class FlowReconcilerTest {
         assertTrue(changes(n2) >= 3 && changes(n2) <= 6, "changes in 10 s: " + changes(n2));
         assertEquals(
                 1,
-                n2.said("switch does not hold what it was sent: 1 flows differ").size());
+                n2.said("switch does not hold the flows that were sent; 1 flows differ")
+                        .size());
         assertEquals(InstallState.INSTALLING, n2.web().state());
         n2.ovs.refusesSilently.clear();
         cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N2), Duration.ofSeconds(3));
@@ -346,7 +349,7 @@ class FlowReconcilerTest {
         assertEquals(1, n2.said("not proven active").size());
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of(), n2.wanted(NodeEffect.Withdraw.class));
-        assertEquals(List.of(), n2.said("switch cannot be used"));
+        assertEquals(List.of(), n2.said("switch unavailable"));
     }
 
     @Test

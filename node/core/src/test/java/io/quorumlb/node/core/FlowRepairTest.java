@@ -99,17 +99,17 @@ class FlowRepairTest {
         int changes = n2.wanted(NodeEffect.ChangeSwitch.class).size();
         assertTrue(changes <= RepairState.BURST + 30 / 2 + 1, "changes in 30 s: " + changes);
         assertTrue(changes >= 10, "changes in 30 s: " + changes);
-        assertEquals(1, n2.said("somebody keeps changing our flows").size());
+        assertEquals(1, n2.said("another program keeps changing quorumlb flows").size());
         assertEquals(
                 RepairState.SAME_FLOW_MAX,
-                n2.said("somebody changed our flows: repairs").size());
+                n2.said("another program changed quorumlb flows; repairing").size());
         assertTrue(datapath().contested());
         assertTrue(
                 n2.report().problems().stream().anyMatch(problem -> problem.contains("reg1=0x11")),
                 n2.report()::toString);
         cluster.run(Duration.ofSeconds(70));
         assertFalse(datapath().contested());
-        assertEquals(1, n2.said("nobody has changed our flows for a while").size());
+        assertEquals(1, n2.said("external flow changes have stopped").size());
         assertEquals(List.of(), n2.report().problems());
         assertEquals(InstallState.CONVERGED, n2.web().state());
     }
@@ -141,10 +141,11 @@ class FlowRepairTest {
         assertEquals(1, datapath().restarts());
         assertTrue(datapath().lastOutage().compareTo(Duration.ofMillis(200)) >= 0, datapath()::toString);
         assertTrue(datapath().lastOutage().compareTo(Duration.ofMillis(400)) < 0, datapath()::toString);
-        assertEquals(1, n2.said("switch has restarted").size());
+        assertEquals(1, n2.said("Open vSwitch restarted").size());
         assertEquals(
                 1,
-                n2.said("switch forwards again as committed, proven down_ms=").size());
+                n2.said("switch is forwarding again and its flows are verified down_ms=")
+                        .size());
         assertEquals(RepairCounts.NONE, datapath().repaired(), "a new switch is no repair");
         assertEquals(1, n2.state().datapath().outage().losses());
     }
@@ -164,7 +165,7 @@ class FlowRepairTest {
         n2.deliver(late);
         cluster.run(Duration.ofMillis(200));
         assertEquals(InstallState.NO_SWITCH, n2.web().state());
-        assertEquals(List.of(), n2.said("has kept its flows"));
+        assertEquals(List.of(), n2.said("kept its flows"));
         n2.ovs.reachable = true;
         cluster.until(() -> n2.ovs.flows.equals(before), Duration.ofMillis(200));
         assertEquals(1, datapath().restarts());
@@ -190,7 +191,7 @@ class FlowRepairTest {
         cluster.run(TICK);
         assertEquals(0, datapath().restarts());
         assertEquals(Duration.ZERO, datapath().lastOutage());
-        assertEquals(1, n2.said("has kept its flows").size());
+        assertEquals(1, n2.said("kept its flows").size());
     }
 
     private static SwitchDatabase database(String version, String failMode, List<String> controllers) {
@@ -213,9 +214,11 @@ class FlowRepairTest {
             n2.deliver(new NodeEvent.DatabaseRead(database("3.1.0", "", List.of("tcp:10.0.0.9:6653"))));
             cluster.run(TICK);
         }
-        assertEquals(1, n2.said("fail_mode must be secure, is not set").size());
+        assertEquals(1, n2.said("fail_mode must be secure but is not set").size());
         assertEquals(
-                1, n2.said("configured for the controller tcp:10.0.0.9:6653").size());
+                1,
+                n2.said("has the OpenFlow controller tcp:10.0.0.9:6653 configured")
+                        .size());
         assertEquals(2, n2.report().problems().size());
         n2.deliver(new NodeEvent.DatabaseRead(database("3.1.0", "secure", List.of())));
         cluster.run(TICK);
@@ -224,8 +227,7 @@ class FlowRepairTest {
         n2.deliver(new NodeEvent.DatabaseFailed("db.sock: no such file"));
         cluster.run(TICK);
         assertEquals(
-                List.of("the switch's database cannot be read: db.sock: no such file"),
-                n2.report().problems());
+                List.of("cannot read OVSDB: db.sock: no such file"), n2.report().problems());
         assertEquals("3.1.0", datapath().version(), "what it said last");
     }
 

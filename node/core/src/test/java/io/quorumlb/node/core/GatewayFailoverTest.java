@@ -136,8 +136,8 @@ class GatewayFailoverTest {
         successor.muted.add(NodeEffect.ReadSwitch.class);
         cluster.run(Duration.ofSeconds(4));
         assertTrue(successor.state().datapath().snapshot().isEmpty());
-        assertEquals(List.of(), cluster.node(N1).said("gateways proposed"));
-        assertEquals(List.of(), cluster.node(N1).said("gateway goes from"));
+        assertEquals(List.of(), cluster.node(N1).said("gateway assignment proposed"));
+        assertEquals(List.of(), cluster.node(N1).said("gateway owner changed"));
     }
 
     @Test

@@ -160,7 +160,7 @@ class GenerationProposerTest {
         leader.deliver(refused);
         cluster.run(Duration.ofSeconds(1));
         assertEquals(0, proposals(ClusterFixture.N1));
-        assertEquals(1, leader.said("generation refused").size());
+        assertEquals(1, leader.said("generation rejected").size());
     }
 
     /** Returns the leader's last proposal. */
@@ -236,7 +236,7 @@ class GenerationProposerTest {
         cluster.run(Duration.ofSeconds(10));
         assertEquals(before, cluster.generation());
         assertTrue(leader.report().problems().getFirst().startsWith("no leader"), leader.report()::toString);
-        assertTrue(leader.report().announced(), "forwarding goes on with the last generation");
+        assertTrue(leader.report().announced(), "forwarding continues with the last generation");
     }
 
     @Test

@@ -117,6 +117,6 @@ class HashFingerprintTest {
         assertTrue(HashFingerprint.changeBlocker(
                         cluster.node(ClusterFixture.N1).state(), SlotFunction.DP_HASH, cluster.now())
                 .orElseThrow()
-                .contains("n3 has not proven slot function DP_HASH: no such hash"));
+                .contains("n3 has not verified slot function DP_HASH: no such hash"));
     }
 }

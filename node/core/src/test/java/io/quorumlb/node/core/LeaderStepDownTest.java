@@ -32,7 +32,7 @@ class LeaderStepDownTest {
         NodeEffect.TransferLeadership effect =
                 n1.wanted(NodeEffect.TransferLeadership.class).getFirst();
         assertEquals(Optional.of(ClusterFixture.N2), effect.to());
-        assertEquals("hears 1 of 3 voters, a majority is 2", effect.reason());
+        assertEquals("receives gossip from 1 of 3 voters (2 required)", effect.reason());
         cluster.answers(ClusterFixture.BE1, false);
         cluster.until(
                 () -> cluster.proven(
@@ -118,7 +118,7 @@ class LeaderStepDownTest {
         NodeEffect.TransferLeadership effect =
                 n1.wanted(NodeEffect.TransferLeadership.class).getFirst();
         assertEquals(Optional.of(ClusterFixture.N3), effect.to());
-        assertEquals("node n2 hears nothing of the log from this leader", effect.reason());
+        assertEquals("node n2 receives no Raft log from this leader", effect.reason());
         cluster.until(() -> n1.state().leadership() instanceof Leadership.Leading, Duration.ofSeconds(25));
         cluster.run(Duration.ofSeconds(60));
         assertEquals(1, given(), "who leads next has tried it too, and it does not help");

@@ -157,8 +157,7 @@ class MaintenanceTest {
         cluster.run(Duration.ofSeconds(3));
         assertEquals(
                 Optional.of(
-                        "without n2 only n1 would be left, and 2 nodes must be for anything to change: n3 carries no"
-                                + " traffic (the other nodes do not hear it)"),
+                        "this would lose quorum (2 of 3 required): without n2, only n1 would remain; n3 is not forwarding (unreachable from the other nodes)"),
                 objection(N1, N2));
         cluster.node(N3).frozen = false;
         cluster.run(Duration.ofSeconds(3));
@@ -167,8 +166,7 @@ class MaintenanceTest {
         cluster.run(SOON);
         assertEquals(
                 Optional.of(
-                        "without n2 only n3 would be left, and 2 nodes must be for anything to change: n1 carries no"
-                                + " traffic (maintenance (new disk, by admin))"),
+                        "this would lose quorum (2 of 3 required): without n2, only n3 would remain; n1 is not forwarding (maintenance (new disk, by admin))"),
                 objection(N3, N2));
     }
 }

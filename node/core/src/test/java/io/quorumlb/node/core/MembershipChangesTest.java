@@ -140,8 +140,7 @@ class MembershipChangesTest {
         cluster.run(SECOND.multipliedBy(2));
         List<String> problems = cluster.node(N1).report().problems();
         assertTrue(
-                problems.contains(
-                        "node n3 has lost the log that it had, and must not vote: run 'lbctl node replace n3'"),
+                problems.contains("node n3 has lost its Raft log and must not vote; run 'lbctl node replace n3'"),
                 problems::toString);
         assertEquals("first folder of n3", member(N3).disk());
     }
@@ -153,7 +152,7 @@ class MembershipChangesTest {
         cluster.run(SECOND.multipliedBy(3));
         assertEquals(
                 Optional.of(
-                        "without n2 only n1 would be left, and 2 nodes must be for anything to change: n3 is not heard"),
+                        "this would lose quorum (2 of 2 required): without n2, only n1 would remain; n3 is unreachable"),
                 objection(N2));
         assertEquals(Optional.empty(), objection(N3), "who is gone may go");
     }

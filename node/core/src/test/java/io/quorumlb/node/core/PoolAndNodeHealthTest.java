@@ -79,7 +79,7 @@ class PoolAndNodeHealthTest {
         cluster.node(ClusterFixture.N3).frozen = true;
         settle();
         assertEquals(
-                new NodeHealth(ClusterFixture.N3, false, false, 0, "the other nodes do not hear it"),
+                new NodeHealth(ClusterFixture.N3, false, false, 0, "unreachable from the other nodes"),
                 nodes().getLast());
         assertTrue(nodes().getFirst().serving());
     }

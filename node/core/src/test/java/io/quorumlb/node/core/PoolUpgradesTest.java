@@ -88,7 +88,7 @@ class PoolUpgradesTest {
         cluster.run(Duration.ofSeconds(20));
         for (NodeId node : List.of(ClusterFixture.N1, ClusterFixture.N2)) {
             assertEquals(1, blockers(node).size(), blockers(node)::toString);
-            assertTrue(blockers(node).getFirst().startsWith("n3 has built another table: "), blockers(node)::toString);
+            assertTrue(blockers(node).getFirst().startsWith("n3 built a different table: "), blockers(node)::toString);
         }
         for (NodeId leader : List.of(ClusterFixture.N2, ClusterFixture.N3, ClusterFixture.N1)) {
             cluster.log.elect(leader);

@@ -132,8 +132,8 @@ class ProbeSchedulerTest {
         assertEquals(0, healths(ClusterFixture.N1, Health.DOWN));
         assertEquals(List.of(), fresh(ClusterFixture.N1), "what was seen before grows old");
         assertEquals(4, fresh(ClusterFixture.N2).size());
-        String sentence = "this node cannot ask who is up, for a reason of its own: too many open files";
-        assertEquals(List.of(sentence), n1.said("cannot ask"), "once");
+        String sentence = "this node cannot send probes because of a local error: too many open files";
+        assertEquals(List.of(sentence), n1.said("cannot send probes"), "once");
         assertEquals(List.of(sentence), n1.report().problems());
         assertEquals(
                 List.of(new DoctorFinding(ClusterFixture.N1.value(), FindingCode.CANNOT_ASK, sentence)),
@@ -155,7 +155,7 @@ class ProbeSchedulerTest {
         n1.trouble = Optional.of("internal error");
         cluster.run(Duration.ofSeconds(17));
         assertEquals(
-                List.of("this node cannot ask who is up, for a reason of its own: internal error"),
+                List.of("this node cannot send probes because of a local error: internal error"),
                 n1.report().problems());
     }
 

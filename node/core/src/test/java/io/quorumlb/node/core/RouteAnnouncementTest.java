@@ -75,7 +75,9 @@ class RouteAnnouncementTest {
         cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(5));
         cluster.run(Duration.ofSeconds(2));
         assertFalse(n1.report().announced());
-        assertEquals("next hop 10.10.0.1 has no MAC address", n1.report().notAnnouncedReason());
+        assertEquals(
+                "the MAC address of next hop 10.10.0.1 is unresolved",
+                n1.report().notAnnouncedReason());
         n1.network = ClusterFixture.network(ClusterFixture.N1);
         cluster.until(() -> n1.report().announced(), Duration.ofSeconds(2));
     }
@@ -86,7 +88,9 @@ class RouteAnnouncementTest {
         NodeDriver n1 = cluster.node(ClusterFixture.N1);
         n1.ovs.ports.remove("x-p3");
         cluster.until(() -> !n1.report().announced(), Duration.ofSeconds(3));
-        assertEquals("port x-p3 of segment p3 is not in the switch", n1.report().notAnnouncedReason());
+        assertEquals(
+                "port x-p3 of segment p3 is missing from the bridge",
+                n1.report().notAnnouncedReason());
         NodeDriver n2 = cluster.node(ClusterFixture.N2);
         var interfaces = new TreeMap<>(n2.network.interfaces());
         interfaces.remove("p2");

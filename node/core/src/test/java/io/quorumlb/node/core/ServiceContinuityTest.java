@@ -66,7 +66,7 @@ class ServiceContinuityTest {
         cluster.run(Duration.ofSeconds(6));
         ServiceHealth web = web(ClusterFixture.N1);
         assertEquals(List.of(State.DEGRADED, 3), List.of(web.state(), web.nodes()), web::toString);
-        assertEquals(List.of("node n1, n2, n3 may forward by an outdated table"), web.reasons());
+        assertEquals(List.of("node n1, n2, n3 may be forwarding with an outdated slot table"), web.reasons());
     }
 
     @Test
@@ -75,6 +75,7 @@ class ServiceContinuityTest {
         n3.muted.add(NodeEffect.ChangeSwitch.class);
         n3.ovs.flows.clear();
         cluster.run(Duration.ofSeconds(4));
-        assertEquals(List.of("not over node n3"), web(ClusterFixture.N1).reasons());
+        assertEquals(
+                List.of("node n3 is not forwarding"), web(ClusterFixture.N1).reasons());
     }
 }

@@ -72,8 +72,10 @@ class ServiceHealthEvaluatorTest {
         }
         settle();
         assertEquals(State.DOWN, web().state());
-        assertEquals("clients are refused", web().reasons().getFirst());
-        assertEquals("others that are out: 1", web().reasons().getLast());
+        assertEquals(
+                "no healthy members: client connections are rejected",
+                web().reasons().getFirst());
+        assertEquals("1 more not receiving traffic", web().reasons().getLast());
     }
 
     @Test
@@ -81,7 +83,7 @@ class ServiceHealthEvaluatorTest {
         cluster.node(ClusterFixture.N3).frozen = true;
         settle();
         assertEquals(State.DEGRADED, web().state());
-        assertEquals(List.of("not over node n3"), web().reasons());
+        assertEquals(List.of("node n3 is not forwarding"), web().reasons());
     }
 
     @Test
@@ -114,6 +116,8 @@ class ServiceHealthEvaluatorTest {
         }
         assertEquals(State.SERVING, web().state());
         assertEquals(List.of(1, 1), List.of(web().serving(), web().desired()));
-        assertEquals(List.of("be4 is not to serve and still does: 'lbctl pool plan web' says why"), web().reasons());
+        assertEquals(
+                List.of("be4 is drained or held down but still receives traffic; see 'lbctl pool plan web'"),
+                web().reasons());
     }
 }

@@ -54,7 +54,7 @@ class ServiceReadinessTest {
         assertEquals(InstallState.NOT_SERVING, n3.web().state());
         assertTrue(n3.web().detail().startsWith("sees 4 of 4 members of pool web down"), n3.web()::detail);
         assertEquals("out of service: " + n3.web().detail(), n3.report().notAnnouncedReason());
-        String blind = "n3 sees all 4 members of pool web down that a majority sees up";
+        String blind = "node n3 cannot reach any of the 4 members of pool web that a majority sees up";
         assertTrue(n3.report().problems().contains(blind), n3.report()::toString);
         assertTrue(n1.report().problems().contains(blind), "the leader names it too");
         assertFalse(n2.report().problems().contains(blind));
@@ -90,17 +90,17 @@ class ServiceReadinessTest {
     void aBlindObserverStaysNamedWhenASecondOneGoesBlind() {
         blind(n3, true);
         cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
-        String named = "n3 sees all 4 members of pool web down that a majority sees up";
+        String named = "node n3 cannot reach any of the 4 members of pool web that a majority sees up";
         blind(n2, true);
         cluster.run(Duration.ofSeconds(10));
         assertTrue(n1.report().problems().contains(named), n1.report()::toString);
         assertTrue(n3.report().problems().contains(named), n3.report()::toString);
-        assertEquals(List.of(), n1.said("observer sees again"));
+        assertEquals(List.of(), n1.said("reaches members again"));
 
         blind(n3, false);
         cluster.until(() -> !n1.report().problems().contains(named), Duration.ofSeconds(10));
-        assertEquals(1, n1.said("observer sees again: n3").size());
-        assertEquals(1, n3.said("observer sees again: n3").size());
+        assertEquals(1, n1.said("node n3 reaches members again").size());
+        assertEquals(1, n3.said("node n3 reaches members again").size());
     }
 
     @Test
@@ -110,9 +110,9 @@ class ServiceReadinessTest {
         blind(n1, true);
         blind(n2, true);
         cluster.run(Duration.ofSeconds(10));
-        assertEquals(List.of(), n1.said("observer sees again"));
-        assertEquals(1, n1.said("observer is not alone").size(), n1.said("observer")::toString);
-        assertFalse(n1.report().problems().toString().contains("n3 sees all"), n1.report()::toString);
+        assertEquals(List.of(), n1.said("reaches members again"));
+        assertEquals(1, n1.said("which confirms the observations of node").size(), n1.said("observer")::toString);
+        assertFalse(n1.report().problems().toString().contains("n3 cannot reach"), n1.report()::toString);
     }
 
     @Test
@@ -121,7 +121,7 @@ class ServiceReadinessTest {
         cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         assertEquals(List.of(), n3.report().problems());
         assertEquals(
-                "sees 1 of 4 members of pool web down that are committed as eligible: be1",
+                "cannot reach 1 of the 4 eligible members of pool web: be1",
                 n3.web().detail());
     }
 
@@ -134,7 +134,7 @@ class ServiceReadinessTest {
             cluster.run(Duration.ofSeconds(4));
         }
         assertTrue(in(ClusterFixture.N3));
-        assertEquals(List.of(), n3.said("wants to leave service"));
+        assertEquals(List.of(), n3.said("requesting to leave service"));
     }
 
     @Test
@@ -149,7 +149,8 @@ class ServiceReadinessTest {
         assertTrue(in(ClusterFixture.N1), "n2 is dead and n3 has left: n1 is the last");
         assertTrue(n1.report().announced());
         assertTrue(
-                n1.report().problems().stream().anyMatch(problem -> problem.startsWith("wants to leave service, not")),
+                n1.report().problems().stream()
+                        .anyMatch(problem -> problem.startsWith("asked to leave service, but the leader has not")),
                 n1.report()::toString);
     }
 
@@ -221,8 +222,7 @@ class ServiceReadinessTest {
                 LastCommit.millis(frozen.cluster()) + Duration.ofMinutes(125).toMillis());
         assertTrue(
                 verdict.matches(
-                        "FROZEN for \\d s, last commit (2 h 5 min ago|at an unknown time): no leader, so nothing can be"
-                                + " changed; forwarding goes on"),
+                        "FROZEN for \\d s, last commit (2 h 5 min ago|at an unknown time): no Raft leader, so changes are blocked; forwarding continues"),
                 verdict);
         cluster.log.elect(ClusterFixture.N2);
         cluster.run(SECOND);
@@ -237,7 +237,7 @@ class ServiceReadinessTest {
         n3.stations.remove(ClusterFixture.ROUTER);
         cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         assertEquals(
-                "no router answers on uplink",
+                "no router responds on uplink",
                 cluster.log.state().outOfService().get(ClusterFixture.N3));
         n3.stations.put(ClusterFixture.ROUTER, List.of(ClusterFixture.ROUTER_MAC));
         cluster.until(() -> n3.report().announced(), Duration.ofSeconds(10));

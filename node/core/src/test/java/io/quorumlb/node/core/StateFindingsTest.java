@@ -65,7 +65,7 @@ class StateFindingsTest {
                         new DoctorFinding(
                                 ClusterFixture.N2.value(),
                                 FindingCode.OPENFLOW_VERSION,
-                                "bridge br-lb: protocols is OpenFlow13,OpenFlow14, must have OpenFlow15: this node speaks no other version")),
+                                "bridge br-lb: protocols is OpenFlow13,OpenFlow14, must include OpenFlow15, the only version that the controller supports")),
                 findings(ClusterFixture.N2));
         for (String value : List.of("", "false")) {
             read(database(
@@ -74,7 +74,7 @@ class StateFindingsTest {
                     List.of(new DoctorFinding(
                             ClusterFixture.N2.value(),
                             FindingCode.IN_BAND,
-                            "bridge br-lb: other_config:disable-in-band is %s, must be true: the switch may add hidden flows of its own"
+                            "bridge br-lb: other_config:disable-in-band is %s, must be true; otherwise the switch may add hidden in-band flows"
                                     .formatted(value.isEmpty() ? "not set" : value))),
                     findings(ClusterFixture.N2));
         }
@@ -108,8 +108,8 @@ class StateFindingsTest {
         assertEquals(List.of(FindingCode.FLOWS_ALTERED), codes(ClusterFixture.N2));
         String sentence = found.getFirst().problem();
         assertTrue(
-                sentence.matches("somebody changed our flows, the last time \\d s ago: altered .* was .*;"
-                        + " put right since the controller's start: 0 deleted, 0 added, 1 altered"),
+                sentence.matches("another program changed quorumlb flows, last \\d s ago: altered .* was .*;"
+                        + " repaired since the controller started: 0 deleted, 0 added, 1 altered"),
                 sentence);
         assertEquals(List.of(), codes(ClusterFixture.N1));
         MonotonicTime later = cluster.now().plus(Duration.ofHours(1));
@@ -137,7 +137,7 @@ class StateFindingsTest {
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of(FindingCode.FOREIGN_FLOWS), codes(ClusterFixture.N2));
         String sentence = findings(ClusterFixture.N2).getFirst().problem();
-        assertTrue(sentence.startsWith("1 flows of others in the switch, first: "), sentence);
+        assertTrue(sentence.startsWith("1 foreign flows in the bridge, first: "), sentence);
         n2.ovs.flows.remove(key);
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of(), codes(ClusterFixture.N2));
@@ -157,7 +157,7 @@ class StateFindingsTest {
         n2.ovs.ports.remove("x-p2");
         cluster.run(Duration.ofSeconds(5));
         assertEquals(
-                List.of("port x-p2 of segment p2 is not in the switch"),
+                List.of("port x-p2 of segment p2 is missing from the bridge"),
                 findings(ClusterFixture.N2).stream()
                         .filter(finding -> finding.code() == FindingCode.PORT_MISSING)
                         .map(DoctorFinding::problem)
@@ -173,7 +173,7 @@ class StateFindingsTest {
         read(database(Optional.of(good), new TreeMap<>(), "n-handler-threads"));
         assertEquals(List.of(FindingCode.SWITCH_SETTING), codes(ClusterFixture.N2));
         assertEquals(
-                "other_config:n-revalidator-threads is not set in Open vSwitch's database",
+                "other_config:n-revalidator-threads is not set in OVSDB",
                 findings(ClusterFixture.N2).getFirst().problem());
         read(database(Optional.empty(), new TreeMap<>(), both));
         assertEquals(List.of(FindingCode.BRIDGE_MISSING), codes(ClusterFixture.N2));
@@ -219,7 +219,7 @@ class StateFindingsTest {
         cluster.cut.addAll(List.of("n1-n2", "n1-n3"));
         cluster.until(() -> codes(ClusterFixture.N1).contains(FindingCode.DEAF_LEADER), Duration.ofSeconds(10));
         assertEquals(
-                List.of("the leader hears 1 of 3 voters, a majority is 2"),
+                List.of("the leader receives gossip from 1 of 3 voters (2 required)"),
                 findings(ClusterFixture.N1).stream()
                         .filter(finding -> finding.code() == FindingCode.DEAF_LEADER)
                         .map(DoctorFinding::problem)

@@ -36,7 +36,7 @@ class VipCheckTest {
         "10.10.0.12, node 'n2'",
         "10.10.0.13, node 'n3'",
         "10.10.0.1, the next hop of node 'n1'",
-        "10.10.0.77, a machine (02:00:00:00:00:77) in the network towards clients",
+        "10.10.0.77, a host (02:00:00:00:00:77) on the uplink network",
     })
     void whatAMachineHasIsNoVip(String address, String holder) {
         var cluster = SimCluster.converged();
@@ -46,7 +46,7 @@ class VipCheckTest {
                         known -> known.put(IpAddress.parse("10.10.0.77"), MacAddress.parse("02:00:00:00:00:77")));
         cluster.run(SECOND.multipliedBy(3));
         assertEquals(
-                Optional.of("VIP %s is the address of %s, which would be cut off: take an address that no machine has"
+                Optional.of("VIP %s is in use by %s, which would become unreachable; choose an unused address"
                         .formatted(address, holder)),
                 objection(cluster.node(ClusterFixture.N1).state(), address));
     }
@@ -71,12 +71,12 @@ class VipCheckTest {
         assertEquals(Optional.empty(), objection(state, "172.30.0.99"));
         assertEquals(Optional.empty(), objection(state, "fd00:99::10"));
         assertEquals(
-                Optional.of("VIP 10.40.0.10 is in none of the networks for VIPs [172.30.0.0/24, fd00:99::/64]: "
-                        + "take one from there, or add its network to vipPrefixes in the configuration of every node"),
+                Optional.of(
+                        "VIP 10.40.0.10 is outside the allowed VIP prefixes [172.30.0.0/24, fd00:99::/64]; choose an address inside them, or add its prefix to vipPrefixes on every node"),
                 objection(state, "10.40.0.10"));
         assertEquals(
-                Optional.of("VIP 172.30.0.12 is the address of node 'n2', which would be cut off: "
-                        + "take an address that no machine has"),
+                Optional.of(
+                        "VIP 172.30.0.12 is in use by node 'n2', which would become unreachable; choose an unused address"),
                 objection(state, "172.30.0.12"));
     }
 

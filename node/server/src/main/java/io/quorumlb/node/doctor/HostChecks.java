@@ -115,7 +115,7 @@ final class HostChecks {
                 if (missing) {
                     add(
                             FindingCode.SWITCH_UNHEARD,
-                            "the kernel datapath has no upcall handler, so the switch forwards no new flows");
+                            "the kernel datapath has no upcall handler, so the switch forwards nothing");
                 }
             }
             case HostReading.Unknown<Boolean>(String reason) -> unknown("the kernel datapath's upcall handler", reason);

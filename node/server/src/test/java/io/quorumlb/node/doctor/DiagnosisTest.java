@@ -141,7 +141,7 @@ class DiagnosisTest {
 
     @Test
     void whatAllNodesFindOfTheServiceIsSaidOnceAndOfTheCluster() {
-        String sentence = "pool web has nobody for the clients of web-http: 0 of its 4 members take traffic";
+        String sentence = "web-http is down: pool web has no healthy members (0 of 4 eligible)";
         List.of(N1, N2, N3)
                 .forEach(node -> local.put(node, List.of(new DoctorFinding("", FindingCode.POOL_EMPTY, sentence))));
         assertEquals(List.of(" pool-empty: " + sentence), found());
@@ -174,10 +174,10 @@ class DiagnosisTest {
         tables.put(N3, new Digest("cd".repeat(32)));
         assertEquals(
                 List.of(
-                        " mixed-slots: the flow tables of nodes hash differently: abababababababab on n1 and n2,"
+                        " mixed-slots: the nodes' switches have different flow table hash fingerprints: abababababababab on n1 and n2,"
                                 + " cdcdcdcdcdcdcdcd on n3",
-                        " mixed-versions: nodes run different versions of the program: 1.0 on n1 and n3, 1.1 on n2",
-                        " mixed-switches: nodes have different versions of Open vSwitch: 3.1.0 on n1 and n2, 3.5.0 on"
+                        " mixed-versions: nodes run different quorumlb versions: 1.0 on n1 and n3, 1.1 on n2",
+                        " mixed-switches: nodes run different Open vSwitch versions: 3.1.0 on n1 and n2, 3.5.0 on"
                                 + " n3"),
                 found());
     }
@@ -186,8 +186,8 @@ class DiagnosisTest {
     void whoKnowsLessOfTheLogIsNamed() {
         levels.put(N3, 0);
         assertEquals(
-                List.of(" mixed-versions: nodes know different feature levels, and what needs more than the lowest is"
-                        + " refused: 0 on n3, 1 on n1 and n2"),
+                List.of(
+                        " mixed-versions: nodes support different feature levels, so features above the lowest level are rejected: 0 on n3, 1 on n1 and n2"),
                 found());
     }
 
@@ -195,10 +195,10 @@ class DiagnosisTest {
     @CsvSource(delimiter = '|', textBlock = """
             OFF | OFF | OFF |
             REQUIRE | REQUIRE | REQUIRE |
-            ACCEPT | OFF | OFF | off on n2 and n3, accept on n1; next: give n2 and n3 a section 'peers' with tls: accept
+            ACCEPT | OFF | OFF | off on n2 and n3, accept on n1; next: add a 'peers' section with tls: accept on n2 and n3
             ACCEPT | ACCEPT | ACCEPT | accept on n1 and n2 and n3; next: set peers.tls to speak on n1 and n2 and n3
             SPEAK | REQUIRE | SPEAK | speak on n1 and n3, require on n2; next: set peers.tls to require on n1 and n3
-            REQUIRE | ACCEPT | SPEAK | accept on n2, speak on n3, require on n1; nodes more than one step apart do not hear each other; next: set peers.tls to speak on n2
+            REQUIRE | ACCEPT | SPEAK | accept on n2, speak on n3, require on n1; nodes more than one step apart cannot communicate; next: set peers.tls to speak on n2
             """)
     void aClusterThatChangesOverIsToldTheNextStep(PeerTls n1, PeerTls n2, PeerTls n3, @Nullable String text) {
         tls.put(N1, n1);
@@ -207,7 +207,7 @@ class DiagnosisTest {
         assertEquals(
                 text == null
                         ? List.of()
-                        : List.of(" peer-tls: nodes do not require TLS of each other yet: peers.tls is " + text),
+                        : List.of(" peer-tls: the migration to peer TLS is incomplete: peers.tls is " + text),
                 found());
     }
 
@@ -237,7 +237,7 @@ class DiagnosisTest {
         leaderHears = heard(Duration.ofSeconds(6), Duration.ofSeconds(5));
         assertEquals(List.of(), found());
         leaderHears = heard(Duration.ofSeconds(6), Duration.ofMillis(5001));
-        String deaf = "n1 deaf-leader: the leader hears 1 of 3 voters, a majority is 2";
+        String deaf = "n1 deaf-leader: the leader receives gossip from 1 of 3 voters (2 required)";
         assertEquals(List.of(deaf), found());
         local.put(N1, List.of(new DoctorFinding("n1", FindingCode.DEAF_LEADER, "said by itself")));
         assertEquals(List.of("n1 deaf-leader: said by itself"), found());

@@ -133,9 +133,7 @@ class HostChecksTest {
     @Test
     void everyPortWithoutAGuardIsNamed() {
         guarded.remove("x-p2");
-        assertEquals(
-                List.of("n1 guard-missing: no nftables chain of policy drop is at the ingress hook of port x-p2"),
-                found());
+        assertEquals(List.of("n1 guard-missing: port x-p2 has no nftables ingress chain with policy drop"), found());
     }
 
     @Test
@@ -150,9 +148,9 @@ class HostChecksTest {
         space = new HostReading.Known<>(new DiskSpace("/data", usable * MIB, total * MIB));
         assertEquals(
                 full
-                        ? List.of(("n1 disk-nearly-full: the file system of /data has %d MiB of %d MiB usable,"
-                                        + " at least 10 %% and 256 MiB must be")
-                                .formatted(usable, total))
+                        ? List.of(
+                                ("n1 disk-nearly-full: the file system of /data has %d of %d MiB free; at least 10 %% and 256 MiB are required")
+                                        .formatted(usable, total))
                         : List.of(),
                 found());
     }
@@ -161,7 +159,7 @@ class HostChecksTest {
     void aSwitchThatTheKernelDoesNotKnowIsNamed() {
         unheard = new HostReading.Known<>(true);
         assertEquals(
-                List.of("n1 switch-unheard: the kernel has nobody to hand new packets to: the switch forwards nothing"),
+                List.of("n1 switch-unheard: the kernel datapath has no upcall handler, so the switch forwards nothing"),
                 found());
     }
 
@@ -170,8 +168,8 @@ class HostChecksTest {
         bird = Optional.of("BIRD cannot be reached at /run/bird/bird.ctl");
         assertEquals(List.of("n1 bird-down: BIRD cannot be reached at /run/bird/bird.ctl"), found());
         bird = Optional.empty();
-        watchdog = Optional.of("no watchdog watches /run/quorumlb/announce-lease");
-        assertEquals(List.of("n1 watchdog-missing: no watchdog watches /run/quorumlb/announce-lease"), found());
+        watchdog = Optional.of("no watchdog is monitoring /run/quorumlb/announce-lease");
+        assertEquals(List.of("n1 watchdog-missing: no watchdog is monitoring /run/quorumlb/announce-lease"), found());
     }
 
     @Test
@@ -187,21 +185,17 @@ class HostChecksTest {
         certificates =
                 CertificateReport.NONE.withClients(NOW.plus(Duration.ofDays(14)).minusSeconds(1));
         assertEquals(
-                List.of(
-                        "n1 certificate-ends: the certificate that clients see ends at 2030-01-16T03:04:04Z, in 13 days"),
+                List.of("n1 certificate-ends: the API certificate expires at 2030-01-16T03:04:04Z, in 13 days"),
                 found());
         certificates = CertificateReport.NONE.withClients(NOW);
-        assertEquals(
-                List.of("n1 certificate-ended: the certificate that clients see has ended at 2030-01-02T03:04:05Z"),
-                found());
+        assertEquals(List.of("n1 certificate-ended: the API certificate expired at 2030-01-02T03:04:05Z"), found());
     }
 
     @Test
     void aSecretThatEverybodyMayReadIsNamed() {
         secrets.add(Path.of("/etc/quorumlb/access/node.key"));
         assertEquals(
-                List.of(
-                        "n1 secrets-readable: everybody on this machine may read /etc/quorumlb/access/node.key, which has secrets in it"),
+                List.of("n1 secrets-readable: /etc/quorumlb/access/node.key contains secrets and is world-readable"),
                 found());
     }
 
@@ -209,8 +203,7 @@ class HostChecksTest {
     void theCertificateThatNodesSeeIsNamedAsWell() {
         certificates = CertificateReport.NONE.withPeers(NOW.plus(Duration.ofDays(3)), PeerTls.REQUIRE);
         assertEquals(
-                List.of(
-                        "n1 certificate-ends: the certificate that other nodes see ends at 2030-01-05T03:04:05Z, in 3 days"),
+                List.of("n1 certificate-ends: the peer certificate expires at 2030-01-05T03:04:05Z, in 3 days"),
                 found());
     }
 
@@ -232,8 +225,8 @@ class HostChecksTest {
                 stranger("10.0.0.9:1", Duration.ofMinutes(1)));
         assertEquals(
                 List.of(
-                        "n1 peer-refused: 10.0.0.9:1, port raft, was refused, for the 4. time at 2030-01-02T03:03:05Z: it speaks plain text",
-                        "n1 peer-refused: 10.0.0.8:1, port raft, was refused, for the 4. time at 2030-01-02T02:05:05Z: it speaks plain text"),
+                        "n1 peer-refused: rejected 10.0.0.9:1 on port raft (count 4, last at 2030-01-02T03:03:05Z): it speaks plain text",
+                        "n1 peer-refused: rejected 10.0.0.8:1 on port raft (count 4, last at 2030-01-02T02:05:05Z): it speaks plain text"),
                 found());
         strangers = Collections.nCopies(6, stranger("10.0.0.9:1", Duration.ZERO));
         assertEquals(5, found().size());
@@ -245,8 +238,7 @@ class HostChecksTest {
         Instant seen = NOW.minus(Duration.ofMinutes(59));
         step = Optional.of(new ClockStep(seen, Duration.ofMillis(millis)));
         assertEquals(
-                List.of("n1 clock-step: the wall clock was moved %s, seen at 2030-01-02T02:05:05Z".formatted(text)),
-                found());
+                List.of("n1 clock-step: the wall clock stepped %s at 2030-01-02T02:05:05Z".formatted(text)), found());
         step = Optional.of(new ClockStep(NOW.minus(Duration.ofMinutes(61)), Duration.ofMillis(millis)));
         assertEquals(List.of(), found());
     }
@@ -262,9 +254,9 @@ class HostChecksTest {
                 List.of(
                         "n1 not-examined: whether TX checksum offload of interface uplink is on is not known: no such"
                                 + " interface",
-                        "n1 not-examined: whether the ingress guard is loaded is not known: not permitted",
-                        "n1 not-examined: net.ipv4.ip_forward is not known: denied",
-                        "n1 not-examined: the room for the data directory is not known: gone"),
+                        "n1 not-examined: could not check the nftables ingress guard: not permitted",
+                        "n1 not-examined: could not check net.ipv4.ip_forward: denied",
+                        "n1 not-examined: could not check the free space of the data directory: gone"),
                 found(new HostReading.Unknown<>("not permitted")));
     }
 }

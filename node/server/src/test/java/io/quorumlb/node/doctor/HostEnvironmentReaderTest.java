@@ -110,12 +110,12 @@ class HostEnvironmentReaderTest {
 
     @Test
     void aWatchdogIsThereAsLongAsItWrites() throws IOException {
-        assertTrue(read(List.of()).watchdog().orElse("").startsWith("no watchdog watches "));
+        assertTrue(read(List.of()).watchdog().orElse("").startsWith("no watchdog is monitoring "));
         write("lease.watch", "0 7\n");
         Path watched = directory.resolve("lease.watch");
         Files.setLastModifiedTime(watched, FileTime.from(Instant.EPOCH.minusSeconds(2)));
         assertEquals(Optional.empty(), read(List.of()).watchdog());
         Files.setLastModifiedTime(watched, FileTime.from(Instant.EPOCH.minusSeconds(60)));
-        assertTrue(read(List.of()).watchdog().orElse("").endsWith("has been silent for 60 s"));
+        assertTrue(read(List.of()).watchdog().orElse("").endsWith("has not run for 60 s"));
     }
 }

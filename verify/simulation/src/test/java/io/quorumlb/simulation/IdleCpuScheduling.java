@@ -8,13 +8,13 @@ import org.junit.platform.launcher.LauncherSessionListener;
  * Runs this JVM's tests at the lowest CPU priority. They only compute in virtual time, while concurrent tests with real
  * switches and packets are sensitive to delay.
  */
-public final class LeftoverProcessorTime implements LauncherSessionListener {
-    /** Said to the JVMs that run the tests: Maven's own looks through the classes by a session, too. */
-    private static final String WANTED = "quorumlb.leftover";
+public final class IdleCpuScheduling implements LauncherSessionListener {
+    /** Set only in the test JVMs, because Maven opens a launcher session of its own to discover the tests. */
+    private static final String ENABLED_PROPERTY = "quorumlb.leftover";
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
-        if (!Boolean.getBoolean(WANTED)) {
+        if (!Boolean.getBoolean(ENABLED_PROPERTY)) {
             return;
         }
         String self = Long.toString(ProcessHandle.current().pid());
@@ -24,7 +24,7 @@ public final class LeftoverProcessorTime implements LauncherSessionListener {
                     .start()
                     .waitFor();
         } catch (IOException e) {
-            System.err.println("simulation: takes processor time from other tests: " + e.getMessage());
+            System.err.println("simulation: could not lower the CPU priority: " + e.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
