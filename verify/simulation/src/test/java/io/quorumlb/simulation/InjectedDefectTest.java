@@ -24,10 +24,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -73,6 +75,25 @@ class InjectedDefectTest {
 
         inject(UnaryOperator.identity());
         until("both serve", () -> services().stream().allMatch(ServiceHealth.State.SERVING::equals));
+    }
+
+    @Test
+    void convergenceCheckDetectsFlowsOfDeletedListener() {
+        setUp();
+        SimNode node = world.nodes().getFirst();
+        List<Flow> before = node.ovs.flows();
+        assertEquals(Optional.empty(), SwitchChecks.deletedListenerFlow(before, listenerIds()));
+
+        write(new Command.DeleteListener("other"));
+        assertTrue(SwitchChecks.deletedListenerFlow(before, listenerIds()).isPresent());
+        until(
+                "the switch drops the listener's flows",
+                () -> SwitchChecks.deletedListenerFlow(node.ovs.flows(), listenerIds())
+                        .isEmpty());
+    }
+
+    private Set<Integer> listenerIds() {
+        return world.checks.canon.latest().model().listeners().keySet();
     }
 
     private static ClusterState withDuplicateMember(ClusterState state) {

@@ -20,39 +20,34 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every test that the protocol and architecture pages name exists, and every simulation invariant is documented. */
+/** Every test that the protocol pages name exists, and every simulation invariant is documented. */
 class ProtocolDocsTest {
     private static final Path ROOT = Repository.ROOT;
+    private static final Path PROTOCOL = ROOT.resolve("docs/internals/protocol");
     private static final Pattern NAMED = Pattern.compile("`(\\w+Test)?(?:\\.(\\w+))?`");
     private static final Pattern ROW = Pattern.compile("^\\| `([A-Z_]+)` \\|", Pattern.MULTILINE);
 
     private static final Map<String, Path> TESTS = tests();
 
-    private static String page(String name) throws IOException {
-        return Files.readString(ROOT.resolve("docs").resolve(name));
-    }
-
-    /** Returns what follows a heading, up to the next large one; the whole page without one. */
-    private static String part(String page, String heading) {
-        if (heading.isEmpty()) {
-            return page;
+    /** Returns the table rows of all pages that name tests. */
+    private static List<String> tableRows() throws IOException {
+        List<String> rows = new ArrayList<>();
+        try (Stream<Path> pages = Files.list(PROTOCOL)) {
+            for (Path page : pages.toList()) {
+                Files.readAllLines(page).stream()
+                        .filter(line -> line.startsWith("|"))
+                        .forEach(rows::add);
+            }
         }
-        int start = page.indexOf("\n" + heading + "\n");
-        return page.substring(start, page.indexOf("\n## ", start));
+        return rows;
     }
 
-    @ParameterizedTest
-    @CsvSource({"protocol.md, ''", "architecture.md, '### Limits'"})
-    void everyTestThatThePageNamesExists(String name, String heading) throws IOException {
+    @Test
+    void everyNamedTestExists() throws IOException {
         List<String> missing = new ArrayList<>();
         int named = 0;
-        for (String line : part(page(name), heading)
-                .lines()
-                .filter(one -> one.startsWith("|"))
-                .toList()) {
+        for (String line : tableRows()) {
             Optional<String> source = Optional.empty();
             Matcher found = NAMED.matcher(line);
             while (found.find()) {
@@ -76,9 +71,11 @@ class ProtocolDocsTest {
     }
 
     @Test
-    void everyInvariantOfTheSimulationIsOnThePage() throws IOException {
+    void everySimulationInvariantIsDocumented() throws IOException {
         SortedSet<String> rows = new TreeSet<>();
-        ROW.matcher(page("protocol.md")).results().forEach(row -> rows.add(row.group(1)));
+        ROW.matcher(Files.readString(PROTOCOL.resolve("simulation.md")))
+                .results()
+                .forEach(row -> rows.add(row.group(1)));
         SortedSet<String> invariants =
                 Stream.of(Invariant.values()).map(Enum::name).collect(Collectors.toCollection(TreeSet::new));
         assertEquals(invariants, rows);

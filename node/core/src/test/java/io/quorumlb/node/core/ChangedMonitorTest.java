@@ -54,7 +54,8 @@ class ChangedMonitorTest {
                 .getFirst();
         assertEquals(ServiceHealth.State.DEGRADED, told.state());
         assertEquals(
-                List.of("be1, be2, be3, ... still serve: probe, seen by 3 of 3 nodes; 'lbctl pool plan web' says why"),
+                List.of(
+                        "be1, be2, be3, ... still receive traffic: probe, seen by 3 of 3 nodes; see 'lbctl pool plan web'"),
                 told.reasons());
         cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3);
         cluster.log.elect(ClusterFixture.N2);

@@ -194,7 +194,9 @@ class DigestAgreementTest {
         assertEquals(InstallState.DIVERGED, node.web().state());
         assertEquals("", node.report().wantsOut(), "not before 3 s");
         run(Duration.ofSeconds(2));
-        assertTrue(node.report().wantsOut().startsWith("diverged: built 0a16713c5a9eb94d"), node.report()::wantsOut);
+        assertTrue(
+                node.report().wantsOut().startsWith("diverged: this node built digest 0a16713c5a9eb94d"),
+                node.report()::wantsOut);
         assertTrue(node.report().announced(), "until it is granted");
         log.operator(new Command.SetService(
                 ClusterFixture.N1,

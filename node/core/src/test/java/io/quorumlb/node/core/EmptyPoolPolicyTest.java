@@ -130,7 +130,10 @@ class EmptyPoolPolicyTest {
         comesBack(3);
         assertFalse(cluster.log.state().empty(ClusterFixture.WEB));
         assertEquals(
-                1, cluster.node(ClusterFixture.N2).said("is no longer empty").size());
+                1,
+                cluster.node(ClusterFixture.N2)
+                        .said("has eligible members again")
+                        .size());
     }
 
     @Test

@@ -70,9 +70,9 @@ class FlowRepairTest {
         n2.deliver(new NodeEvent.FlowsModified());
         cluster.run(Duration.ofSeconds(1));
         assertEquals(new RepairCounts(1, 1, 1), datapath().repaired());
-        assertEquals(1, n2.said("repairs 1: deleted cookie=").size());
-        assertEquals(1, n2.said("repairs 1: added cookie=").size());
-        assertEquals(1, n2.said("repairs 1: altered cookie=").size());
+        assertEquals(1, n2.said("repairing 1: deleted cookie=").size());
+        assertEquals(1, n2.said("repairing 1: added cookie=").size());
+        assertEquals(1, n2.said("repairing 1: altered cookie=").size());
         assertFalse(datapath().contested());
         assertEquals(InstallState.CONVERGED, n2.web().state());
     }
@@ -222,7 +222,7 @@ class FlowRepairTest {
         assertEquals(2, n2.report().problems().size());
         n2.deliver(new NodeEvent.DatabaseRead(database("3.1.0", "secure", List.of())));
         cluster.run(TICK);
-        assertEquals(2, n2.said("no longer: bridge br-lb").size());
+        assertEquals(2, n2.said("resolved: bridge br-lb").size());
         assertEquals(List.of(), n2.report().problems());
         n2.deliver(new NodeEvent.DatabaseFailed("db.sock: no such file"));
         cluster.run(TICK);

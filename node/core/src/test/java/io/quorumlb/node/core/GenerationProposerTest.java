@@ -235,7 +235,7 @@ class GenerationProposerTest {
         cluster.answers(ClusterFixture.BE1, false);
         cluster.run(Duration.ofSeconds(10));
         assertEquals(before, cluster.generation());
-        assertTrue(leader.report().problems().getFirst().startsWith("no leader"), leader.report()::toString);
+        assertTrue(leader.report().problems().getFirst().startsWith("no Raft leader"), leader.report()::toString);
         assertTrue(leader.report().announced(), "forwarding continues with the last generation");
     }
 

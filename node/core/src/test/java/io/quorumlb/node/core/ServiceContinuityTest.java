@@ -66,7 +66,7 @@ class ServiceContinuityTest {
         cluster.run(Duration.ofSeconds(6));
         ServiceHealth web = web(ClusterFixture.N1);
         assertEquals(List.of(State.DEGRADED, 3), List.of(web.state(), web.nodes()), web::toString);
-        assertEquals(List.of("node n1, n2, n3 may be forwarding with an outdated slot table"), web.reasons());
+        assertEquals(List.of("nodes n1, n2, n3 may be forwarding with an outdated slot table"), web.reasons());
     }
 
     @Test

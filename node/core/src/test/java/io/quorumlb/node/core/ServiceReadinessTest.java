@@ -52,7 +52,8 @@ class ServiceReadinessTest {
         assertEquals(before, cluster.generation());
         assertFalse(in(ClusterFixture.N3));
         assertEquals(InstallState.NOT_SERVING, n3.web().state());
-        assertTrue(n3.web().detail().startsWith("sees 4 of 4 members of pool web down"), n3.web()::detail);
+        assertTrue(
+                n3.web().detail().startsWith("cannot reach 4 of the 4 eligible members of pool web"), n3.web()::detail);
         assertEquals("out of service: " + n3.web().detail(), n3.report().notAnnouncedReason());
         String blind = "node n3 cannot reach any of the 4 members of pool web that a majority sees up";
         assertTrue(n3.report().problems().contains(blind), n3.report()::toString);

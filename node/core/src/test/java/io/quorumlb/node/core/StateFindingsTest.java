@@ -127,7 +127,7 @@ class StateFindingsTest {
             n2.deliver(new NodeEvent.FlowsModified());
             cluster.run(Duration.ofSeconds(3));
         }
-        assertEquals(List.of(FindingCode.FLOWS_ALTERED, FindingCode.FLOWS_CONTESTED), codes(ClusterFixture.N2));
+        assertEquals(List.of(FindingCode.FLOWS_CONTESTED, FindingCode.FLOWS_ALTERED), codes(ClusterFixture.N2));
     }
 
     @Test
@@ -197,7 +197,9 @@ class StateFindingsTest {
         cluster.run(Duration.ofMillis(100));
         assertEquals(
                 List.of(new DoctorFinding(
-                        ClusterFixture.N2.value(), FindingCode.ANNOUNCER, "BIRD cannot be reached at bird.ctl")),
+                        ClusterFixture.N2.value(),
+                        FindingCode.ANNOUNCER,
+                        "route announcer: BIRD cannot be reached at bird.ctl")),
                 findings(ClusterFixture.N2));
     }
 

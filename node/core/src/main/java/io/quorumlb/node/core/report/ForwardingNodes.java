@@ -152,7 +152,7 @@ public final class ForwardingNodes {
                 .ifPresent(gap -> nodes.computeIfAbsent(gap.reason(), _ -> new ArrayList<>())
                         .add(node)));
         return nodes.entrySet().stream()
-                .map(entry -> "node %s: %s".formatted(names(entry.getValue()), entry.getKey()))
+                .map(entry -> "%s: %s".formatted(names(entry.getValue()), entry.getKey()))
                 .toList();
     }
 
@@ -184,7 +184,9 @@ public final class ForwardingNodes {
                 .findFirst();
     }
 
+    /** Returns "node n1" or "nodes n1, n2". */
     static String names(List<NodeId> nodes) {
-        return nodes.stream().map(NodeId::value).collect(Collectors.joining(", "));
+        return (nodes.size() == 1 ? "node " : "nodes ")
+                + nodes.stream().map(NodeId::value).collect(Collectors.joining(", "));
     }
 }

@@ -104,8 +104,7 @@ public final class ServiceHealthEvaluator {
         }
         List<NodeId> outdated = forwarding.outdated(listener);
         if (!outdated.isEmpty()) {
-            reasons.add(
-                    "node %s may be forwarding with an outdated slot table".formatted(ForwardingNodes.names(outdated)));
+            reasons.add("%s may be forwarding with an outdated slot table".formatted(ForwardingNodes.names(outdated)));
         }
         State found = reasons.isEmpty() ? State.SERVING : State.DEGRADED;
         reasons.addAll(pool.kept);
@@ -118,8 +117,7 @@ public final class ServiceHealthEvaluator {
             reasons.add("no node is announcing the VIP with a verified slot table; see 'lbctl cluster status'");
         }
         if (!forwarding.silent().isEmpty()) {
-            reasons.add("node %s is unreachable but may still be forwarding"
-                    .formatted(ForwardingNodes.names(forwarding.silent())));
+            reasons.add("unreachable %s may still be forwarding".formatted(ForwardingNodes.names(forwarding.silent())));
         }
         return reasons;
     }
