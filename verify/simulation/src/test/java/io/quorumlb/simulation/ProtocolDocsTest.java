@@ -86,14 +86,14 @@ class ProtocolDocsTest {
         return file == null ? Optional.empty() : Optional.of(Files.readString(file));
     }
 
-    /** The sources of all modules' tests, by their names. */
+    /** Returns the test sources of all modules by file name. A module is at most two levels below the root. */
     private static Map<String, Path> tests() {
         var tests = new TreeMap<String, Path>();
-        try (Stream<Path> modules = Files.list(ROOT)) {
-            for (Path folder : modules.map(module -> module.resolve("src/test/java"))
+        try (Stream<Path> modules = Files.walk(ROOT, 2)) {
+            for (Path directory : modules.map(module -> module.resolve("src/test/java"))
                     .filter(Files::isDirectory)
                     .toList()) {
-                try (Stream<Path> files = Files.walk(folder)) {
+                try (Stream<Path> files = Files.walk(directory)) {
                     files.forEach(file -> tests.put(file.getFileName().toString(), file));
                 }
             }

@@ -86,7 +86,8 @@ class BgpSessionStatusTest {
         setSessions(false, N1, N2, N3);
         assertEquals(State.DOWN, services().getFirst().state());
         assertEquals(
-                List.of("on n1, n2, n3 " + NO_SESSION), services().getFirst().reasons());
+                List.of("nodes n1, n2, n3: " + NO_SESSION),
+                services().getFirst().reasons());
         NodeDriver n1 = cluster.node(N1);
         assertFalse(n1.report().announced());
         assertEquals(NO_SESSION, n1.report().notAnnouncedReason());
@@ -104,7 +105,7 @@ class BgpSessionStatusTest {
         setSessions(false, N3);
         ServiceHealth web = services().getFirst();
         assertEquals(List.of(State.DEGRADED, 2), List.of(web.state(), web.nodes()));
-        assertEquals(List.of("node n3 is not forwarding", "on n3 " + NO_SESSION), web.reasons());
+        assertEquals(List.of("node n3 is not forwarding", "node n3: " + NO_SESSION), web.reasons());
         assertEquals(Optional.empty(), objection(N3));
     }
 

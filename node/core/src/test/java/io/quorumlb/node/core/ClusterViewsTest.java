@@ -66,7 +66,7 @@ class ClusterViewsTest {
                 .map(heard -> heard.report().problems())
                 .orElseGet(List::of)
                 .stream()
-                .filter(problem -> problem.startsWith("the certificate"))
+                .filter(problem -> problem.contains(" certificate "))
                 .toList();
     }
 
@@ -160,7 +160,7 @@ class ClusterViewsTest {
         cluster.log.operator(Command.setMemberWeight("web", "be1", 3));
         cluster.run(Duration.ofSeconds(1));
         assertEquals(
-                "NOT CONVERGED 2/3: n3 has generation %d of pool web, this node %d".formatted(before, before + 1),
+                "NOT CONVERGED 2/3: n3 is at generation %d of pool web, this node at %d".formatted(before, before + 1),
                 verdict());
     }
 

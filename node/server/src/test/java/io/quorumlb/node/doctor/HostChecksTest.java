@@ -252,7 +252,7 @@ class HostChecksTest {
         differences = new HostReading.Unknown<>("no answer");
         assertEquals(
                 List.of(
-                        "n1 not-examined: whether TX checksum offload of interface uplink is on is not known: no such"
+                        "n1 not-examined: could not check whether TX checksum offload of interface uplink is on: no such"
                                 + " interface",
                         "n1 not-examined: could not check the nftables ingress guard: not permitted",
                         "n1 not-examined: could not check net.ipv4.ip_forward: denied",

@@ -90,7 +90,7 @@ class HostEnvironmentReaderTest {
     void whoIsAbsentIsSaidToBe() {
         HostEnvironment found = read(List.of("datapath is system"));
         String bird = found.bird().orElse("");
-        assertTrue(bird.startsWith("BIRD cannot be reached at " + directory.resolve("bird.ctl")), bird);
+        assertTrue(bird.startsWith("cannot reach BIRD at " + directory.resolve("bird.ctl")), bird);
         assertEquals(new HostReading.Known<>(List.of("datapath is system")), found.differences());
         assertInstanceOf(HostReading.Unknown.class, found.offloads().get("qlb-none"));
         assertInstanceOf(HostReading.Unknown.class, found.receiveOffloads().get("qlb-port"));
