@@ -31,7 +31,7 @@ final class Election {
 
     private enum Stage {
         NONE,
-        TRIAL,
+        PRE_VOTE,
         VOTE
     }
 
@@ -98,7 +98,7 @@ final class Election {
         stage = Stage.NONE;
         host.onLeaderLost();
         if (disk.voter()) {
-            stage = Stage.TRIAL;
+            stage = Stage.PRE_VOTE;
             votes.clear();
             votes.add(self);
             host.sendAll(new LogMessage.PreVoteRequest(disk.term(), disk.lastIndex(), disk.lastTerm()));
@@ -132,7 +132,7 @@ final class Election {
             return;
         }
         switch (stage) {
-            case TRIAL -> startElection();
+            case PRE_VOTE -> startElection();
             case VOTE -> {
                 stage = Stage.NONE;
                 host.onElected();
@@ -172,7 +172,7 @@ final class Election {
     }
 
     void handleVote(NodeId from, LogMessage.PreVoteResponse vote) {
-        if (vote.granted() && vote.requestTerm() == disk.term() && stage == Stage.TRIAL) {
+        if (vote.granted() && vote.requestTerm() == disk.term() && stage == Stage.PRE_VOTE) {
             votes.add(from);
             countVotes();
         }

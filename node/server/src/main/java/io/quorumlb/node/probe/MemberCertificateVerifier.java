@@ -13,7 +13,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Verifies a member's certificate and describes any problem in operator terms. */
-final class MemberTrustManager extends X509ExtendedTrustManager {
+final class MemberCertificateVerifier extends X509ExtendedTrustManager {
     private static final int DIGITAL_SIGNATURE = 0;
     private static final int KEY_ENCIPHERMENT = 2;
     private static final int NAMES_MAX = 3;
@@ -25,7 +25,7 @@ final class MemberTrustManager extends X509ExtendedTrustManager {
      *
      * @param delegate verifies the chain against the trusted CAs; empty accepts every certificate
      */
-    MemberTrustManager(Optional<X509ExtendedTrustManager> delegate) {
+    MemberCertificateVerifier(Optional<X509ExtendedTrustManager> delegate) {
         this.delegate = delegate;
     }
 
