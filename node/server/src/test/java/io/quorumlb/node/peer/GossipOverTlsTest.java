@@ -116,7 +116,7 @@ class GossipOverTlsTest {
                 PeerLinks links = links(n1, peer.address())) {
             await(() -> !refusedByN1.isEmpty());
             assertEquals(
-                    "its certificate is that of node 'n3', node 'n2' was called",
+                    "its certificate is for node 'n3', but the connection was made to node 'n2'",
                     refusedByN1.getFirst().message());
             assertTrue(links.connected().isEmpty());
         }
@@ -131,7 +131,7 @@ class GossipOverTlsTest {
             await(() -> !peer.refused.isEmpty());
             RejectedPeer told = peer.refused.getFirst();
             assertEquals(PeerRejectionReason.IMPOSTOR, told.reason());
-            assertEquals("the caller says it is node 'n1', its certificate is that of node 'n3'", told.message());
+            assertEquals("the caller claims to be node 'n1', but its certificate is for node 'n3'", told.message());
             assertTrue(told.address().startsWith("127.0.0.1:"), told::toString);
             assertTrue(peer.tally.counters().rejected().getOrDefault(PeerRejectionReason.IMPOSTOR, 0L) > 0);
             assertTrue(links.connected().isEmpty());

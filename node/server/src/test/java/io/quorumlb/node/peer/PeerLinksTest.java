@@ -141,7 +141,7 @@ class PeerLinksTest {
             assertFalse(none.getAnswered());
             assertEquals("not connected", none.getReason());
             assertEquals(
-                    "there is no way to it",
+                    "no link to the node",
                     links.call(N3, PeerRequest.counters(wanted), limit)
                             .get(30, TimeUnit.SECONDS)
                             .getReason());
@@ -167,7 +167,7 @@ class PeerLinksTest {
             String refused = links.call(N2, PeerRequest.trace(packet), limit)
                     .get(30, TimeUnit.SECONDS)
                     .getTrouble();
-            assertTrue(refused.startsWith("not answered: "), refused);
+            assertTrue(refused.startsWith("request failed: "), refused);
             assertEquals(1, refusals(peer, PeerRejectionReason.MALFORMED));
             peer.tracer = _ -> {
                 awaitUninterruptibly(busy);
@@ -175,14 +175,14 @@ class PeerLinksTest {
             };
             NodeTrace late = links.call(N2, PeerRequest.trace(packet), Duration.ofMillis(50))
                     .get(30, TimeUnit.SECONDS);
-            assertEquals(List.of("n2", "no answer in time"), List.of(late.getNode(), late.getTrouble()));
+            assertEquals(List.of("n2", "request timed out"), List.of(late.getNode(), late.getTrouble()));
             busy.countDown();
             peer.close();
             await("lost", () -> links.connected().isEmpty());
             NodeTrace none = links.call(N2, PeerRequest.trace(packet), limit).get(30, TimeUnit.SECONDS);
             assertEquals(List.of("n2", "not connected"), List.of(none.getNode(), none.getTrouble()));
             assertEquals(
-                    "there is no way to it",
+                    "no link to the node",
                     links.call(N3, PeerRequest.trace(packet), limit)
                             .get(30, TimeUnit.SECONDS)
                             .getTrouble());

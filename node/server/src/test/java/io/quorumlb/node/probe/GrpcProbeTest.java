@@ -54,7 +54,7 @@ class GrpcProbeTest {
         "'', true, SERVING in \\d+ ms",
         "shop.Cart, true, SERVING in \\d+ ms",
         "shop.Stock, false, NOT_SERVING in \\d+ ms",
-        "shop.Till, false, does not know service 'shop\\.Till' \\(NOT_FOUND\\)"
+        "shop.Till, false, unknown service 'shop\\.Till' \\(NOT_FOUND\\)"
     })
     void theHealthServiceDecides(String service, boolean up, String pattern) throws Exception {
         Server server = server(InsecureServerCredentials.create(), health());
@@ -73,7 +73,7 @@ class GrpcProbeTest {
                     server,
                     new MonitorCheck.Grpc("", Optional.empty()),
                     false,
-                    "has no health service \\(UNIMPLEMENTED\\)");
+                    "no health service \\(UNIMPLEMENTED\\)");
             says(server, TestObjects.http("/"), false, "4\\d\\d in \\d+ ms");
         } finally {
             server.shutdownNow();
@@ -114,7 +114,7 @@ class GrpcProbeTest {
     void aServerOfHttp1IsNamed() throws Exception {
         try (LoopbackServer server = LoopbackServer.answeringAtOnce("HTTP/1.1 400 Bad Request\r\n\r\n")) {
             assertEquals(
-                    new ProbeResult(false, "answers over HTTP/1, not gRPC"),
+                    new ProbeResult(false, "responds with HTTP/1, not gRPC"),
                     LocalProbes.probe(new MonitorCheck.Grpc("", Optional.empty()), server.port()));
         }
     }

@@ -131,13 +131,13 @@ class HttpProbeTest {
     @ParameterizedTest
     @CsvSource({
         "'HTTP/1.1 400 Bad Request\r\n\r\n<center>The plain HTTP request was sent to HTTPS port</center>', 400 in",
-        "'\u0015\u0003\u0001\u0000\u0002\u0002F', the port speaks"
+        "'\u0015\u0003\u0001\u0000\u0002\u0002F', the port expects"
     })
     void aPortThatSpeaksTlsIsNamed(String answer, String start) throws IOException {
         try (LoopbackServer server = LoopbackServer.answering(answer)) {
             ProbeResult result = LocalProbes.probe(TestObjects.http("/"), server.port());
             assertTrue(result.detail().startsWith(start), result.detail());
-            assertTrue(result.detail().endsWith("the port speaks TLS, not plain text"), result.detail());
+            assertTrue(result.detail().endsWith("the port expects TLS, not plain text"), result.detail());
         }
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Probe results of a real process that has local errors, for healthy and unhealthy members. */
 class LocalProbeErrorTest {
-    private static final String NOT_MADE = "NotMade[trouble=cannot send from ";
+    private static final String NOT_SENT = "NotSent[error=cannot send from ";
 
     /** Another machine on a cable, with a firewall for each port. Both are gone with the shell. */
     private static final String TWO_MACHINES = """
@@ -68,9 +68,9 @@ class LocalProbeErrorTest {
                     "free",
                     "http" + member);
             for (String answer : answers.subList(0, 4)) {
-                assertEquals(NOT_MADE + "127.0.0.2: too many open files]", answer);
+                assertEquals(NOT_SENT + "127.0.0.2: too many open files]", answer);
             }
-            assertTrue(answers.get(4).startsWith("Made[finding=ProbeResult[success=true"), answers::toString);
+            assertTrue(answers.get(4).startsWith("Sent[result=ProbeResult[success=true"), answers::toString);
         }
     }
 
@@ -105,18 +105,18 @@ class LocalProbeErrorTest {
                         down("network is unreachable"),
                         down("network is unreachable"),
                         down("no route to host"),
-                        NOT_MADE + "198.18.7.1: operation not permitted]",
-                        NOT_MADE + "fd51:7::1: operation not permitted]",
-                        NOT_MADE + "198.18.7.1: network is unreachable]",
-                        NOT_MADE + "fd51:7::1: network is unreachable]",
-                        "Made[finding=true]",
-                        "Made[finding=false]",
-                        NOT_MADE + "198.18.7.1: network is unreachable]"),
+                        NOT_SENT + "198.18.7.1: operation not permitted]",
+                        NOT_SENT + "fd51:7::1: operation not permitted]",
+                        NOT_SENT + "198.18.7.1: network is unreachable]",
+                        NOT_SENT + "fd51:7::1: network is unreachable]",
+                        "Sent[result=true]",
+                        "Sent[result=false]",
+                        NOT_SENT + "198.18.7.1: network is unreachable]"),
                 answers);
     }
 
     private static String down(String detail) {
-        return "Made[finding=ProbeResult[success=false, detail=%s]]".formatted(detail);
+        return "Sent[result=ProbeResult[success=false, detail=%s]]".formatted(detail);
     }
 
     private static List<String> run(List<String> before, String... questions) throws IOException, InterruptedException {

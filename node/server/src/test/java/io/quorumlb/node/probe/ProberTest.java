@@ -72,7 +72,7 @@ class ProberTest {
     void anInterimAnswerAloneIsNone() throws IOException {
         try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 100 Continue\r\n\r\n")) {
             ProbeResult result = probe(http(server.port(), PATIENT_MILLIS));
-            assertEquals(new ProbeResult(false, "closed without an answer"), result);
+            assertEquals(new ProbeResult(false, "closed without a response"), result);
         }
     }
 
@@ -140,14 +140,14 @@ class ProberTest {
     void aServerThatClosesHasNotAnswered() throws IOException {
         try (LoopbackServer server = LoopbackServer.answering("")) {
             ProbeResult result = probe(http(server.port(), PATIENT_MILLIS));
-            assertEquals(new ProbeResult(false, "closed without an answer"), result);
+            assertEquals(new ProbeResult(false, "closed without a response"), result);
         }
     }
 
     @Test
     void aFrozenProcessCompletesTheHandshakeButDoesNotAnswer() throws IOException {
         try (ServerSocket frozen = new ServerSocket(0, 5, InetAddress.ofLiteral("127.0.0.1"))) {
-            endsInTime(http(frozen.getLocalPort(), HASTY_MILLIS), "no answer within 300 ms");
+            endsInTime(http(frozen.getLocalPort(), HASTY_MILLIS), "no response within 300 ms");
             ProbeResult tcp = probe(tcp(frozen.getLocalPort(), HASTY_MILLIS));
             assertTrue(tcp.success(), "a TCP probe cannot see it: " + tcp.detail());
         }
@@ -174,14 +174,14 @@ class ProberTest {
     @Test
     void aSilentServerEndsAtTheDeadline() throws IOException {
         try (LoopbackServer server = LoopbackServer.silent()) {
-            endsInTime(http(server.port(), HASTY_MILLIS), "no answer within 300 ms");
+            endsInTime(http(server.port(), HASTY_MILLIS), "no response within 300 ms");
         }
     }
 
     @Test
     void aTricklingServerEndsAtTheDeadline() throws IOException {
         try (LoopbackServer server = LoopbackServer.trickling("HTTP/1.1 200 " + "x".repeat(60), 100)) {
-            endsInTime(http(server.port(), HASTY_MILLIS), "no answer within 300 ms");
+            endsInTime(http(server.port(), HASTY_MILLIS), "no response within 300 ms");
         }
     }
 

@@ -140,22 +140,22 @@ class TlsProbeTest {
         refusedButBy(
                 asked,
                 certificate(-1, 1).buildIssuedBy(authority("Stranger")),
-                "certificate of an unknown authority: CN=Stranger");
+                "certificate is issued by an untrusted CA: CN=Stranger");
         refusedButBy(
                 asked,
                 certificate(-1, 1).setIsCertificateAuthority(true).buildSelfSigned(),
-                "certificate is signed by itself, not by a known authority");
+                "certificate is self-signed, not issued by a trusted CA");
         refusedButBy(
                 new ProbeTls(new Trust.SystemCas(), ""),
                 certificate(-1, 1).buildIssuedBy(known),
-                "certificate of an unknown authority: CN=Example Authority");
+                "certificate is issued by an untrusted CA: CN=Example Authority");
     }
 
     @Test
     void anAnswerInPlainTextIsNamed() throws Exception {
         try (LoopbackServer server = LoopbackServer.answeringAtOnce("HTTP/1.1 400 Bad Request\r\n\r\n")) {
             assertEquals(
-                    new ProbeResult(false, "answers in plain text, not in TLS"),
+                    new ProbeResult(false, "responds in plain text, not TLS"),
                     LocalProbes.probe(https(trusting(known, ""), ""), server.port()));
         }
     }
@@ -166,7 +166,7 @@ class TlsProbeTest {
             var target = LocalProbes.target(
                     new MonitorCheck.Tls(trusting(known, "")), server.port(), Duration.ofMillis(800));
             assertEquals(
-                    new ProbeAttempt.Sent<>(new ProbeResult(false, "no answer within 800 ms")),
+                    new ProbeAttempt.Sent<>(new ProbeResult(false, "no response within 800 ms")),
                     new Prober().probe(target));
         }
     }
@@ -179,7 +179,7 @@ class TlsProbeTest {
             ProbeAttempt<ProbeResult> attempt =
                     new Prober().probe(LocalProbes.target(check, server.port(), Duration.ofSeconds(20)));
             assertTrue(
-                    attempt.toString().startsWith("NotMade[trouble=cannot read the authorities that the monitor"),
+                    attempt.toString().startsWith("NotSent[error=cannot read the monitor's trusted CAs"),
                     attempt::toString);
         }
     }

@@ -105,7 +105,7 @@ class UdpProbeTest {
     void anotherAnswerIsNot(String address) throws Exception {
         try (var service = new Service(address, _ -> "error")) {
             assertEquals(
-                    new ProbeResult(false, "the answer of 5 bytes is not the expected one"),
+                    new ProbeResult(false, "the response of 5 bytes lacks the expected content"),
                     probe(address, service.port(), "ok", Silence.FAILURE, PATIENT_MILLIS));
         }
     }
@@ -115,10 +115,10 @@ class UdpProbeTest {
     void silenceIsAFailureUnlessItIsAskedForAndThenWeak(String address) throws Exception {
         try (var service = new Service(address, _ -> "")) {
             assertEquals(
-                    new ProbeResult(false, "no answer within 200 ms"),
+                    new ProbeResult(false, "no response within 200 ms"),
                     probe(address, service.port(), "", Silence.FAILURE, HASTY_MILLIS));
             assertEquals(
-                    new ProbeResult(true, "weak: no answer within 200 ms counts as up"),
+                    new ProbeResult(true, "weak: no response within 200 ms counts as up"),
                     probe(address, service.port(), "", Silence.WEAKLY_UP, HASTY_MILLIS));
         }
         try (var service = new Service(address, question -> question)) {
