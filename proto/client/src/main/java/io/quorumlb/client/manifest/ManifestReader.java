@@ -9,6 +9,10 @@ import io.quorumlb.client.manifest.YamlNode.Sequence;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.text.Suggestions;
+import io.quorumlb.text.TextFile;
+import io.quorumlb.text.UnreadableFileException;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,6 +27,8 @@ import java.util.Optional;
  * defaults.
  */
 public final class ManifestReader {
+    private static final int FILE_BYTES_MAX = 8 << 20;
+
     private final ManifestErrors errors;
     private final Map<Descriptor, Map<String, ManifestKey>> keys = new HashMap<>();
     private final Site.Builder site = Site.newBuilder();
@@ -42,6 +48,19 @@ public final class ManifestReader {
     private ManifestReader(String name, String text, Collection<String> pathsToLocate) {
         this.errors = new ManifestErrors(name, text);
         this.pathsToLocate = pathsToLocate;
+    }
+
+    /**
+     * Returns the objects of all documents in a UTF-8 or UTF-16 file of at most 8 MiB.
+     *
+     * @throws ManifestException listing every error with its line
+     */
+    public static Site read(Path file) throws IOException {
+        try {
+            return read(file.toString(), TextFile.read(file, FILE_BYTES_MAX));
+        } catch (UnreadableFileException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
     }
 
     /**

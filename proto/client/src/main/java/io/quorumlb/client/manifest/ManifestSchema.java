@@ -4,10 +4,15 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.quorumlb.proto.v1.Site;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,11 +34,27 @@ public final class ManifestSchema {
     /** Sorted by message name, so that the output is deterministic. */
     private final Map<String, String> definitions = new TreeMap<>();
 
-    private ManifestSchema() {}
+    private final Map<String, String> descriptions;
+
+    private ManifestSchema(Map<String, String> descriptions) {
+        this.descriptions = descriptions;
+    }
 
     /** Returns the schema as JSON text. */
     public static String write() {
-        var schema = new ManifestSchema();
+        try (InputStream file = Objects.requireNonNull(ManifestSchema.class.getResourceAsStream("descriptions.txt"))) {
+            return write(new String(file.readAllBytes(), StandardCharsets.UTF_8).lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .map(line -> line.split(" ", 2))
+                    .collect(Collectors.toMap(entry -> entry[0], entry -> entry[1])));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the client's jar", e);
+        }
+    }
+
+    /** Returns the schema with the given descriptions, keyed by full field name. */
+    static String write(Map<String, String> descriptions) {
+        var schema = new ManifestSchema(descriptions);
         String site = schema.body(Site.getDescriptor(), "  ");
         String definitions = schema.definitions.entrySet().stream()
                 .map(entry -> "    \"%s\": %s".formatted(entry.getKey(), entry.getValue()))
@@ -41,7 +62,7 @@ public final class ManifestSchema {
         return """
                 {
                   "$schema": "https://json-schema.org/draft/2020-12/schema",
-                  "title": "Site of quorumlb",
+                  "title": "quorumlb manifest",
                 %s,
                   "$defs": {
                 %s
@@ -57,7 +78,7 @@ public final class ManifestSchema {
         List<String> properties = new ArrayList<>();
         List<String> patterns = new ArrayList<>();
         for (ManifestKey key : ManifestKey.of(message)) {
-            properties.add("%s  \"%s\": %s".formatted(indent, key.name(), type(key)));
+            properties.add("%s  \"%s\": %s".formatted(indent, key.name(), described(key, type(key))));
             List<String> spellings = key.spellings();
             if (spellings.size() > 1) {
                 patterns.add("%s  %s: {\"$ref\": \"%s/properties/%s\"}"
@@ -78,6 +99,14 @@ public final class ManifestSchema {
                         "\"properties\": {\n%s\n%s}".formatted(String.join(",\n", properties), indent),
                         "\"patternProperties\": {\n%s\n%s}".formatted(String.join(",\n", patterns), indent))
                 .collect(Collectors.joining(",\n" + indent, indent, ""));
+    }
+
+    /** Adds the field's description to a schema, which is a JSON object with at least one keyword. */
+    private String described(ManifestKey key, String schema) {
+        String description = descriptions.get(key.field().getFullName());
+        return description == null
+                ? schema
+                : "{\"description\": \"%s\", %s".formatted(description.replace("\\", "\\\\").replace("\"", "\\\""), schema.substring(1));
     }
 
     private String type(ManifestKey key) {
