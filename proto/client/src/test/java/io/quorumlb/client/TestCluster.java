@@ -73,13 +73,15 @@ public final class TestCluster {
     void failFirstNode(FaultKind kind) {
         try (QuorumlbClient client = only(3).build()) {
             var fault = Fault.newBuilder().setKind(kind).setName("n1");
-            var _ = DevServiceGrpc.newBlockingStub(client.control().getChannel()).fail(FailRequest.newBuilder().setFault(fault).build());
+            var _ = DevServiceGrpc.newBlockingStub(client.control().getChannel())
+                    .fail(FailRequest.newBuilder().setFault(fault).build());
         }
     }
 
     void heal() {
         try (QuorumlbClient client = only(3).build()) {
-            var _ = DevServiceGrpc.newBlockingStub(client.control().getChannel()).heal(HealRequest.getDefaultInstance());
+            var _ = DevServiceGrpc.newBlockingStub(client.control().getChannel())
+                    .heal(HealRequest.getDefaultInstance());
         }
     }
 

@@ -73,7 +73,9 @@ final class TlsEngines {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    new KeyManager[] {keys}, new TrustManager[] {new MemberCertificateVerifier(trustManager(trust))}, null);
+                    new KeyManager[] {keys},
+                    new TrustManager[] {new MemberCertificateVerifier(trustManager(trust))},
+                    null);
             // Sessions are never resumed, so that each probe tests a full handshake.
             context.getClientSessionContext().setSessionCacheSize(1);
             return context;

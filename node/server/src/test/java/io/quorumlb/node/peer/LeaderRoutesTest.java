@@ -174,7 +174,9 @@ class LeaderRoutesTest {
         assertEquals(List.of(), third.log.handedOver());
         third.leader = UnreachableLeader.forOthers();
         String trouble = routes.transferLeadership(N2, Optional.empty(), LIMIT);
-        assertTrue(trouble.startsWith("leader n2") && trouble.endsWith("and no other node could relay the request"), trouble);
+        assertTrue(
+                trouble.startsWith("leader n2") && trouble.endsWith("and no other node could relay the request"),
+                trouble);
     }
 
     private ProposeOutcome propose(Duration limit) throws InterruptedException {

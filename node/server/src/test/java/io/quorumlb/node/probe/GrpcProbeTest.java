@@ -69,11 +69,7 @@ class GrpcProbeTest {
     void aServerWithoutTheServiceFails() throws Exception {
         Server server = server(InsecureServerCredentials.create(), ProtoReflectionServiceV1.newInstance());
         try {
-            says(
-                    server,
-                    new MonitorCheck.Grpc("", Optional.empty()),
-                    false,
-                    "no health service \\(UNIMPLEMENTED\\)");
+            says(server, new MonitorCheck.Grpc("", Optional.empty()), false, "no health service \\(UNIMPLEMENTED\\)");
             says(server, TestObjects.http("/"), false, "4\\d\\d in \\d+ ms");
         } finally {
             server.shutdownNow();

@@ -43,7 +43,8 @@ public final class ManifestSchema {
     /** Returns the schema as JSON text. */
     public static String write() {
         try (InputStream file = Objects.requireNonNull(ManifestSchema.class.getResourceAsStream("descriptions.txt"))) {
-            return write(new String(file.readAllBytes(), StandardCharsets.UTF_8).lines()
+            return write(new String(file.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
                     .filter(line -> !line.startsWith("#"))
                     .map(line -> line.split(" ", 2))
                     .collect(Collectors.toMap(entry -> entry[0], entry -> entry[1])));
@@ -106,7 +107,8 @@ public final class ManifestSchema {
         String description = descriptions.get(key.field().getFullName());
         return description == null
                 ? schema
-                : "{\"description\": \"%s\", %s".formatted(description.replace("\\", "\\\\").replace("\"", "\\\""), schema.substring(1));
+                : "{\"description\": \"%s\", %s"
+                        .formatted(description.replace("\\", "\\\\").replace("\"", "\\\""), schema.substring(1));
     }
 
     private String type(ManifestKey key) {

@@ -64,7 +64,11 @@ final class ManifestPage {
 
     private void section(Message given, Message stored, String path) {
         Descriptor type = given.getDescriptorForType();
-        page.append("\n## %s\n\n%s%s\n\n".formatted(type.getName(), path.isEmpty() ? "" : "Path: `%s`. ".formatted(path), markdown(comments.of(type))));
+        page.append("\n## %s\n\n%s%s\n\n"
+                .formatted(
+                        type.getName(),
+                        path.isEmpty() ? "" : "Path: `%s`. ".formatted(path),
+                        markdown(comments.of(type))));
         page.append("| Key | Type | Default | Meaning and limits |\n|---|---|---|---|\n");
         List<String> ignored = new ArrayList<>();
         List<FieldDescriptor> nested = new ArrayList<>();
@@ -82,7 +86,10 @@ final class ManifestPage {
             page.append("\nSet by the cluster and ignored in a manifest: %s.\n".formatted(String.join(", ", ignored)));
         }
         for (FieldDescriptor field : nested) {
-            section(child(given, field), child(stored, field), (path.isEmpty() ? "" : path + ".") + field.getJsonName() + (field.isRepeated() ? "[]" : ""));
+            section(
+                    child(given, field),
+                    child(stored, field),
+                    (path.isEmpty() ? "" : path + ".") + field.getJsonName() + (field.isRepeated() ? "[]" : ""));
         }
     }
 
@@ -100,13 +107,17 @@ final class ManifestPage {
         if (description.isEmpty()) {
             throw new AssertionError(field.getFullName() + " needs a comment in its .proto file");
         }
-        List<ManifestKey> keys = ManifestKey.of(field.getContainingType()).stream().filter(key -> key.field().equals(field)).toList();
+        List<ManifestKey> keys = ManifestKey.of(field.getContainingType()).stream()
+                .filter(key -> key.field().equals(field))
+                .toList();
         String names = keys.stream().map(key -> "`" + key.name() + "`").collect(Collectors.joining(", "));
-        String shorthand = keys.getFirst().shorthand()
+        String shorthand = keys.getFirst()
+                .shorthand()
                 .filter(_ -> !field.getName().endsWith("_millis"))
                 .map(accepted -> " Also accepts %s.".formatted(accepted.expected()))
                 .orElse("");
-        page.append("| %s | %s | %s | %s%s |\n".formatted(names, type(field), defaultValue, markdown(description), shorthand));
+        page.append("| %s | %s | %s | %s%s |\n"
+                .formatted(names, type(field), defaultValue, markdown(description), shorthand));
     }
 
     private String type(FieldDescriptor field) {
@@ -146,7 +157,11 @@ final class ManifestPage {
         for (EnumValueDescriptor value : type.getValues()) {
             String meaning = markdown(comments.of(type, value));
             if (value.getNumber() != 0 || !meaning.isEmpty()) {
-                page.append("| %s | `%s` | %s |\n".formatted(value.getNumber() == 0 ? "(omitted)" : "`" + ScalarText.shortName(value) + "`", value.getName(), meaning));
+                page.append("| %s | `%s` | %s |\n"
+                        .formatted(
+                                value.getNumber() == 0 ? "(omitted)" : "`" + ScalarText.shortName(value) + "`",
+                                value.getName(),
+                                meaning));
             }
         }
     }

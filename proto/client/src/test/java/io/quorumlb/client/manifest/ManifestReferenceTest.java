@@ -40,8 +40,10 @@ class ManifestReferenceTest {
         Site minimal = ManifestReader.read("minimal", MINIMAL);
         var cluster = new TestCluster(24700);
         try (QuorumlbClient client = cluster.only(1).build()) {
-            var _ = client.control().apply(ApplyRequest.newBuilder().setSite(minimal).build());
-            Site stored = client.control().export(ExportRequest.getDefaultInstance()).getSite();
+            var _ = client.control()
+                    .apply(ApplyRequest.newBuilder().setSite(minimal).build());
+            Site stored =
+                    client.control().export(ExportRequest.getDefaultInstance()).getSite();
             GeneratedFile.assertCurrent("docs/reference/manifest.md", ManifestPage.render(comments, minimal, stored));
         } finally {
             cluster.stop();
@@ -56,7 +58,8 @@ class ManifestReferenceTest {
                 "proto/client/src/main/resources/io/quorumlb/client/manifest/descriptions.txt",
                 descriptions.entrySet().stream()
                         .map(entry -> entry.getKey() + " " + entry.getValue() + "\n")
-                        .collect(Collectors.joining("", "# Generated from the comments in the .proto files; run 'make docs'.\n", "")));
+                        .collect(Collectors.joining(
+                                "", "# Generated from the comments in the .proto files; run 'make docs'.\n", "")));
         GeneratedFile.assertCurrent("docs/site.schema.json", ManifestSchema.write(descriptions));
     }
 
@@ -88,7 +91,8 @@ class ManifestReferenceTest {
                 case BOOLEAN -> true;
                 case STRING -> field.getName();
                 case BYTE_STRING -> ByteString.copyFromUtf8(field.getName());
-                case FLOAT, DOUBLE -> throw new AssertionError(field.getFullName() + ": manifests have no floating-point values");
+                case FLOAT, DOUBLE ->
+                    throw new AssertionError(field.getFullName() + ": manifests have no floating-point values");
             };
             if (field.isRepeated()) {
                 message.addRepeatedField(field, value);

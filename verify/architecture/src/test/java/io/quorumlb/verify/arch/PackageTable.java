@@ -305,13 +305,14 @@ final class PackageTable {
                 .with(JACKSON);
         wiring("node.runtime");
         wiring("node.cli").with("picocli");
+        shell("client", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
+        shell("client.manifest", "proto.v1", "text").with(PROTOBUF, "org.snakeyaml.engine");
         lbctl("run");
         lbctl("file", "run");
         lbctl("output", "file", "run");
         lbctl("context", "file", "run");
         lbctl("option", "file", "output", "run");
-        lbctl("client", "context", "file", "output", "run");
-        lbctl("session", "client", "context", "option", "output", "run");
+        lbctl("session", "context", "file", "option", "output", "run");
         for (String commands : List.of(
                 "cluster",
                 "config",
@@ -323,9 +324,9 @@ final class PackageTable {
                 "segment",
                 "simulate",
                 "manifest")) {
-            lbctl(commands, "client", "context", "file", "option", "output", "run", "session");
+            lbctl(commands, "context", "file", "option", "output", "run", "session");
         }
-        lbctl("node", "ca", "client", "context", "file", "option", "output", "run", "session");
+        lbctl("node", "ca", "context", "file", "option", "output", "run", "session");
         shell("lbctl.ca", "lbctl.file", "lbctl.option", "lbctl.output", "lbctl.run", "lbctl.session", "net")
                 .with(PROTOBUF, "picocli", "org.bouncycastle");
         shell("lbctl", "lbctl", "text").with("picocli");
@@ -369,7 +370,9 @@ final class PackageTable {
     /** Adds a package of lbctl. The names are relative to lbctl. */
     private static void lbctl(String name, String... uses) {
         String[] packages = Arrays.stream(uses).map(used -> "lbctl." + used).toArray(String[]::new);
-        shell("lbctl." + name, with(packages, new String[] {"text", "backup", "disk", "maglev", "net", "proto.v1"}))
+        shell(
+                        "lbctl." + name,
+                        with(packages, new String[] {"text", "backup", "client", "disk", "maglev", "net", "proto.v1"}))
                 .with(PROTOBUF, "com.google.rpc", GRPC, "picocli", "org.snakeyaml.engine");
     }
 
