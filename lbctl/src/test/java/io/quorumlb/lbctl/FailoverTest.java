@@ -80,7 +80,7 @@ class FailoverTest {
         CommandResult.line("--endpoints %s:%s pool list".formatted(SeveralAddresses.NAME, port))
                 .endsWith(ExitCode.UNKNOWN)
                 .says("no leader is known");
-        assertEquals(3, second.requests().size());
+        assertEquals(2, second.requests().size(), "each command tries each address once");
     }
 
     @Test

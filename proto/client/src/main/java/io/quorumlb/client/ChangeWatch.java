@@ -62,7 +62,8 @@ public final class ChangeWatch {
                 throw e;
             }
             // A node that has restarted retains fewer changes than the others.
-            for (NodeClient node : failover.nodes()) {
+            List<NodeClient> nodes = failover.nodes();
+            for (NodeClient node : nodes.subList(1, nodes.size())) {
                 Optional<ListChangesResponse> page = queryOnce(node);
                 if (page.isPresent()) {
                     failover.prefer(node);

@@ -151,7 +151,10 @@ final class Failover implements AutoCloseable {
                         mayBeExecuted = true;
                         return Optional.of(response);
                     }
-                    case CallAttempt.Rejected(RejectedException error) -> throw rejection(node, error);
+                    case CallAttempt.Rejected(RejectedException error) -> {
+prefer(node);
+throw rejection(node, error);
+}
                     case CallAttempt.Failed(EndpointFailure failure) -> record(failure);
                 }
             }
