@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
+import io.quorumlb.client.manifest.ManifestSchema;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.GlobalOptions;
@@ -233,5 +234,10 @@ class ReadCommandsTest {
             assertTrue(coloured.contains("\u001b["));
             assertEquals(plain, coloured.replaceAll("\u001b\\[[0-9;]*m", ""));
         }
+    }
+
+    @Test
+    void schemaPrintsTheManifestSchema() {
+        CommandResult.line("schema").endsWith(ExitCode.SUCCESS).writes(ManifestSchema.write());
     }
 }

@@ -1,4 +1,4 @@
-package io.quorumlb.lbctl;
+package io.quorumlb.client.manifest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,11 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import io.quorumlb.client.manifest.ManifestException;
-import io.quorumlb.client.manifest.ManifestReader;
-import io.quorumlb.client.manifest.ManifestSchema;
-import io.quorumlb.client.manifest.ManifestWriter;
-import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -28,7 +23,7 @@ import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-class SiteSchemaTest {
+class ManifestSchemaTest {
     private static final Path DOCS = Repository.path("docs");
 
     private final com.networknt.schema.Schema schema = SchemaRegistry.withDefaultDialect(
@@ -41,13 +36,9 @@ class SiteSchemaTest {
         }
     }
 
-    /** If this fails: lbctl schema > docs/site.schema.json. */
     @Test
-    void theShippedFileIsWhatIsWritten() throws IOException {
-        Path target = Path.of("target", "site.schema.json");
-        Files.writeString(target, ManifestSchema.write());
+    void publishedFileMatchesTheJar() throws IOException {
         assertEquals(Files.readString(DOCS.resolve("site.schema.json")), ManifestSchema.write());
-        CommandResult.line("schema").endsWith(ExitCode.SUCCESS).writes(ManifestSchema.write());
     }
 
     @ParameterizedTest

@@ -1,8 +1,7 @@
-package io.quorumlb.lbctl;
+package io.quorumlb.client.manifest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.client.manifest.YamlText;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -1,4 +1,4 @@
-package io.quorumlb.lbctl;
+package io.quorumlb.client.manifest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,9 +9,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.quorumlb.client.manifest.ManifestException;
-import io.quorumlb.client.manifest.ManifestReader;
-import io.quorumlb.client.manifest.ManifestWriter;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Site;
 import java.util.List;
@@ -23,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SiteReaderTest {
+class ManifestReaderTest {
     private static final String SITE = """
             # a comment
             segments:

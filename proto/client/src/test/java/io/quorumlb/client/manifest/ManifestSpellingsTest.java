@@ -1,4 +1,4 @@
-package io.quorumlb.lbctl;
+package io.quorumlb.client.manifest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,9 +11,6 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import io.quorumlb.client.manifest.ManifestException;
-import io.quorumlb.client.manifest.ManifestReader;
-import io.quorumlb.client.manifest.ManifestSchema;
 import io.quorumlb.proto.v1.Site;
 import java.util.List;
 import java.util.Map;
