@@ -30,7 +30,7 @@ class ClientDocExamplesTest {
     private static final Pattern NODE = Pattern.compile("(?s)```js\n(.*?)```");
     private static final Pattern JAVA = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Path JAVA_PROJECT =
-            Repository.path("proto", "example", "src", "main", "java", "example", "Deploy.java");
+            Repository.path("proto", "example", "grpc", "src", "main", "java", "example", "Deploy.java");
     private static final Pattern JAVA_HERE =
             Pattern.compile("(?s)example begins here.\n(.*?) *// The page's example ends here.");
 
