@@ -67,6 +67,7 @@ test-package: package ## install, upgrade and purge the packages on Debian 12 an
 
 test-client: install-client ## build proto/example against the installed client
 	$(MAVEN) -q -f proto/example/pom.xml package
+	$(MAVEN) -q -f proto/example/grpc/pom.xml package
 
 bench: ## measure failure detection, leader failover and commit latency in the running lab
 	@$(BENCH)/bench-failover

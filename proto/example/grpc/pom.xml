@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- A project of its own that calls the API. Once, in the sources of quorumlb: make install-client -->
+  <!-- A standalone Java 17 project that uses the plain gRPC stubs. Run 'make install-client' in the quorumlb sources first. -->
   <groupId>example</groupId>
   <artifactId>deploy</artifactId>
   <version>1</version>
@@ -19,14 +19,14 @@
       <artifactId>proto</artifactId>
       <version>0.1.0-SNAPSHOT</version>
     </dependency>
-    <!-- How gRPC talks: this one, or grpc-netty, or grpc-okhttp. -->
+    <!-- The gRPC transport; grpc-netty and grpc-okhttp also work. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
       <version>${grpc.version}</version>
       <scope>runtime</scope>
     </dependency>
-    <!-- For requests in files. -->
+    <!-- Parses the JSON request. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>

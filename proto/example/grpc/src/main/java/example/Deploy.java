@@ -16,7 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Applies a site and takes be1 out of traffic for a deploy: the environment's API is a node's address and port, the argument the site's file. */
+/** Applies a JSON request and drains be1 for a deployment. The variable API names a gRPC endpoint; the argument is the file. */
 public final class Deploy {
     private Deploy() {}
 

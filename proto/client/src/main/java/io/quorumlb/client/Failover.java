@@ -152,9 +152,9 @@ final class Failover implements AutoCloseable {
                         return Optional.of(response);
                     }
                     case CallAttempt.Rejected(RejectedException error) -> {
-prefer(node);
-throw rejection(node, error);
-}
+                        prefer(node);
+                        throw rejection(node, error);
+                    }
                     case CallAttempt.Failed(EndpointFailure failure) -> record(failure);
                 }
             }
