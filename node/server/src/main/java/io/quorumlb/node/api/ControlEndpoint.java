@@ -32,11 +32,9 @@ import io.quorumlb.node.api.cluster.MaintenanceHandler;
 import io.quorumlb.node.api.cluster.MembershipHandler;
 import io.quorumlb.node.api.cluster.ServiceRates;
 import io.quorumlb.node.api.cluster.TraceHandler;
-import io.quorumlb.node.api.config.ApplyHandler;
+import io.quorumlb.node.api.config.ConfigPlanner;
 import io.quorumlb.node.api.config.ManifestCodec;
 import io.quorumlb.node.api.config.RevisionsHandler;
-import io.quorumlb.node.api.config.RollbackHandler;
-import io.quorumlb.node.api.config.UndoHandler;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.error.ErrorHints;
 import io.quorumlb.node.api.event.AuditHandler;
@@ -76,7 +74,6 @@ import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
 import io.quorumlb.proto.v1.CompactPoolRequest;
-import io.quorumlb.proto.v1.CompactPoolResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.DiagnoseResponse;
@@ -112,9 +109,7 @@ public final class ControlEndpoint implements BindableService {
     private final ReadConsistency reads;
     private final WriteExecutor writes;
     private final GenerationWaitHandler waits;
-    private final ApplyHandler applyHandler;
-    private final RollbackHandler rollbackHandler;
-    private final UndoHandler undoHandler;
+    private final ConfigPlanner configPlanner;
     private final LeadershipTransferHandler leadershipTransfer;
     private final JoinOffers offers;
     private final MaintenanceHandler maintenance;
@@ -157,9 +152,7 @@ public final class ControlEndpoint implements BindableService {
         this.reads = new ReadConsistency(watch, journal::index, nanoTime);
         this.writes = new WriteExecutor(watch, new WriteProposer(watch, routes, reads, nanoTime));
         this.waits = new GenerationWaitHandler(watch, nanoTime);
-        this.applyHandler = new ApplyHandler(watch, nanoTime);
-        this.rollbackHandler = new RollbackHandler(watch, computeThreads, nanoTime);
-        this.undoHandler = new UndoHandler(watch, computeThreads, nanoTime);
+        this.configPlanner = new ConfigPlanner(watch, this::now);
         this.offers = new JoinOffers(nanoTime);
         this.leadershipTransfer = new LeadershipTransferHandler(watch, log, routes);
         this.maintenance = new MaintenanceHandler(watch, links, nanoTime);
@@ -267,17 +260,15 @@ public final class ControlEndpoint implements BindableService {
                 request -> GuardHandler.plan(watch.current(), Commands.requireName("pool", request.getPool()), now()));
         plan(ControlServiceGrpc.getSetPoolGuardsMethod(), (request, _) -> GuardHandler.set(request, applied()));
         plan(ControlServiceGrpc.getOverrideGuardsMethod(), (request, _) -> GuardHandler.override(request, applied()));
-        planOrDryRun(ControlServiceGrpc.getCompactPoolMethod(), (request, _) -> compact(request), (request, _) ->
-                (CompactPoolResponse) compact(request).response().orElseThrow());
+        planOrDryRun(ControlServiceGrpc.getCompactPoolMethod(), (request, _) -> compact(request));
         write(ControlServiceGrpc.getSetPoolMinEligibleMethod(), Commands::of);
         write(ControlServiceGrpc.getSetSlotFunctionMethod(), this::slotFunction);
         unary(ControlServiceGrpc.getWaitForGenerationMethod(), waits::respond);
         compute(ControlServiceGrpc.getDiffGenerationsMethod(), request -> GenerationDiff.of(watch.current(), request));
-        planOrDryRun(ControlServiceGrpc.getRollbackPoolMethod(), rollbackHandler::plan, rollbackHandler::dryRun);
+        planOrDryRun(ControlServiceGrpc.getRollbackPoolMethod(), configPlanner::rollback);
         planOrDryRun(
                 ControlServiceGrpc.getUpgradePoolMethod(),
-                (request, _) -> upgradeHandler.plan(request),
-                (request, _) -> upgradeHandler.dryRun(request));
+                (request, _) -> upgradeHandler.plan(request));
         // Each pool has one monitor, so the two lists share their page tokens.
         read(
                 ControlServiceGrpc.getListHealthMonitorsMethod(),
@@ -290,7 +281,7 @@ public final class ControlEndpoint implements BindableService {
         unary(
                 ControlServiceGrpc.getGetCountersMethod(),
                 request -> CountersHandler.of(watch.current(), links, request, now()));
-        planOrDryRun(ControlServiceGrpc.getApplyMethod(), applyHandler::plan, applyHandler::dryRun);
+        planOrDryRun(ControlServiceGrpc.getApplyMethod(), configPlanner::apply);
         compute(
                 ControlServiceGrpc.getExportMethod(),
                 request -> ManifestCodec.export(watch.current().cluster(), request));
@@ -304,7 +295,7 @@ public final class ControlEndpoint implements BindableService {
         compute(
                 ControlServiceGrpc.getDiffRevisionsMethod(),
                 request -> RevisionsHandler.of(watch.current().cluster(), request));
-        planOrDryRun(ControlServiceGrpc.getUndoMethod(), undoHandler::plan, undoHandler::dryRun);
+        planOrDryRun(ControlServiceGrpc.getUndoMethod(), configPlanner::undo);
         plan(ControlServiceGrpc.getSetNodeMaintenanceMethod(), maintenance::set);
         unary(ControlServiceGrpc.getGetNodeMaintenanceMethod(), maintenance::get);
         calls.stream(ControlServiceGrpc.getWatchMethod(), watchHandler::start);
@@ -382,11 +373,11 @@ public final class ControlEndpoint implements BindableService {
         if (request.getMonitor().getHeadersMap().values().stream().noneMatch(SecretHeaders::isMask)) {
             return WritePlan.of(Commands.of(request));
         }
-        ClusterState registerCluster = applied().cluster();
+        ClusterState cluster = applied().cluster();
         var monitor =
-                ProbeSecrets.resolveMasks("monitor", request.getMonitor(), request.getPool(), registerCluster.model());
+                ProbeSecrets.resolveMasks("monitor", request.getMonitor(), request.getPool(), cluster.model());
         return WritePlan.of(Commands.of(request.toBuilder().setMonitor(monitor).build()))
-                .validAt(registerCluster.revision());
+                .validAt(cluster.revision());
     }
 
     private WritePlan compact(CompactPoolRequest request) throws InterruptedException {
@@ -432,23 +423,16 @@ public final class ControlEndpoint implements BindableService {
         calls.unary(method, request -> writes.execute(writeMethod, request, planner));
     }
 
-    /** Predicts the response to a write. */
-    private interface DryRun<Q, A> {
-        A of(Q request, Origin origin) throws InterruptedException;
-    }
-
     /** Registers a write that is planned from the applied state and has a field {@code dry_run}. */
     private <Q extends Message, A> void planOrDryRun(
-            MethodDescriptor<Q, A> method, WriteExecutor.Planner<Q> planner, DryRun<Q, A> dryRun) {
+            MethodDescriptor<Q, A> method, WriteExecutor.Planner<Q> planner) {
         var writeMethod = new WriteMethod<>(method);
         calls.unary(method, request -> {
             if (writeMethod.isDryRun(request)) {
                 reads.awaitCurrent();
                 // A dry run is never a retry, whatever request ID it has.
                 Origin origin = Commands.origin(writeMethod.options(request), "");
-                return dryRun.of(
-                        request,
-                        origin.withRequest(new RequestId(UUID.randomUUID().toString())));
+                return writeMethod.dryRunResponse(planner.plan(request, origin.withRequest(new RequestId(UUID.randomUUID().toString()))));
             }
             return writes.execute(writeMethod, request, (sameRequest, origin) -> {
                 reads.awaitCurrent();

@@ -4,7 +4,6 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command.CreateListener;
 import io.quorumlb.consensus.machine.Command.CreateMember;
 import io.quorumlb.consensus.manifest.Manifest;
-import io.quorumlb.consensus.manifest.PlannedChange;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
@@ -31,7 +30,6 @@ import io.quorumlb.proto.v1.ExportResponse;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.LoadBalancerState;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -202,14 +200,5 @@ public final class ManifestCodec {
                 .setSite(toWire(Manifest.of(cluster.model()).select(selector)))
                 .setRevision(cluster.revision())
                 .build();
-    }
-
-    /** Returns the name of the pool that a change affects, if any. */
-    static Optional<String> pool(PlannedChange change) {
-        return switch (change.kind()) {
-            case POOL -> Optional.of(change.name());
-            case MEMBER -> Optional.of(change.name().substring(0, change.name().indexOf('/')));
-            case SEGMENT, LISTENER, LOAD_BALANCER -> Optional.empty();
-        };
     }
 }

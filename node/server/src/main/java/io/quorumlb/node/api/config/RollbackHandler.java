@@ -1,12 +1,9 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.Outcome.Cause;
-import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
@@ -14,7 +11,6 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.WireEnums;
-import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.pool.GenerationDiff;
 import io.quorumlb.node.api.pool.Listings;
@@ -22,9 +18,6 @@ import io.quorumlb.node.api.pool.PoolChanges;
 import io.quorumlb.node.api.pool.UpgradeHandler;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.write.WritePlan;
-import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.MemberRollback;
 import io.quorumlb.proto.v1.RollbackPoolRequest;
 import io.quorumlb.proto.v1.RollbackPoolResponse;
@@ -32,39 +25,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.LongSupplier;
 
-/**
- * Handles RollbackPool: restores the member settings of an earlier generation as one revision. As with Apply, the
- * proposal is conditional on the revision that it was planned from.
- */
-public final class RollbackHandler {
-    private final StateWatch watch;
-    private final RoleThreads threads;
-    private final LongSupplier nanoTime;
+/** Plans RollbackPool: restores the member settings of an earlier generation. */
+final class RollbackHandler {
+    private RollbackHandler() {}
 
-    public RollbackHandler(StateWatch watch, RoleThreads threads, LongSupplier nanoTime) {
-        this.threads = threads;
-        this.watch = watch;
-        this.nanoTime = nanoTime;
-    }
-
-    private record Planned(Command command, RollbackPoolResponse response) {}
-
-    public RollbackPoolResponse dryRun(RollbackPoolRequest request, Origin origin) throws InterruptedException {
-        return computePlan(request, origin).response();
-    }
-
-    public WritePlan plan(RollbackPoolRequest request, Origin origin) throws InterruptedException {
-        Planned planned = computePlan(request, origin);
-        return WritePlan.of(planned.command(), planned.response())
-                .validAt(planned.response().getRevision());
-    }
-
-    private Planned computePlan(RollbackPoolRequest request, Origin origin) throws InterruptedException {
-        NodeState state = watch.current();
-        ClusterState cluster = state.cluster();
-        Pool pool = Listings.pool(state, "pool", Commands.requireName("pool", request.getPool()));
+    static WritePlan plan(RollbackPoolRequest request, PlanContext context) {
+        ClusterState cluster = context.cluster();
+        Pool pool = Listings.pool(context.state(), "pool", Commands.requireName("pool", request.getPool()));
         if (request.getGeneration() == 0) {
             throw ApiErrors.invalid("generation", "generation is required: give the number of a retained generation");
         }
@@ -77,27 +45,21 @@ public final class RollbackHandler {
         if (!UpgradeHandler.isDesired(pool, target.algorithm(), target.slots())) {
             edits.add(new Command.PreparePoolUpgrade(pool.name(), target.algorithm(), target.slots()));
         }
-        var write = new Command.Requested(
-                origin.expecting(origin.expectedRevision().orElse(cluster.revision())), new Command.Batch(edits));
-        ApplyResult applied = StateMachine.apply(cluster, write);
-        if (applied.outcome() instanceof Outcome.Rejected refused) {
-            throw ApiErrors.rejected(refused);
-        }
-        var response = RollbackPoolResponse.newBuilder().addAllMembers(members).setRevision(cluster.revision());
-        applied.state()
+        ConfigChange change = context.simulate(new Command.Batch(edits));
+        var response = RollbackPoolResponse.newBuilder().addAllMembers(members);
+        change.after()
                 .model()
                 .pool(pool.name())
                 .map(ModelCodec::toWire)
                 .filter(io.quorumlb.proto.v1.Pool::hasUpgrade)
                 .ifPresent(next -> response.setUpgrade(next.getUpgrade()));
-        for (String reason : threads.compute(() -> UpgradeHandler.breakageReasons(cluster, applied.state()))) {
+        for (String reason : UpgradeHandler.breakageReasons(cluster, change.after())) {
             throw rejected(reason);
         }
-        if (request.getDryRun()) {
-            var predictor = new PoolChanges(state, applied.state(), new MonotonicTime(nanoTime.getAsLong()));
-            response.setChange(threads.compute(() -> predictor.of(pool.name())));
+        if (context.dryRun()) {
+            response.setChange(new PoolChanges(context.state(), change.after(), context.now()).of(pool.name()));
         }
-        return new Planned(write.command(), response.build());
+        return change.plan(response);
     }
 
     private static void requirePossible(ClusterState cluster, Pool pool, PoolGeneration target) {

@@ -1,12 +1,11 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.consensus.machine.ApplyResult;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.Outcome.Cause;
-import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.manifest.UndoPlan;
 import io.quorumlb.consensus.manifest.UndoPlan.Conflict;
 import io.quorumlb.consensus.manifest.UndoPlanner;
@@ -15,20 +14,14 @@ import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.node.access.CallContext;
-import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.error.ErrorHints;
-import io.quorumlb.node.api.pool.PoolChanges;
 import io.quorumlb.node.api.pool.UpgradeHandler;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.LoadBalancerCommands;
-import io.quorumlb.node.api.write.Warnings;
 import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.core.query.VipCheck;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.node.state.StateWatch;
-import io.quorumlb.node.wire.RevisionChanges;
 import io.quorumlb.proto.v1.ChangeVerb;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.UndoObstacle;
@@ -36,60 +29,59 @@ import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.UndoResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Handles Undo: reverts one revision by committing a new one. As with Apply, the proposal is conditional on the
- * revision that it was planned from, and is planned again after a concurrent change.
- */
-public final class UndoHandler {
-    private final StateWatch watch;
-    private final RoleThreads threads;
-    private final LongSupplier nanoTime;
+/** Plans Undo: reverts one revision by committing a new one. */
+final class UndoHandler {
+    private UndoHandler() {}
 
-    public UndoHandler(StateWatch watch, RoleThreads threads, LongSupplier nanoTime) {
-        this.watch = watch;
-        this.threads = threads;
-        this.nanoTime = nanoTime;
-    }
-
-    /**
-     * An undo and its simulated result at one revision.
-     *
-     * @param applied the resulting state; the current state if the undo is blocked
-     */
-    private record Planned(NodeState state, Command.Requested write, ApplyResult applied, List<Conflict> obstacles) {
-        List<String> warnings() {
-            return Warnings.lostServices(state.cluster(), applied.state().model());
-        }
-
-        List<ObjectChange> changes() {
-            return RevisionChanges.between(
-                    state.cluster().configuration(), applied.state().configuration());
-        }
-    }
-
-    public UndoResponse dryRun(UndoRequest request, Origin origin) throws InterruptedException {
+    static WritePlan plan(UndoRequest request, PlanContext context) {
         requireRevision(request);
-        return threads.compute(() -> dryRunResponse(computePlan(request, origin)));
+        return switch (UndoPlanner.of(context.cluster(), request.getRevision())) {
+            case UndoPlan.Unknown _ -> throw RevisionsHandler.unknownRevision(context.cluster(), request.getRevision());
+            case UndoPlan.Blocked(var conflicts) -> plan(unchanged(context), conflicts);
+            case UndoPlan.Possible(Command command) -> plan(command, context);
+        };
     }
 
-    public WritePlan plan(UndoRequest request, Origin origin) throws InterruptedException {
-        requireRevision(request);
-        Planned planned = threads.compute(() -> computePlan(request, origin));
-        requirePossible(planned);
-        UndoResponse response = threads.compute(() -> UndoResponse.newBuilder()
-                .addAllChanges(planned.changes())
-                .addAllWarnings(planned.warnings())
-                .build());
-        requireRole(response.getChangesList());
-        return WritePlan.of(planned.write().command(), response)
-                .validAt(planned.state().cluster().revision());
+    private static WritePlan plan(Command command, PlanContext context) {
+        ConfigChange change;
+        try {
+            change = context.simulate(command);
+        } catch (StatusRuntimeException e) {
+            Status status = ErrorHints.addTo(e, context.model()).getStatus();
+            if (status.getCode() == Status.Code.ABORTED || status.getCode() == Status.Code.CANCELLED) {
+                throw e;
+            }
+            return plan(unchanged(context), List.of(new Conflict(String.valueOf(status.getDescription()), 0)));
+        }
+        List<Conflict> conflicts = new ArrayList<>(vipConflicts(context.state(), change.after().model()));
+        UpgradeHandler.breakageReasons(context.cluster(), change.after())
+                .forEach(reason -> conflicts.add(new Conflict(reason, 0)));
+        return plan(change, conflicts);
+    }
+
+    private static ConfigChange unchanged(PlanContext context) {
+        return new ConfigChange(context, new Command.Batch(List.of()), context.cluster());
+    }
+
+    /** A dry run reports the conflicts; a write fails with them. */
+    private static WritePlan plan(ConfigChange change, List<Conflict> conflicts) {
+        ClusterState cluster = change.context().cluster();
+        List<ObjectChange> objects = change.objects();
+        if (!change.context().dryRun()) {
+            requireNone(cluster, conflicts);
+            requireRole(objects);
+        }
+        var response = UndoResponse.newBuilder()
+                .addAllChanges(objects)
+                .addAllPools(change.pools(objects))
+                .addAllWarnings(change.warnings());
+        conflicts.forEach(conflict -> response.addObstacles(UndoObstacle.newBuilder()
+                .setReason(describe(cluster, conflict))
+                .setRevision(conflict.revision())));
+        return change.plan(response);
     }
 
     private static void requireRevision(UndoRequest request) {
@@ -99,43 +91,6 @@ public final class UndoHandler {
                     "revision is required: give the number of the revision to revert, as listed by ListRevisions");
         }
         Commands.requireRevision("revision", request.getRevision());
-    }
-
-    private Planned computePlan(UndoRequest request, Origin origin) {
-        NodeState state = watch.current();
-        ClusterState cluster = state.cluster();
-        Origin expecting = origin.expecting(origin.expectedRevision().orElse(cluster.revision()));
-        return switch (UndoPlanner.of(cluster, request.getRevision())) {
-            case UndoPlan.Unknown _ -> throw RevisionsHandler.unknownRevision(cluster, request.getRevision());
-            case UndoPlan.Blocked(var obstacles) -> {
-                var emptyBatch = new Command.Requested(expecting, new Command.Batch(List.of()));
-                yield new Planned(
-                        state,
-                        emptyBatch,
-                        new ApplyResult(cluster, new Outcome.Done(0, cluster.revision())),
-                        obstacles);
-            }
-            case UndoPlan.Possible(Command command) -> {
-                var write = new Command.Requested(expecting, command);
-                ApplyResult applied = StateMachine.apply(cluster, write, RoleThreads::throwIfCancelled);
-                if (!(applied.outcome() instanceof Outcome.Rejected rejection)) {
-                    List<Conflict> obstacles =
-                            new ArrayList<>(vipConflicts(state, applied.state().model()));
-                    UpgradeHandler.breakageReasons(cluster, applied.state())
-                            .forEach(reason -> obstacles.add(new Conflict(reason, 0)));
-                    yield new Planned(state, write, applied, List.copyOf(obstacles));
-                }
-                if (rejection.cause() == Cause.CHANGED) {
-                    throw ApiErrors.rejected(rejection);
-                }
-                // Adds the same hints as for a rejected write, such as the object that already uses a value.
-                String reason = Optional.ofNullable(ErrorHints.addTo(ApiErrors.rejected(rejection), cluster.model())
-                                .getStatus()
-                                .getDescription())
-                        .orElse(rejection.message());
-                yield new Planned(state, write, applied, List.of(new Conflict(reason, 0)));
-            }
-        };
     }
 
     /** Checks restored VIPs against node addresses outside segments, which the replicated state does not know. */
@@ -158,26 +113,23 @@ public final class UndoHandler {
                 .toList();
     }
 
-    private static void requirePossible(Planned planned) {
-        if (!planned.obstacles().isEmpty()) {
-            ClusterState cluster = planned.state().cluster();
+    private static void requireNone(ClusterState cluster, List<Conflict> conflicts) {
+        if (!conflicts.isEmpty()) {
             throw ApiErrors.rejected(new Outcome.Rejected(
                     Cause.LIMIT,
                     "revision",
-                    planned.obstacles().stream()
-                            .map(obstacle -> describe(cluster, obstacle))
-                            .collect(Collectors.joining("; "))));
+                    conflicts.stream().map(conflict -> describe(cluster, conflict)).collect(Collectors.joining("; "))));
         }
     }
 
-    private static String describe(ClusterState cluster, Conflict obstacle) {
-        return obstacle.revision() == 0
-                ? obstacle.reason()
+    private static String describe(ClusterState cluster, Conflict conflict) {
+        return conflict.revision() == 0
+                ? conflict.reason()
                 : "%s, by revision %d%s"
                         .formatted(
-                                obstacle.reason(),
-                                obstacle.revision(),
-                                RevisionsHandler.authorOf(cluster, obstacle.revision())
+                                conflict.reason(),
+                                conflict.revision(),
+                                RevisionsHandler.authorOf(cluster, conflict.revision())
                                         .map(" (%s)"::formatted)
                                         .orElse(""));
     }
@@ -195,32 +147,5 @@ public final class UndoHandler {
                     throw ApiErrors.permissionDenied(
                             "this undo deletes %s, which requires the admin role".formatted(change.getName()));
                 });
-    }
-
-    /** Returns the changes, their effect on the pools' slot tables, and any obstacles. */
-    private UndoResponse dryRunResponse(Planned planned) {
-        ClusterState cluster = planned.state().cluster();
-        var response = UndoResponse.newBuilder().setRevision(cluster.revision());
-        planned.obstacles()
-                .forEach(obstacle -> response.addObstacles(UndoObstacle.newBuilder()
-                        .setReason(describe(cluster, obstacle))
-                        .setRevision(obstacle.revision())));
-        List<ObjectChange> changes = planned.changes();
-        response.addAllChanges(changes).addAllWarnings(planned.warnings());
-        SortedSet<String> pools = new TreeSet<>();
-        changes.forEach(change -> {
-            switch (change.getKind()) {
-                case OBJECT_KIND_POOL -> pools.add(change.getName());
-                case OBJECT_KIND_MEMBER ->
-                    pools.add(change.getName().substring(0, change.getName().indexOf('/')));
-                default -> {
-                    // Other objects have no slot table.
-                }
-            }
-        });
-        var now = new MonotonicTime(nanoTime.getAsLong());
-        return response.addAllPools(PoolChanges.all(
-                        pools, planned.state(), planned.applied().state(), now))
-                .build();
     }
 }

@@ -43,18 +43,7 @@ public final class UpgradeHandler {
         this.nanoTime = nanoTime;
     }
 
-    private record Planned(Command command, UpgradePoolResponse response) {}
-
-    public UpgradePoolResponse dryRun(UpgradePoolRequest request) throws InterruptedException {
-        return computePlan(request).response();
-    }
-
     public WritePlan plan(UpgradePoolRequest request) throws InterruptedException {
-        Planned planned = computePlan(request);
-        return WritePlan.of(planned.command(), planned.response());
-    }
-
-    private Planned computePlan(UpgradePoolRequest request) throws InterruptedException {
         NodeState state = watch.current();
         Pool pool = Listings.pool(state, "pool", Commands.requireName("pool", request.getPool()));
         boolean hasTarget =
@@ -79,7 +68,7 @@ public final class UpgradeHandler {
             throw ApiErrors.rejected(new Outcome.Rejected(
                     Outcome.Cause.LIMIT, "may_break", UpgradeCodec.breakageMessage(pool.name(), plan.get())));
         }
-        return new Planned(command, response.build());
+        return WritePlan.of(command, response.build());
     }
 
     /** Unset fields keep the values of the pending upgrade, or else the pool's. */

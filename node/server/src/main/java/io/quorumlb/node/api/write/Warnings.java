@@ -32,11 +32,12 @@ public final class Warnings {
 
     /** Returns a message for each serving listener that a command deletes or disables. */
     public static List<String> lostServices(ClusterState before, Command command) {
-        return lostServices(before, StateMachine.apply(before, command).state().model());
+        return lostServices(before, StateMachine.apply(before, command).state());
     }
 
-    /** Returns a message for each serving listener whose address is not served in the later model. */
-    public static List<String> lostServices(ClusterState before, Model after) {
+    /** Returns a message for each serving listener whose address is not served in the later state. */
+    public static List<String> lostServices(ClusterState before, ClusterState result) {
+        Model after = result.model();
         Set<Frontend> remaining = after.listeners().values().stream()
                 .filter(listener -> isEnabled(after, listener))
                 .map(Frontend::of)

@@ -104,6 +104,14 @@ public final class WriteMethod<Q extends Message, A> {
                 .orElse(responsePrototype);
     }
 
+    /** Returns the response to a dry run, which carries the revision that the plan is based on. */
+    @SuppressWarnings("unchecked") // The prototype is the method's.
+    public A dryRunResponse(WritePlan plan) {
+        Message.Builder message = plan.response().orElse(responsePrototype).toBuilder();
+        plan.basis().ifPresent(basis -> message.setField(revision, basis));
+        return (A) message.build();
+    }
+
     /** Completes a response with the revision and the id. */
     @SuppressWarnings("unchecked") // The prototype is the method's.
     public A response(Message body, Outcome.Done done) {

@@ -1,0 +1,59 @@
+package io.quorumlb.node.api.config;
+
+import io.quorumlb.consensus.machine.ApplyResult;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Origin;
+import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.wire.EntryCodec;
+import io.quorumlb.node.api.call.RoleThreads;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+
+/**
+ * The state that a multi-object write is planned from.
+ *
+ * @param state the responding node's state
+ * @param origin the write's request ID and preconditions
+ * @param dryRun true if the response must predict the effect on the slot tables, and nothing is committed
+ */
+record PlanContext(NodeState state, Origin origin, boolean dryRun, MonotonicTime now) {
+    ClusterState cluster() {
+        return state.cluster();
+    }
+
+    Model model() {
+        return state.cluster().model();
+    }
+
+    /** Returns a context that requires the given revision, unless the caller's options require one. */
+    PlanContext expecting(long revision) {
+        return new PlanContext(state, origin.expecting(origin.expectedRevision().orElse(revision)), dryRun, now);
+    }
+
+    /**
+     * Applies a command to a copy of the state.
+     *
+     * @throws io.grpc.StatusRuntimeException if the state machine rejects it, or it does not fit into a Raft log entry
+     */
+    ConfigChange simulate(Command command) {
+        var write = new Command.Requested(expecting(cluster().revision()).origin(), command);
+        ApplyResult result = StateMachine.apply(cluster(), write, RoleThreads::throwIfCancelled);
+        RoleThreads.throwIfCancelled();
+        if (result.outcome() instanceof Outcome.Rejected rejection) {
+            throw ApiErrors.rejected(rejection);
+        }
+        int bytes = EntryCodec.toWire(command).getSerializedSize();
+        if (bytes > EntryCodec.ENTRY_BYTES_MAX) {
+            throw ApiErrors.rejected(new Outcome.Rejected(
+                    Outcome.Cause.LIMIT,
+                    "site",
+                    "the change has %d bytes, the limit is %d: split it into several writes"
+                            .formatted(bytes, EntryCodec.ENTRY_BYTES_MAX)));
+        }
+        return new ConfigChange(this, command, result.state());
+    }
+}
