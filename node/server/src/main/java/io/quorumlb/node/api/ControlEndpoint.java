@@ -201,6 +201,7 @@ public final class ControlEndpoint implements BindableService {
         plan(
                 ControlServiceGrpc.getDeleteListenerMethod(),
                 (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
+        planOrDryRun(ControlServiceGrpc.getDeleteCascadeMethod(), configPlanner::deleteCascade);
         write(ControlServiceGrpc.getSetLabelsMethod(), Commands::of);
         write(
                 ControlServiceGrpc.getCreateLoadBalancerMethod(),
@@ -243,6 +244,7 @@ public final class ControlEndpoint implements BindableService {
                 request -> ExplainHandler.of(watch.current(), links, request, now()));
         write(ControlServiceGrpc.getHoldMemberMethod(), MemberCommands::of);
         write(ControlServiceGrpc.getReleaseMemberMethod(), MemberCommands::of);
+        planOrDryRun(ControlServiceGrpc.getChangeMembersMethod(), configPlanner::changeMembers);
     }
 
     private void registerTables() {

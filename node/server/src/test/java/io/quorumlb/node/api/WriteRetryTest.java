@@ -100,6 +100,7 @@ class WriteRetryTest {
         write("ReleaseMember", BE1);
         write("DrainMember", "pool: 'spare' member: 'be3'");
         write("EnableMember", BE1);
+        write("ChangeMembers", "selector { pool: 'spare' } hold { held_as: HELD_AS_UP duration_millis: 600000 }");
         Message labelled = write("SetLabels", "kind: OBJECT_KIND_SEGMENT name: 'p3' labels { key: 'a' value: 'b' }");
         write("Undo", "revision: " + field(labelled, "revision"));
         write(
@@ -108,6 +109,7 @@ class WriteRetryTest {
         write("SetSlotFunction", "slot_function: SLOT_FUNCTION_MULTIPATH");
         write("DeleteListener", "name: 'shop'");
         write("DeleteLoadBalancer", "name: 'shop'");
+        write("DeleteCascade", "kind: OBJECT_KIND_POOL name: 'idle'");
         write("DeleteMember", "pool: 'spare' member: 'be3'");
         write("DeletePool", "name: 'spare'");
         write("DeleteSegment", "name: 'p3'");

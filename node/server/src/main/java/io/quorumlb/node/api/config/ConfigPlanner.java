@@ -7,6 +7,8 @@ import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ChangeMembersRequest;
+import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.RollbackPoolRequest;
 import io.quorumlb.proto.v1.UndoRequest;
 import java.time.Duration;
@@ -44,6 +46,14 @@ public final class ConfigPlanner {
 
     public WritePlan rollback(RollbackPoolRequest request, Origin origin) throws InterruptedException {
         return plan(origin, request.getDryRun(), context -> RollbackHandler.plan(request, context));
+    }
+
+    public WritePlan changeMembers(ChangeMembersRequest request, Origin origin) throws InterruptedException {
+        return plan(origin, request.getDryRun(), context -> ChangeMembersHandler.plan(request, context));
+    }
+
+    public WritePlan deleteCascade(DeleteCascadeRequest request, Origin origin) throws InterruptedException {
+        return plan(origin, request.getDryRun(), context -> DeleteCascadeHandler.plan(request, context));
     }
 
     private WritePlan plan(Origin origin, boolean dryRun, Function<PlanContext, WritePlan> handler)

@@ -9,13 +9,18 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Traffic;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the consequences of a write that its caller may not intend. They are reported in the response and reject nothing. */
 public final class Warnings {
@@ -35,9 +40,60 @@ public final class Warnings {
         return lostServices(before, StateMachine.apply(before, command).state());
     }
 
-    /** Returns a message for each serving listener whose address is not served in the later state. */
-    public static List<String> lostServices(ClusterState before, ClusterState result) {
-        Model after = result.model();
+    /** Returns a message for each serving listener whose address is no longer served, or that loses all its members. */
+    public static List<String> lostServices(ClusterState before, ClusterState after) {
+        return Stream.concat(removed(before, after.model()).stream(), emptied(before, after).stream())
+                .toList();
+    }
+
+    private static List<String> emptied(ClusterState before, ClusterState after) {
+        Predicate<Listener> couldServe = canServe(before, before);
+        Predicate<Listener> canServe = canServe(before, after);
+        List<Listener> emptied = after.model().listeners().values().stream()
+                .filter(listener -> isEnabled(after.model(), listener) && !canServe.test(listener))
+                .filter(listener -> before.model()
+                        .listeners()
+                        .find(listener.id())
+                        .filter(old -> isServing(before, old) && couldServe.test(old))
+                        .isPresent())
+                .toList();
+        if (emptied.size() > LISTED_MAX) {
+            return List.of(
+                    "this change leaves %d serving listeners without eligible members, among them %s; 'lbctl undo' reverts it"
+                            .formatted(emptied.size(), emptied.getFirst().name()));
+        }
+        return emptied.stream()
+                .map(listener ->
+                        "this change leaves the serving listener %s on %s without eligible members; 'lbctl undo' reverts it"
+                                .formatted(listener.name(), listener.vip()))
+                .toList();
+    }
+
+    /** Returns a test for whether a listener's pool or fallback pool has a member that can serve in the later state. */
+    private static Predicate<Listener> canServe(ClusterState before, ClusterState after) {
+        Map<Integer, Boolean> byPool = new HashMap<>();
+        return listener -> Stream.concat(
+                        Stream.of(listener.poolId()), after.model().fallbackOf(listener).map(Pool::id).stream())
+                .anyMatch(pool -> byPool.computeIfAbsent(pool, _ -> canServe(before, after, pool)));
+    }
+
+    /** A member that the change adds or enables is assumed to be healthy; a member that is down now, to stay down. */
+    private static boolean canServe(ClusterState before, ClusterState after, int pool) {
+        Set<Integer> eligible = before.generation(pool).stream()
+                .flatMap(generation -> generation.eligible().stream())
+                .map(TableMember::id)
+                .collect(Collectors.toSet());
+        return after.model().presentMembersOf(pool).stream()
+                .filter(after::acceptsTraffic)
+                .anyMatch(member -> eligible.contains(member.id())
+                        || before.model()
+                                .members()
+                                .find(member.id())
+                                .filter(before::acceptsTraffic)
+                                .isEmpty());
+    }
+
+    private static List<String> removed(ClusterState before, Model after) {
         Set<Frontend> remaining = after.listeners().values().stream()
                 .filter(listener -> isEnabled(after, listener))
                 .map(Frontend::of)
