@@ -20,15 +20,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the examples of the API reference verbatim, in order. */
 class ApiDocExamplesTest {
-    private static final Pattern SECTION = Pattern.compile("(?s)\n## JSON over HTTP\n(.*?)(\n## |$)");
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```sh\n(.*?)```\n```json\n(.*?)```");
 
     @Test
     void everyExampleAnswersAsThePageSays() throws Exception {
-        String page = Files.readString(Repository.path("docs", "api.md"));
-        String section =
-                SECTION.matcher(page).results().findFirst().orElseThrow().group(1);
-        List<MatchResult> examples = EXAMPLE.matcher(section).results().toList();
+        String page = Files.readString(Repository.path("docs/reference/api-http.md"));
+        List<MatchResult> examples = EXAMPLE.matcher(page).results().toList();
         assertTrue(examples.size() >= 4, "examples: " + examples.size());
         try (var node = StandaloneNode.leading();
                 var json = HttpEndpoint.start(

@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Runs the client examples of the API reference verbatim, in order. */
 @Tag("slow")
 class ClientDocExamplesTest {
-    private static final Pattern SECTION = Pattern.compile("(?s)\n## Clients in other languages\n(.*?)(\n## |$)");
+    private static final Path PAGE = Repository.path("docs/reference/api-clients.md");
     private static final Pattern SITE = Pattern.compile("(?s)`shop.json`:\n\n```json\n(.*?)```");
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```sh\n(.*?)```\n```json\n(.*?)```");
     private static final Pattern NODE = Pattern.compile("(?s)```js\n(.*?)```");
@@ -37,12 +37,12 @@ class ClientDocExamplesTest {
     @Test
     void eachOfThemDoesTheDeploy(@TempDir Path directory) throws Exception {
         NodeJsProgram.assumeInstalled();
-        String section = only(SECTION, Files.readString(Repository.path("docs", "api.md")));
-        Path site = Files.writeString(directory.resolve("shop.json"), only(SITE, section));
+        String page = Files.readString(PAGE);
+        Path site = Files.writeString(directory.resolve("shop.json"), only(SITE, page));
         Path modules = Files.createSymbolicLink(
                 directory.resolve("node_modules"), NodeJsProgram.CLIENT.resolve("node_modules"));
         Path proto = Files.createSymbolicLink(directory.resolve("proto"), Repository.path("proto"));
-        List<MatchResult> examples = EXAMPLE.matcher(section).results().toList();
+        List<MatchResult> examples = EXAMPLE.matcher(page).results().toList();
         assertTrue(examples.size() >= 9, "examples: " + examples.size());
         try (var node = StandaloneNode.leading();
                 var json = HttpEndpoint.start(
@@ -60,7 +60,7 @@ class ClientDocExamplesTest {
                 command.environment().merge("PATH", NodeJsProgram.LINT.toString(), (path, lint) -> lint + ":" + path);
                 assertSays(example.group(2), succeeded(command), example.group(1));
             }
-            Path program = Files.writeString(directory.resolve("deploy.mjs"), only(NODE, section));
+            Path program = Files.writeString(directory.resolve("deploy.mjs"), only(NODE, page));
             var command = new ProcessBuilder("node", program.toString()).directory(directory.toFile());
             command.environment().put("API", api);
             assertEquals("be1 takes no traffic: deploy\n", succeeded(command));
@@ -83,7 +83,7 @@ class ClientDocExamplesTest {
     @Test
     void theExampleInJavaIsTheOneThatIsCompiled() throws IOException {
         String compiled = only(JAVA_HERE, Files.readString(JAVA_PROJECT));
-        String page = only(JAVA, Files.readString(Repository.path("docs", "api.md")));
+        String page = only(JAVA, Files.readString(PAGE));
         assertEquals(page, compiled.stripTrailing().stripIndent() + "\n");
     }
 
