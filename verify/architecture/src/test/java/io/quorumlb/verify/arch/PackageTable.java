@@ -52,6 +52,32 @@ final class PackageTable {
         "time"
     };
 
+    /** The packages that every API package may use. */
+    private static final String[] OUTSIDE_API = {
+                        "text",
+                        "node.access",
+                        "node.backup",
+                        "node.connection",
+                        "node.core",
+                        "node.doctor",
+                        "node.state",
+                        "node.peer",
+                        "node.wire",
+                        "consensus.log",
+                        "consensus.machine",
+                        "consensus.monitor",
+                        "consensus.model",
+                        "consensus.plan",
+                        "consensus.pool",
+                        "consensus.revision",
+                        "consensus.manifest",
+                        "consensus.wire",
+                        "ovs.flow",
+                        "maglev",
+                        "net",
+                        "proto.v1"
+    };
+
     private static final SortedMap<String, Row> ROWS = new TreeMap<>();
 
     static {
@@ -229,31 +255,15 @@ final class PackageTable {
                         "maglev",
                         "proto.v1")
                 .with(PROTOBUF);
-        shell(
-                        "node.api",
-                        "text",
-                        "node.access",
-                        "node.backup",
-                        "node.connection",
-                        "node.core",
-                        "node.doctor",
-                        "node.state",
-                        "node.peer",
-                        "node.wire",
-                        "consensus.log",
-                        "consensus.machine",
-                        "consensus.monitor",
-                        "consensus.model",
-                        "consensus.plan",
-                        "consensus.pool",
-                        "consensus.revision",
-                        "consensus.manifest",
-                        "consensus.wire",
-                        "ovs.flow",
-                        "maglev",
-                        "net",
-                        "proto.v1")
-                .with(PROTOBUF, "com.google.rpc", GRPC, SLF4J);
+        api("error");
+        api("call", "error");
+        api("request", "error");
+        api("write", "call", "request", "error");
+        api("pool", "write", "call", "request", "error");
+        api("config", "pool", "write", "call", "request", "error");
+        api("cluster", "pool", "write", "request", "error");
+        api("event", "write", "call", "error");
+        apiRow("node.api", "config", "cluster", "event", "pool", "write", "call", "request", "error");
         shell("node.http", "node.connection", "maglev", "net").with("io.netty", SLF4J);
         shell("node.webui", "node.http");
         shell("node.json", "node.connection", "node.http").with(PROTOBUF, "com.google.rpc", GRPC, JACKSON, SLF4J);
@@ -374,6 +384,16 @@ final class PackageTable {
                         "lbctl." + name,
                         with(packages, new String[] {"text", "backup", "client", "disk", "maglev", "net", "proto.v1"}))
                 .with(PROTOBUF, "com.google.rpc", GRPC, "picocli", "org.snakeyaml.engine");
+    }
+
+    /** Adds a subpackage of the API that may use the named other subpackages. */
+    private static void api(String name, String... uses) {
+        apiRow("node.api." + name, uses);
+    }
+
+    private static void apiRow(String name, String... uses) {
+        String[] packages = Arrays.stream(uses).map(used -> "node.api." + used).toArray(String[]::new);
+        shell(name, with(packages, OUTSIDE_API)).with(PROTOBUF, "com.google.rpc", GRPC, SLF4J);
     }
 
     private static String[] with(String[] some, String[] others) {
