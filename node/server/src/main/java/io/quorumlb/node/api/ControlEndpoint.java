@@ -46,7 +46,6 @@ import io.quorumlb.node.api.pool.GenerationWaitHandler;
 import io.quorumlb.node.api.pool.GuardHandler;
 import io.quorumlb.node.api.pool.GuardHoldsHandler;
 import io.quorumlb.node.api.pool.Listings;
-import io.quorumlb.node.api.pool.UpdateHandler;
 import io.quorumlb.node.api.pool.UpgradeHandler;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
@@ -114,7 +113,6 @@ public final class ControlEndpoint implements BindableService {
     private final JoinOffers offers;
     private final MaintenanceHandler maintenance;
     private final UpgradeHandler upgradeHandler;
-    private final UpdateHandler updateHandler;
     private final Function<TracedPacket, NodeTrace> tracer;
     private final Supplier<Examination> diagnostics;
     private final WatchHandler watchHandler;
@@ -157,7 +155,6 @@ public final class ControlEndpoint implements BindableService {
         this.leadershipTransfer = new LeadershipTransferHandler(watch, log, routes);
         this.maintenance = new MaintenanceHandler(watch, links, nanoTime);
         this.upgradeHandler = new UpgradeHandler(watch, computeThreads, nanoTime);
-        this.updateHandler = new UpdateHandler(watch, computeThreads, nanoTime);
         this.tracer = tracer;
         this.diagnostics = diagnostics;
         this.watchHandler = new WatchHandler(journal);
@@ -191,7 +188,7 @@ public final class ControlEndpoint implements BindableService {
         read(
                 ControlServiceGrpc.getListPoolsMethod(),
                 request -> Listings.pools(watch.current(), ListQuery.of(ObjectKind.POOL, request)));
-        planOrDryRun(ControlServiceGrpc.getUpdatePoolMethod(), updateHandler::plan, updateHandler::dryRun);
+        planOrDryRun(ControlServiceGrpc.getUpdatePoolMethod(), configPlanner::updatePool);
         write(ControlServiceGrpc.getDeletePoolMethod(), Commands::of);
         write(ControlServiceGrpc.getCreateListenerMethod(), request -> Commands.of(request, applied()));
         read(
@@ -238,7 +235,7 @@ public final class ControlEndpoint implements BindableService {
                 ControlServiceGrpc.getSetMemberCeilingMethod(),
                 (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
         write(ControlServiceGrpc.getSetMemberMacMethod(), Commands::of);
-        planOrDryRun(ControlServiceGrpc.getUpdateMemberMethod(), updateHandler::plan, updateHandler::dryRun);
+        planOrDryRun(ControlServiceGrpc.getUpdateMemberMethod(), configPlanner::updateMember);
         fromApplied(
                 ControlServiceGrpc.getExplainMemberMethod(),
                 request -> ExplainHandler.of(watch.current(), links, request, now()));

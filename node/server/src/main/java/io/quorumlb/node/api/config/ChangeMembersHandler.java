@@ -37,7 +37,7 @@ final class ChangeMembersHandler {
             switch (command(request, target.pool().name(), target.member().name())) {
                 case Command.DrainMember drain
                 when drain.deleteAfterMillis().isEmpty() && pending.drain().isEmpty() ->
-                    edits.add(new Command.SetMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED));
+                    edits.add(Command.setMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED));
                 case Command.RampMember _
                 when target.member().admin() == AdminState.ENABLED -> {
                     // A ramp would take traffic away from a member that already serves.

@@ -11,12 +11,14 @@ import io.quorumlb.proto.v1.ChangeMembersRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.RollbackPoolRequest;
 import io.quorumlb.proto.v1.UndoRequest;
+import io.quorumlb.proto.v1.UpdateMemberRequest;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Plans the writes that change many objects as one revision. A handler derives a command from this node's applied state
+ * Plans the writes that are derived from the current configuration. A handler derives a command from this node's applied state
  * and simulates it. The proposal is conditional on that revision, and the write is planned again if the revision has
  * moved on. An empty command is proposed too, because only the Raft log can confirm that this node's state is current.
  */
@@ -46,6 +48,14 @@ public final class ConfigPlanner {
 
     public WritePlan rollback(RollbackPoolRequest request, Origin origin) throws InterruptedException {
         return plan(origin, request.getDryRun(), context -> RollbackHandler.plan(request, context));
+    }
+
+    public WritePlan updatePool(UpdatePoolRequest request, Origin origin) throws InterruptedException {
+        return plan(origin, request.getDryRun(), context -> UpdateHandler.plan(request, context));
+    }
+
+    public WritePlan updateMember(UpdateMemberRequest request, Origin origin) throws InterruptedException {
+        return plan(origin, request.getDryRun(), context -> UpdateHandler.plan(request, context));
     }
 
     public WritePlan changeMembers(ChangeMembersRequest request, Origin origin) throws InterruptedException {

@@ -14,7 +14,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 
 /**
- * The state that a multi-object write is planned from.
+ * The state that a write is planned from.
  *
  * @param state the responding node's state
  * @param origin the write's request ID and preconditions

@@ -1,4 +1,4 @@
-/** Handlers that change many objects as one revision, and the revision history. */
+/** Handlers that derive a write from the current configuration, and the revision history. */
 @NullMarked
 package io.quorumlb.node.api.config;
 

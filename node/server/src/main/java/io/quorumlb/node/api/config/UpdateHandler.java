@@ -1,0 +1,117 @@
+package io.quorumlb.node.api.config;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.MemberFields;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Patch;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PoolFields;
+import io.quorumlb.consensus.wire.FeatureLevels;
+import io.quorumlb.consensus.wire.MemberCodec;
+import io.quorumlb.consensus.wire.ModelCodec;
+import io.quorumlb.consensus.wire.PoolCodec;
+import io.quorumlb.node.api.call.ProbeSecrets;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.pool.Listings;
+import io.quorumlb.node.api.request.Commands;
+import io.quorumlb.node.api.request.RequestDefaults;
+import io.quorumlb.node.api.request.UpdateMask;
+import io.quorumlb.node.api.write.WritePlan;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.proto.v1.AdminState;
+import io.quorumlb.proto.v1.ObjectChange;
+import io.quorumlb.proto.v1.UpdateMemberRequest;
+import io.quorumlb.proto.v1.UpdateMemberResponse;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
+import io.quorumlb.proto.v1.UpdatePoolResponse;
+import java.util.List;
+
+/**
+ * Plans UpdatePool and UpdateMember. The masked values are merged into the object as this node has it, so the log
+ * entry sets whole fields and is valid only while that object is unchanged.
+ */
+final class UpdateHandler {
+    private UpdateHandler() {}
+
+    static WritePlan plan(UpdatePoolRequest request, PlanContext context) {
+        var mask = new UpdateMask(request.getUpdateMask(), request.getPool(), PoolFields.ALL);
+        NodeState state = context.state();
+        Pool pool = Listings.pool(
+                state,
+                "pool.name",
+                Commands.requireName("pool.name", request.getPool().getName()));
+        var merged = ModelCodec.toWire(pool).toBuilder();
+        mask.mergeInto(merged);
+        merged.setMonitor(RequestDefaults.fill(ProbeSecrets.resolveMasks(
+                "pool.monitor",
+                merged.getMonitor(),
+                pool.name(),
+                state.cluster().model())));
+        var update = new Command.UpdatePool(
+                pool.name(), Commands.validated("pool", () -> PoolCodec.patch(merged, mask.wholeFields())));
+        ConfigChange change = context.simulate(command(context, update, update.split()));
+        List<ObjectChange> objects = change.objects();
+        return change.plan(UpdatePoolResponse.newBuilder().addAllChanges(objects).addAllPools(change.pools(objects)));
+    }
+
+    static WritePlan plan(UpdateMemberRequest request, PlanContext context) {
+        var values = request.getMember();
+        var mask = new UpdateMask(request.getUpdateMask(), values, MemberFields.ALL);
+        if (mask.touches("weight") && !values.hasWeight()) {
+            throw ApiErrors.invalid("member.weight", "member.weight is in update_mask but not set: 0..1000 expected");
+        }
+        if (mask.touches("admin")
+                && values.getAdmin() != AdminState.ADMIN_STATE_ENABLED
+                && values.getAdmin() != AdminState.ADMIN_STATE_DRAINED) {
+            throw ApiErrors.invalid(
+                    "member.admin",
+                    "member.admin is %s: ADMIN_STATE_ENABLED or ADMIN_STATE_DRAINED expected"
+                            .formatted(values.getAdmin()));
+        }
+        NodeState state = context.state();
+        Model model = state.cluster().model();
+        Pool pool = Listings.pool(state, "member.pool", Commands.requireName("member.pool", values.getPool()));
+        Member member = model.member(pool.id(), Commands.requireName("member.name", values.getName()))
+                .orElseThrow(() -> ApiErrors.notFound(
+                        "member.name",
+                        "member '%s' in pool '%s' does not exist".formatted(values.getName(), pool.name())));
+        var merged = ModelCodec.toWire(member, model).toBuilder();
+        mask.mergeInto(merged);
+        Patch<Member> patch = Commands.validated("member", () -> MemberCodec.patch(merged, mask.wholeFields()));
+        var update = new Command.UpdateMember(pool.name(), member.name(), patch);
+        ConfigChange change = context.simulate(command(context, update, update.split()));
+        List<ObjectChange> objects = change.objects();
+        return change.plan(UpdateMemberResponse.newBuilder()
+                .addAllChanges(objects)
+                .addAllPools(change.pools(objects))
+                .addAllWarnings(warnings(pool, member, patch))
+                .addAllWarnings(change.warnings()));
+    }
+
+    private static List<String> warnings(Pool pool, Member member, Patch<Member> patch) {
+        boolean zeroed = patch.get(MemberFields.CEILING)
+                .or(() -> patch.get(MemberFields.WEIGHT))
+                .filter(limit -> limit == 0)
+                .isPresent();
+        return zeroed && member.ceiling() > 0
+                ? List.of(
+                        "the effective weight of %s/%s falls to 0, so it gets no new connections; 'lbctl undo' reverts it"
+                                .formatted(pool.name(), member.name()))
+                : List.of();
+    }
+
+    /**
+     * Chooses the command for an update.
+     *
+     * @param parts the same change as single-field edits, which older feature levels can express
+     */
+    private static Command command(PlanContext context, Command update, List<Command.Edit> parts) {
+        if (parts.size() == 1) {
+            return parts.getFirst();
+        }
+        boolean tooNew = FeatureLevels.unmetLevel(update, context.cluster().featureLevel()).isPresent();
+        // A batch cannot carry an object precondition, so such a request has to wait for the upgrade.
+        return tooNew && context.origin().expectedObjectRevision().isEmpty() ? new Command.Batch(parts) : update;
+    }
+}
