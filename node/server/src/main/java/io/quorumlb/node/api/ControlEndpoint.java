@@ -265,9 +265,7 @@ public final class ControlEndpoint implements BindableService {
         unary(ControlServiceGrpc.getWaitForGenerationMethod(), waits::respond);
         compute(ControlServiceGrpc.getDiffGenerationsMethod(), request -> GenerationDiff.of(watch.current(), request));
         planOrDryRun(ControlServiceGrpc.getRollbackPoolMethod(), configPlanner::rollback);
-        planOrDryRun(
-                ControlServiceGrpc.getUpgradePoolMethod(),
-                (request, _) -> upgradeHandler.plan(request));
+        planOrDryRun(ControlServiceGrpc.getUpgradePoolMethod(), (request, _) -> upgradeHandler.plan(request));
         // Each pool has one monitor, so the two lists share their page tokens.
         read(
                 ControlServiceGrpc.getListHealthMonitorsMethod(),
@@ -373,8 +371,7 @@ public final class ControlEndpoint implements BindableService {
             return WritePlan.of(Commands.of(request));
         }
         ClusterState cluster = applied().cluster();
-        var monitor =
-                ProbeSecrets.resolveMasks("monitor", request.getMonitor(), request.getPool(), cluster.model());
+        var monitor = ProbeSecrets.resolveMasks("monitor", request.getMonitor(), request.getPool(), cluster.model());
         return WritePlan.of(Commands.of(request.toBuilder().setMonitor(monitor).build()))
                 .validAt(cluster.revision());
     }
@@ -423,15 +420,16 @@ public final class ControlEndpoint implements BindableService {
     }
 
     /** Registers a write that is planned from the applied state and has a field {@code dry_run}. */
-    private <Q extends Message, A> void planOrDryRun(
-            MethodDescriptor<Q, A> method, WriteExecutor.Planner<Q> planner) {
+    private <Q extends Message, A> void planOrDryRun(MethodDescriptor<Q, A> method, WriteExecutor.Planner<Q> planner) {
         var writeMethod = new WriteMethod<>(method);
         calls.unary(method, request -> {
             if (writeMethod.isDryRun(request)) {
                 reads.awaitCurrent();
                 // A dry run is never a retry, whatever request ID it has.
                 Origin origin = Commands.origin(writeMethod.options(request), "");
-                return writeMethod.dryRunResponse(planner.plan(request, origin.withRequest(new RequestId(UUID.randomUUID().toString()))));
+                return writeMethod.dryRunResponse(planner.plan(
+                        request,
+                        origin.withRequest(new RequestId(UUID.randomUUID().toString()))));
             }
             return writes.execute(writeMethod, request, (sameRequest, origin) -> {
                 reads.awaitCurrent();

@@ -23,7 +23,9 @@ class OpenApiAccessTest {
                     node.post("ListPools", "{}"),
                     node.post("ChangeMembers", "{}", viewer),
                     node.post("DeleteCascade", "{}", viewer));
-            assertEquals(List.of(200, 401, 403, 403), responses.stream().map(HttpResponse::statusCode).toList());
+            assertEquals(
+                    List.of(200, 401, 403, 403),
+                    responses.stream().map(HttpResponse::statusCode).toList());
             responses.forEach(validator::assertValid);
         }
     }

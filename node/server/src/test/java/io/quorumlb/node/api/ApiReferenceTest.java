@@ -19,7 +19,8 @@ class ApiReferenceTest {
 
     @Test
     void openApiDocumentIsCurrent() throws IOException {
-        GeneratedFile.assertCurrent(OpenApiValidator.DOCUMENT, OpenApiDocument.generate(schema).toPrettyString() + "\n");
+        GeneratedFile.assertCurrent(
+                OpenApiValidator.DOCUMENT, OpenApiDocument.generate(schema).toPrettyString() + "\n");
     }
 
     @Test

@@ -68,7 +68,9 @@ class BulkWritesTest {
         // Like the real Raft log, rejects entries that an older node could not apply.
         cluster.node.log.answer(command -> {
             OptionalInt needed = FeatureLevels.unmetLevel(command, level);
-            return needed.isPresent() ? new ProposeOutcome.TooNew(needed.getAsInt(), level) : cluster.node.commit(command);
+            return needed.isPresent()
+                    ? new ProposeOutcome.TooNew(needed.getAsInt(), level)
+                    : cluster.node.commit(command);
         });
         call("Apply", MANIFEST);
         assertTrue(cluster.node.watch.await(
@@ -91,7 +93,8 @@ class BulkWritesTest {
     }
 
     private DeleteCascadeResponse delete(String kind, String name, String more) {
-        return (DeleteCascadeResponse) call("DeleteCascade", "kind: OBJECT_KIND_%s name: '%s' %s".formatted(kind, name, more));
+        return (DeleteCascadeResponse)
+                call("DeleteCascade", "kind: OBJECT_KIND_%s name: '%s' %s".formatted(kind, name, more));
     }
 
     private static List<String> names(List<ObjectChange> changes) {
@@ -108,7 +111,9 @@ class BulkWritesTest {
         Site before = cluster.exported();
         long revision = cluster.revision();
         ChangeMembersResponse preview = change(HOST + "drain {} dry_run: true");
-        assertEquals(List.of("mail", "tls", "web"), preview.getPoolsList().stream().map(PoolChange::getPool).toList());
+        assertEquals(
+                List.of("mail", "tls", "web"),
+                preview.getPoolsList().stream().map(PoolChange::getPool).toList());
         assertEquals(revision, preview.getRevision());
         assertEquals(revision, cluster.revision());
 
@@ -154,7 +159,8 @@ class BulkWritesTest {
     void holdCoversLinkedPoolsAndReleaseOrUndoEndsIt() throws Exception {
         start(2);
         long revision = cluster.revision();
-        assertEquals(List.of("mail/a", "tls/a", "web/a"), names(change(HOST + HOLD).getChangesList()));
+        assertEquals(
+                List.of("mail/a", "tls/a", "web/a"), names(change(HOST + HOLD).getChangesList()));
         assertEquals(3, timers().members().size());
         call("Undo", "revision: " + (revision + 1));
         assertEquals(Timers.none(), timers());
@@ -172,7 +178,8 @@ class BulkWritesTest {
         assertEquals(Timers.none(), timers());
         assertEquals(
                 List.of("web/a"),
-                names(change("selector { pool: 'web' } enable { ramp_millis: 600000 }").getChangesList()));
+                names(change("selector { pool: 'web' } enable { ramp_millis: 600000 }")
+                        .getChangesList()));
     }
 
     @Test
@@ -233,14 +240,17 @@ class BulkWritesTest {
     @Test
     void loadBalancerCascadeKeepsThePools() throws Exception {
         start(1);
-        assertEquals(List.of("http", "https", "shop"), names(delete("LOAD_BALANCER", "shop", "").getChangesList()));
+        assertEquals(
+                List.of("http", "https", "shop"),
+                names(delete("LOAD_BALANCER", "shop", "").getChangesList()));
     }
 
     @Test
     void segmentCascadeIsSubjectToTheDisruptionGuard() throws Exception {
         start(1);
         refused(Code.FAILED_PRECONDITION, "--guard disruption", () -> delete("SEGMENT", "p2", ""));
-        List.of("web", "tls", "mail").forEach(pool -> call("SetPoolGuards", "pool: '%s' guards { moved_max_percent: 100 }".formatted(pool)));
+        List.of("web", "tls", "mail")
+                .forEach(pool -> call("SetPoolGuards", "pool: '%s' guards { moved_max_percent: 100 }".formatted(pool)));
         DeleteCascadeResponse deleted = delete("SEGMENT", "p2", "");
         assertEquals(List.of("mail/a", "mail/b", "p2", "web/a", "web/b"), names(deleted.getChangesList()));
         assertEquals(3, deleted.getWarningsCount());

@@ -53,7 +53,8 @@ class OpenApiConformanceTest {
             new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1"))),
             0,
             new JsonGateway(
-                    cluster.node.control.bindService(), new HostNames(new TreeSet<>(), HostNames.UnknownNames.REJECTED)));
+                    cluster.node.control.bindService(),
+                    new HostNames(new TreeSet<>(), HostNames.UnknownNames.REJECTED)));
 
     @AutoClose
     private final HttpClient client = HttpClient.newHttpClient();
@@ -78,7 +79,8 @@ class OpenApiConformanceTest {
     void everyRpcRespondsAsDocumented() throws Exception {
         for (var method : OpenApiDocument.unaryMethods()) {
             String path = OpenApiDocument.path(method);
-            String body = "{%s}".formatted(REQUESTS.getOrDefault(method.getName(), "").replace('\'', '"'));
+            String body =
+                    "{%s}".formatted(REQUESTS.getOrDefault(method.getName(), "").replace('\'', '"'));
             validator.assertValidRequest(path, body);
             HttpResponse<String> response = post(path, "application/json", body);
             assertFalse(response.body().contains("UNIMPLEMENTED"), response.body());
@@ -91,8 +93,13 @@ class OpenApiConformanceTest {
     @Test
     void errorsAreAsDocumented() throws Exception {
         String segment = "{\"segment\": {\"name\": \"p2\", \"prefix\": \"10.20.0.0/24\"}}";
-        assertEquals(409, post(SERVICE + "CreateSegment", "application/json", segment).statusCode());
-        assertEquals(404, post(SERVICE + "ListPools", "application/json", "{\"name\": \"x\"}").statusCode());
+        assertEquals(
+                409,
+                post(SERVICE + "CreateSegment", "application/json", segment).statusCode());
+        assertEquals(
+                404,
+                post(SERVICE + "ListPools", "application/json", "{\"name\": \"x\"}")
+                        .statusCode());
         assertEquals(400, post(SERVICE + "ListPools", "application/json", "{").statusCode());
         assertEquals(415, post(SERVICE + "ListPools", "text/plain", "{}").statusCode());
     }

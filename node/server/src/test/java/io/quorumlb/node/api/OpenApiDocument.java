@@ -38,7 +38,8 @@ final class OpenApiDocument {
             document.withObject("/paths").putObject(path(method)).set("post", generator.operation(method, document));
         }
         ApiSchema.types(unaryMethods())
-                .forEach((name, type) -> document.withObject("/components/schemas").set(name, generator.type(type)));
+                .forEach((name, type) ->
+                        document.withObject("/components/schemas").set(name, generator.type(type)));
         ArrayNode codes = document.withArray("/components/schemas/Error/properties/error/properties/status/enum");
         Stream.of(Code.values())
                 .filter(code -> code != Code.OK && code != Code.UNRECOGNIZED)
@@ -123,7 +124,8 @@ final class OpenApiDocument {
                         .put("format", "int64")
                         .put("minimum", 0)
                         .put("maximum", 0xffff_ffffL);
-            case UINT64 -> object().put("type", "string").put("format", "uint64").put("pattern", "^[0-9]+$");
+            case UINT64 ->
+                object().put("type", "string").put("format", "uint64").put("pattern", "^[0-9]+$");
             case INT64 -> object().put("type", "string").put("format", "int64").put("pattern", "^-?[0-9]+$");
             case BYTES -> object().put("type", "string").put("contentEncoding", "base64");
             case ENUM -> reference("schemas", field.getEnumType().getName());

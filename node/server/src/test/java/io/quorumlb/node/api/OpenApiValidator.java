@@ -27,12 +27,11 @@ public final class OpenApiValidator {
         // The document allows unknown properties, for newer servers. This server must send only documented ones.
         String text = Files.readString(Repository.path(DOCUMENT)).replace("#/components/schemas/", "#/$defs/");
         document = JsonMapper.shared().readTree(text);
-        document.at("/components/schemas")
-                .forEach(schema -> {
-                    if (schema.has("properties")) {
-                        ((ObjectNode) schema).put("additionalProperties", false);
-                    }
-                });
+        document.at("/components/schemas").forEach(schema -> {
+            if (schema.has("properties")) {
+                ((ObjectNode) schema).put("additionalProperties", false);
+            }
+        });
     }
 
     /** Fails unless the body is a valid request for the path. */
@@ -50,7 +49,8 @@ public final class OpenApiValidator {
             described = document.at(described.get("$ref").asString().substring(1));
         }
         assertEquals(Optional.of("application/json"), response.headers().firstValue("Content-Type"), path);
-        described.path("headers")
+        described
+                .path("headers")
                 .propertyNames()
                 .forEach(name -> assertTrue(response.headers().firstValue(name).isPresent(), name));
         assertEquals(List.of(), errors(described, response.body()), path + " " + response.body());
@@ -58,7 +58,8 @@ public final class OpenApiValidator {
 
     /** Returns the ways in which a body violates the schema of a request body or response. */
     List<String> errors(JsonNode described, String body) {
-        var schema = (ObjectNode) described.requiredAt("/content/application~1json/schema").deepCopy();
+        var schema = (ObjectNode)
+                described.requiredAt("/content/application~1json/schema").deepCopy();
         schema.set("$defs", document.at("/components/schemas"));
         return registry.getSchema(schema).validate(body, InputFormat.JSON).stream()
                 .map(Object::toString)

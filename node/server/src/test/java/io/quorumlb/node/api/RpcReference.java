@@ -94,7 +94,8 @@ final class RpcReference {
             default -> field.getType().name().toLowerCase(Locale.ROOT);
         };
         if (field.getRealContainingOneof() != null) {
-            return "%s (oneof `%s`)".formatted(type, field.getRealContainingOneof().getName());
+            return "%s (oneof `%s`)"
+                    .formatted(type, field.getRealContainingOneof().getName());
         }
         return (field.isRepeated() ? "repeated " : field.toProto().getProto3Optional() ? "optional " : "") + type;
     }
@@ -123,7 +124,9 @@ final class RpcReference {
     }
 
     private void row(String... cells) {
-        Stream.of(cells).forEach(cell -> page.append("| ").append(cell.replace("|", "\\|")).append(' '));
+        Stream.of(cells)
+                .forEach(cell ->
+                        page.append("| ").append(cell.replace("|", "\\|")).append(' '));
         page.append("|\n");
     }
 }

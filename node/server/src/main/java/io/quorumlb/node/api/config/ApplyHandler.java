@@ -32,13 +32,15 @@ final class ApplyHandler {
             diff = diff(request, context);
             // An exported and edited manifest would otherwise overwrite other clients' changes.
             long base = request.getSite().getRevision();
-            boolean checksBase = base != 0 && !request.getDryRun() && !diff.changes().isEmpty();
+            boolean checksBase =
+                    base != 0 && !request.getDryRun() && !diff.changes().isEmpty();
             change = (checksBase ? context.expecting(base) : context).simulate(diff.batch());
         } catch (StatusRuntimeException first) {
             RoleThreads.throwIfCancelled();
             throw ApplyErrors.complete(first, request, context.state());
         }
-        List<ObjectChange> objects = ObjectChanges.of(diff, context.model(), change.after().model());
+        List<ObjectChange> objects =
+                ObjectChanges.of(diff, context.model(), change.after().model());
         return change.plan(ApplyResponse.newBuilder()
                         .addAllChanges(objects)
                         .addAllPools(change.pools(objects))
@@ -49,7 +51,8 @@ final class ApplyHandler {
     private static ManifestPlan.Changes diff(ApplyRequest request, PlanContext context) {
         Model model = context.model();
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
-        Manifest manifest = ManifestCodec.fromWire(ProbeSecrets.resolveMasks(request.getSite(), model), context.state());
+        Manifest manifest =
+                ManifestCodec.fromWire(ProbeSecrets.resolveMasks(request.getSite(), model), context.state());
         requireManifestMatches(manifest, selector, request.getLabelSelector());
         return switch (ManifestDiff.between(
                 manifest, model, request.getPrune() ? Absent.DELETED : Absent.KEPT, selector)) {

@@ -25,7 +25,8 @@ final class ChangeMembersHandler {
         List<Selected> selected = MemberSelection.of(request.getSelector(), context.state());
         // Linked pools mirror their source pool's administrative state. If the caller names one, the state machine's
         // rejection points to the source pool.
-        boolean skipsLinked = (request.hasDrain() || request.hasEnable()) && request.getSelector().getPool().isEmpty();
+        boolean skipsLinked = (request.hasDrain() || request.hasEnable())
+                && request.getSelector().getPool().isEmpty();
         List<Command.Edit> edits = new ArrayList<>();
         List<Command.Timed> timers = new ArrayList<>();
         for (Selected target : selected) {
@@ -38,12 +39,10 @@ final class ChangeMembersHandler {
                 case Command.DrainMember drain
                 when drain.deleteAfterMillis().isEmpty() && pending.drain().isEmpty() ->
                     edits.add(Command.setMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED));
-                case Command.RampMember _
-                when target.member().admin() == AdminState.ENABLED -> {
+                case Command.RampMember _ when target.member().admin() == AdminState.ENABLED -> {
                     // A ramp would take traffic away from a member that already serves.
                 }
-                case Command.ReleaseMember _
-                when pending.hold().isEmpty() -> {
+                case Command.ReleaseMember _ when pending.hold().isEmpty() -> {
                     // There is no hold to end.
                 }
                 case Command.Timed timed -> timers.add(timed);

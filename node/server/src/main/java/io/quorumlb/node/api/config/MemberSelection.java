@@ -39,7 +39,9 @@ final class MemberSelection {
         Set<IpAddress> hosts = selector.getHostsList().stream()
                 .map(host -> Commands.validated("selector.hosts", () -> IpAddress.parse(host)))
                 .collect(Collectors.toSet());
-        if (labels.equals(LabelSelector.ALL) && hosts.isEmpty() && selector.getPool().isEmpty()) {
+        if (labels.equals(LabelSelector.ALL)
+                && hosts.isEmpty()
+                && selector.getPool().isEmpty()) {
             throw ApiErrors.invalid("selector", "selector is empty: set label_selector, hosts or pool");
         }
         Model model = state.cluster().model();
@@ -49,7 +51,8 @@ final class MemberSelection {
         List<Selected> selected = pools.stream()
                 .flatMap(pool -> model.presentMembersOf(pool.id()).stream()
                         .filter(member -> labels.matches(member.meta().labels()))
-                        .filter(member -> hosts.isEmpty() || hosts.contains(member.key().address()))
+                        .filter(member ->
+                                hosts.isEmpty() || hosts.contains(member.key().address()))
                         .map(member -> new Selected(pool, member)))
                 .sorted(Comparator.comparing(Selected::path))
                 .toList();

@@ -56,7 +56,8 @@ final class UndoHandler {
             }
             return plan(unchanged(context), List.of(new Conflict(String.valueOf(status.getDescription()), 0)));
         }
-        List<Conflict> conflicts = new ArrayList<>(vipConflicts(context.state(), change.after().model()));
+        List<Conflict> conflicts =
+                new ArrayList<>(vipConflicts(context.state(), change.after().model()));
         UpgradeHandler.breakageReasons(context.cluster(), change.after())
                 .forEach(reason -> conflicts.add(new Conflict(reason, 0)));
         return plan(change, conflicts);
@@ -78,9 +79,8 @@ final class UndoHandler {
                 .addAllChanges(objects)
                 .addAllPools(change.pools(objects))
                 .addAllWarnings(change.warnings());
-        conflicts.forEach(conflict -> response.addObstacles(UndoObstacle.newBuilder()
-                .setReason(describe(cluster, conflict))
-                .setRevision(conflict.revision())));
+        conflicts.forEach(conflict -> response.addObstacles(
+                UndoObstacle.newBuilder().setReason(describe(cluster, conflict)).setRevision(conflict.revision())));
         return change.plan(response);
     }
 
@@ -118,7 +118,9 @@ final class UndoHandler {
             throw ApiErrors.rejected(new Outcome.Rejected(
                     Cause.LIMIT,
                     "revision",
-                    conflicts.stream().map(conflict -> describe(cluster, conflict)).collect(Collectors.joining("; "))));
+                    conflicts.stream()
+                            .map(conflict -> describe(cluster, conflict))
+                            .collect(Collectors.joining("; "))));
         }
     }
 

@@ -52,7 +52,8 @@ final class UpdateHandler {
                 pool.name(), Commands.validated("pool", () -> PoolCodec.patch(merged, mask.wholeFields())));
         ConfigChange change = context.simulate(command(context, update, update.split()));
         List<ObjectChange> objects = change.objects();
-        return change.plan(UpdatePoolResponse.newBuilder().addAllChanges(objects).addAllPools(change.pools(objects)));
+        return change.plan(
+                UpdatePoolResponse.newBuilder().addAllChanges(objects).addAllPools(change.pools(objects)));
     }
 
     static WritePlan plan(UpdateMemberRequest request, PlanContext context) {
@@ -110,7 +111,8 @@ final class UpdateHandler {
         if (parts.size() == 1) {
             return parts.getFirst();
         }
-        boolean tooNew = FeatureLevels.unmetLevel(update, context.cluster().featureLevel()).isPresent();
+        boolean tooNew = FeatureLevels.unmetLevel(update, context.cluster().featureLevel())
+                .isPresent();
         // A batch cannot carry an object precondition, so such a request has to wait for the upgrade.
         return tooNew && context.origin().expectedObjectRevision().isEmpty() ? new Command.Batch(parts) : update;
     }
