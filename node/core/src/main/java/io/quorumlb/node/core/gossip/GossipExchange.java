@@ -166,10 +166,10 @@ public final class GossipExchange {
     /**
      * Raises the local incarnation if a record from an earlier process of this node would supersede its current one.
      */
-    private static void raiseIncarnationIfNeeded(StepContext step, RecordVersion heard, long sequence) {
+    private static void raiseIncarnationIfNeeded(StepContext step, RecordVersion received, long sequence) {
         RecordVersion own = step.gossip.own().content().recordVersion(step.settings.self());
-        boolean hides = own.before(heard)
-                || (heard.incarnation() == own.incarnation()
+        boolean hides = own.before(received)
+                || (received.incarnation() == own.incarnation()
                         && sequence > step.gossip.own().sequence());
         if (hides) {
             step.logEvent(
@@ -177,8 +177,8 @@ public final class GossipExchange {
                     "incarnation-raised",
                     "a peer holds a newer record of this node; raising incarnation from %d to %d",
                     own.incarnation(),
-                    heard.incarnation() + 1);
-            step.gossip = step.gossip.withIncarnation(heard.incarnation() + 1);
+                    received.incarnation() + 1);
+            step.gossip = step.gossip.withIncarnation(received.incarnation() + 1);
             step.dirty = true;
         }
     }

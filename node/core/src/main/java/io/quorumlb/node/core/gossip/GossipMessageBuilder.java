@@ -34,7 +34,7 @@ final class GossipMessageBuilder {
         Optional<ReceivedHeartbeat> last = owner.equals(step.settings.self())
                 ? step.gossip.own().heartbeat()
                 : Optional.ofNullable(step.gossip.peers().get(owner)).flatMap(PeerRecord::latest);
-        last.ifPresent(heard -> heartbeats.put(owner, heard.asOf(step.now)));
+        last.ifPresent(received -> heartbeats.put(owner, received.asOf(step.now)));
     }
 
     /** Adds the entries of a record that are newer than the given version. */

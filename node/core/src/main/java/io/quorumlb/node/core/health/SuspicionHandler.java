@@ -68,7 +68,7 @@ public final class SuspicionHandler {
         SortedMap<NodeId, PeerSuspicion> observers = new TreeMap<>(all.getOrDefault(seen.memberId(), new TreeMap<>()));
         Optional<PeerSuspicion> before = Optional.ofNullable(observers.get(observer));
         MonotonicTime nextGrantAt = before.map(PeerSuspicion::nextGrantAt).orElse(step.now);
-        boolean newer = before.filter(heard -> heard.fresh(step.now)).isEmpty();
+        boolean newer = before.filter(suspicion -> suspicion.fresh(step.now)).isEmpty();
         MemberProbe probe = step.probes.get(seen.memberId());
         if (newer && left.isPositive() && step.now.reached(nextGrantAt) && probe != null && probe.up()) {
             step.putProbe(seen.memberId(), probe.withRecheck(probe.recheck().granted(monitor.fall())));

@@ -192,10 +192,13 @@ public final class TrafficCounters {
     }
 
     private static long openConnections(CounterState counters, int member) {
-        long heard = counters.rated(new FlowCounterKey.Heard(member)).total().packets();
+        long active = counters.rated(new FlowCounterKey.Heard(member)).total().packets();
         return Math.max(
                 0,
-                heard - counters.rated(new FlowCounterKey.Ended(member)).total().packets());
+                active
+                        - counters.rated(new FlowCounterKey.Ended(member))
+                                .total()
+                                .packets());
     }
 
     /** Returns the pools to which a listener may forward: its own pool and its fallback pool. */

@@ -170,8 +170,8 @@ final class PlanningScope {
         step.gossip
                 .peers()
                 .forEach((node, record) -> record.covering()
-                        .ifPresent(
-                                heard -> fresh.put(node, fresh(heard.heartbeat().bounds(), heard.age(step.now)))));
+                        .ifPresent(received ->
+                                fresh.put(node, fresh(received.heartbeat().bounds(), received.age(step.now)))));
         return fresh;
     }
 

@@ -200,7 +200,7 @@ public final class AddressClaims {
             Neighbour known,
             MacAddress mac,
             Source from,
-            Optional<MonotonicTime> heard) {
+            Optional<MonotonicTime> confirmedAt) {
         step.logEvent(
                 Severity.INFO,
                 "neighbour-changed",
@@ -212,7 +212,7 @@ public final class AddressClaims {
                 from);
         step.neighbours = step.neighbours.changed();
         Neighbour moved = checkStaticMac(
-                step, key, known.learned(mac, from, step.now, heard).with(Problem.NONE));
+                step, key, known.learned(mac, from, step.now, confirmedAt).with(Problem.NONE));
         if (from == Source.NETWORK) {
             updateKernel(step, key, moved);
         }

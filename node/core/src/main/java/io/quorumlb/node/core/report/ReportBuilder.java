@@ -160,7 +160,7 @@ public final class ReportBuilder {
 
     private static boolean hasOlderConnections(NodeState state, Pool pool, MonotonicTime now) {
         return Optional.ofNullable(state.counters().olderActiveAt().get(pool.id()))
-                .filter(heard -> now.since(heard).compareTo(SILENCE) >= 0)
+                .filter(activeAt -> now.since(activeAt).compareTo(SILENCE) >= 0)
                 .isEmpty();
     }
 
