@@ -149,7 +149,7 @@ class HostChecksTest {
         assertEquals(
                 full
                         ? List.of(
-                                ("n1 disk-nearly-full: the file system of /data has %d of %d MiB free; at least 10 %% and 256 MiB are required")
+                                "n1 disk-nearly-full: the file system of /data has %d of %d MiB free; at least 10 %% and 256 MiB are required"
                                         .formatted(usable, total))
                         : List.of(),
                 found());

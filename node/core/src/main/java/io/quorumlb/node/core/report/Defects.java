@@ -8,11 +8,11 @@ import io.quorumlb.node.core.state.NodeState;
 import java.util.List;
 
 /** Describes contained defects to operators. */
-public final class Defects {
+final class Defects {
     private Defects() {}
 
     /** Returns one message for each defect that this node reports. */
-    public static List<String> describeAll(NodeState state) {
+    static List<String> describeAll(NodeState state) {
         return state.defectsInEffect().stream()
                 .map(defect -> describe(state.cluster().model(), defect))
                 .toList();
