@@ -1,4 +1,4 @@
-"""Slot tables as docs/maglev.md describes them, written from that page alone. Slow and plain.
+"""Slot tables as docs/internals/maglev.md specifies them, written from that page alone. Simple, not fast.
 
 Reads one definition per line: version P k | id key w e | id key w e ...
 Writes one line for each: digest of the table, generation digest, owner id of each slot.
@@ -50,9 +50,9 @@ class Version2:
         self.n = len(self.members)
         self.w = [w for _, _, w, _ in self.members]
         self.e = [e for _, _, _, e in self.members]
-        self.walks = [self.walk(pool, key) for key, _, _, _ in self.members]
+        self.permutations = [self.permutation(pool, key) for key, _, _, _ in self.members]
 
-    def walk(self, pool, key):
+    def permutation(self, pool, key):
         digest = hashlib.sha256(b"quorumlb/maglev/2" + struct.pack(">HH", pool, len(key)) + key).digest()
         a0, m0, a1, m1, a2, m2 = struct.unpack(">6I", digest[:24])
         slots = []
@@ -74,7 +74,7 @@ class Version2:
             h[best] += 1
         return h
 
-    def deal(self, slots, need):
+    def assign(self, slots, need):
         slots = set(slots)
         last = max(need)
         turns = sorted(
@@ -83,9 +83,9 @@ class Version2:
         at = [0] * self.n
         owner = {}
         for _, i in turns:
-            while self.walks[i][at[i]] not in slots:
+            while self.permutations[i][at[i]] not in slots:
                 at[i] += 1
-            slot = self.walks[i][at[i]]
+            slot = self.permutations[i][at[i]]
             slots.remove(slot)
             owner[slot] = i
         return owner
@@ -97,7 +97,7 @@ class Version2:
         if sum(self.e) == 0:
             return {}
         b = self.fill([0] * self.n, self.w, self.m, 0)
-        base = self.deal(range(self.m), b)
+        base = self.assign(range(self.m), b)
         if self.e == self.w:
             return base
         table = dict(base)
@@ -107,7 +107,7 @@ class Version2:
             if self.e[d] == self.w[d]:
                 continue
             keep = 0 if self.e[d] == 0 else min(b[d], self.share(d))
-            own = [slot for slot in self.walks[d] if base[slot] == d]
+            own = [slot for slot in self.permutations[d] if base[slot] == d]
             for slot in own[keep:]:
                 del table[slot]
             held[d] = keep
@@ -115,7 +115,7 @@ class Version2:
                 without = [0 if i == d else count for i, count in enumerate(b)]
                 weights = [0 if i == d else weight for i, weight in enumerate(self.w)]
                 q = self.fill(without, weights, b[d], d)
-                second.update(self.deal(own, [q[i] - without[i] for i in range(self.n)]))
+                second.update(self.assign(own, [q[i] - without[i] for i in range(self.n)]))
         for slot in range(self.m):
             if slot not in table and slot in second:
                 i = second[slot]
@@ -125,7 +125,7 @@ class Version2:
         free = [slot for slot in range(self.m) if slot not in table]
         if free:
             q = self.fill(held, self.e, len(free), 0)
-            table.update(self.deal(free, [q[i] - held[i] for i in range(self.n)]))
+            table.update(self.assign(free, [q[i] - held[i] for i in range(self.n)]))
         return table
 
     def owners(self):

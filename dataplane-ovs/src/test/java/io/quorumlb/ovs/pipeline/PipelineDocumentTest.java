@@ -24,6 +24,7 @@ import io.quorumlb.ovs.testbed.TwoNodes;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -87,11 +88,11 @@ class PipelineDocumentTest {
         return DualStackFixture.intent().pools().getFirst();
     }
 
-    /** Returns the site with a drained member in the first pool, whose flows are remembered at all times. */
-    private static SwitchIntent remembering(Optional<SlotTable> elders) {
+    /** Returns an intent whose first pool has a drained member and tracks UDP flows at all times. */
+    private static SwitchIntent remembering(Optional<SlotTable> previousOwners) {
         return PoolChanges.site(
                 SlotFunction.MULTIPATH,
-                PoolChanges.drained(first()).with(new Handover(elders, new TreeSet<>(), false)),
+                PoolChanges.drained(first()).with(new Handover(previousOwners, new TreeSet<>(), false)),
                 listener -> new ServedListener(
                         listener.id(),
                         listener.poolId(),
@@ -127,16 +128,23 @@ class PipelineDocumentTest {
                 intent.routers());
     }
 
+    /** Returns the lines of all pages. */
     private static List<String> document() throws IOException {
-        return Files.readAllLines(Repository.path("docs/pipeline.md"));
+        List<String> lines = new ArrayList<>();
+        try (Stream<Path> pages = Files.list(Repository.path("docs/internals/pipeline"))) {
+            for (Path page : pages.sorted().toList()) {
+                lines.addAll(Files.readAllLines(page));
+            }
+        }
+        return lines;
     }
 
-    /** Returns the cells of all table rows between two lines, header and ruler left out. */
+    /** Returns the cells of the Markdown table rows under a heading, including the header rows. */
     private static List<List<String>> rows(String heading) throws IOException {
         List<List<String>> rows = new ArrayList<>();
         boolean inside = false;
         for (String line : document()) {
-            if (line.startsWith("## ")) {
+            if (line.startsWith("#")) {
                 inside = line.equals(heading);
             } else if (inside && line.startsWith("|") && !line.startsWith("|---")) {
                 rows.add(Arrays.stream(line.split("\\|"))
@@ -150,21 +158,22 @@ class PipelineDocumentTest {
     }
 
     @Test
-    void eachTableHasItsSectionInOrder() throws IOException {
+    void eachTableHasOneSection() throws IOException {
         List<String> expected = Stream.of(PipelineTable.values())
                 .map(table -> "## Table %d: %s".formatted(table.id(), table.name()))
+                .sorted()
                 .toList();
         assertEquals(
                 expected,
-                document().stream().filter(line -> line.startsWith("## Table ")).toList());
+                document().stream().filter(line -> line.startsWith("## Table ")).sorted().toList());
     }
 
     @Test
-    void everyRowIsThereAndNoOther() throws IOException {
+    void documentedFlowsMatchThePipeline() throws IOException {
         for (PipelineTable table : PipelineTable.values()) {
             SortedSet<String> documented = new TreeSet<>();
             rows("## Table %d: %s".formatted(table.id(), table.name())).stream()
-                    .filter(row -> !row.getFirst().equals("priority"))
+                    .filter(row -> row.getFirst().matches("\\d+"))
                     .forEach(row -> documented.add(row.get(0) + " " + row.get(1)));
             SortedSet<String> real = new TreeSet<>();
             FLOWS.stream()
@@ -182,7 +191,7 @@ class PipelineDocumentTest {
     }
 
     @Test
-    void registersAreSetAndReadWhereTheMapSays() throws IOException {
+    void documentedRegisterUseMatchesThePipeline() throws IOException {
         List<List<String>> rows = rows("## Registers");
         List<Field> registers = List.of(Field.REG0, Field.REG1, Field.REG2, Field.REG3, Field.REG4, Field.REG5);
         assertEquals(registers.size() + 1, rows.size(), "a header and a row per register");
@@ -222,7 +231,7 @@ class PipelineDocumentTest {
     }
 
     @Test
-    void cookieKindsAreThoseOfTheCode() throws IOException {
+    void documentedCookieKindsMatchTheCode() throws IOException {
         List<String> expected = Stream.of(Cookie.Kind.values())
                 .map(kind -> "0x%02x %s".formatted(kind.code(), kind.name()))
                 .toList();
