@@ -1,10 +1,10 @@
-"""Asks, one line per answer: the own port, then what was answered, or "nothing" after half a second.
+"""Sends requests and prints one line for each: the source port, then the response, or "nothing" after half a second.
 
 usage: client.py tcp|udp SOURCE DESTINATION PORT COUNT [PAYLOAD_BYTES]
        client.py ip SOURCE DESTINATION PROTOCOL COUNT
        client.py ping SOURCE DESTINATION PAYLOAD_BYTES COUNT
-       client.py steady SOURCE DESTINATION PORT SECONDS   (UDP, ten a second; prints how many were answered of how many)
-       client.py flood SOURCE DESTINATION PORT COUNT      (UDP, 5000 a second; prints how many, and in how many seconds)
+       client.py steady SOURCE DESTINATION PORT SECONDS   (UDP, ten a second; prints the numbers answered and sent)
+       client.py flood SOURCE DESTINATION PORT COUNT      (UDP, 5000 a second; prints the count and the duration)
 """
 import os
 import socket
@@ -15,7 +15,7 @@ import time
 kind, source, destination, number, count, *more = sys.argv[1:]
 family = socket.AF_INET6 if ":" in source else socket.AF_INET
 number, count = int(number), int(count)
-# An emulated machine takes its time.
+# A virtual machine without acceleration is slow.
 SLOWNESS = float(os.environ.get("SLOWNESS", "1"))
 payload = b"x" * (int(more[0]) if more else 8)
 

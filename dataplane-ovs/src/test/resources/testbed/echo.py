@@ -1,4 +1,4 @@
-"""Echoes what it gets, by TCP and UDP: echo.py PORT ADDRESS..."""
+"""TCP and UDP echo server: echo.py PORT ADDRESS..."""
 import socket
 import sys
 import threading

@@ -1,4 +1,4 @@
-"""Sends TCP packets of invented clients, 5,000 a second; prints how many, and in how many seconds.
+"""Sends TCP packets from made-up client addresses, 5,000 a second, and prints the count and the duration.
 
 usage: flood.py syn|ack SOURCE_PREFIX DESTINATION PORT SECONDS   (IPv4; SOURCE_PREFIX: its first three numbers, such as 10.50.7)
 """
@@ -41,6 +41,6 @@ with socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW) as raw:
             try:
                 raw.sendto(packet(), (destination, 0))
             except OSError:
-                pass  # what a busy kernel refuses is lost like any other
+                pass  # a packet that a busy kernel rejects counts as lost
         time.sleep(0.002)
 print(sent, time.monotonic() - start)

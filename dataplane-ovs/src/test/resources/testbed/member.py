@@ -1,4 +1,4 @@
-"""Serves on all addresses of this host until its input ends: says who was asked by whom, on which port.
+"""Serves on all addresses of this host until its input ends: each response names the server address, the client and the port.
 
 usage: member.py ADDRESS[=PROTOCOL]... -- TCPPORT... -- UDPPORT...
 An address with a protocol number serves that IP protocol there.

@@ -1,4 +1,4 @@
-"""Serves connections that stay: whatever is asked, the answer is the address that was asked. Ends with its input.
+"""Serves long-lived connections and responds to every request with the server address. Exits at the end of input.
 
 usage: named_members.py PORT ADDRESS...
 """

@@ -1,4 +1,4 @@
-"""Asks a network, as a snooping switch does, who is in which multicast group, and prints the groups that are reported (RFC 3810).
+"""Sends an MLD query, as a snooping switch does, and prints the reported groups (RFC 3810).
 
 usage: querier.py DEVICE SOURCE GROUP   (link-local source; ends with the report of that group, or after ten seconds)
 """

@@ -83,7 +83,7 @@ class BackupFileTest {
                 Arrays.copyOf(good, random.nextInt(good.length)),
                 Arrays.copyOf(good, good.length + 1 + random.nextInt(9)))) {
             String refusal = refusal(bad);
-            assertTrue(refusal.matches("is damaged: .*|is no backup .*|was written by a newer .*"), refusal);
+            assertTrue(refusal.matches("is damaged: .*|is not a quorumlb backup.*|was written by a newer .*"), refusal);
             assertFalse(refusal.contains("\n"), refusal);
         }
     }
@@ -92,7 +92,7 @@ class BackupFileTest {
     void aNewerFormatIsRefusedByItsNumber() {
         byte[] newer = "quorumlb backup, format 7\nanything\n".getBytes(StandardCharsets.UTF_8);
         assertEquals(
-                "was written by a newer version, in format 7; this one reads formats up to 1: use the version that wrote it,"
+                "was written by a newer version, in format 7; this version reads formats up to 1: use the version that wrote it,"
                         + " or a later one",
                 refusal(newer));
     }
@@ -101,7 +101,7 @@ class BackupFileTest {
     @ValueSource(strings = {"", "\n", "segments:\n- name: a\n", "quorumlb"})
     void otherFilesAreNoBackup(String text) {
         assertEquals(
-                "is no backup of quorumlb: 'lbctl backup FILE' writes one",
+                "is not a quorumlb backup; create one with 'lbctl backup FILE'",
                 refusal(text.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -112,9 +112,9 @@ class BackupFileTest {
         BackupFile opened = BackupFile.read(file, Optional.of(new Passphrase("correct horse")));
         assertArrayEquals(secret, opened.state());
         assertTrue(opened.encrypted());
-        assertEquals("is encrypted: name the file with its passphrase, --passphrase-file FILE", refusal(file));
+        assertEquals("is encrypted: pass the passphrase with --passphrase-file FILE", refusal(file));
         var wrong = assertThrows(
                 BackupException.class, () -> BackupFile.read(file, Optional.of(new Passphrase("battery staple"))));
-        assertEquals("was encrypted with another passphrase", wrong.getMessage());
+        assertEquals("was encrypted with a different passphrase", wrong.getMessage());
     }
 }

@@ -33,7 +33,7 @@ class MacAddressTest {
     void nobodysAndGroupsAreNoStation(String text) {
         var refused = assertThrows(IllegalArgumentException.class, () -> MacAddress.parseUnicast(text));
         assertEquals(
-                "MAC address %s is not that of one station: it is zero or a group's".formatted(text),
+                "MAC address %s is not a unicast address: it is zero or multicast".formatted(text),
                 refused.getMessage());
     }
 }

@@ -37,7 +37,7 @@ class TextFileTest {
     void namesTheLineThatIsNoText() {
         byte[] latin = "a: 1\nb: b\u00fccher\n".getBytes(StandardCharsets.ISO_8859_1);
         assertEquals(
-                "line 2: byte 0xfc is no text in UTF-8; save the file in UTF-8",
+                "line 2: byte 0xfc is not valid UTF-8; save the file in UTF-8",
                 assertThrows(UnreadableFileException.class, () -> TextFile.decode(latin))
                         .reason());
     }
@@ -45,13 +45,13 @@ class TextFileTest {
     @Test
     void saysWhyAFileCannotBeRead() throws IOException {
         Files.createFile(folder.resolve("site.yaml"));
-        assertEquals("there is no such file; did you mean 'site.yaml'?", why(folder.resolve("site.yml")));
-        assertEquals("there is no such file", why(folder.resolve("members.txt")));
-        assertEquals("there is no such file, and no folder " + folder.resolve("none"), why(folder.resolve("none/a")));
-        assertEquals("it is a folder: name a file in it", why(folder));
-        assertEquals("it cannot be read: Not a directory", why(folder.resolve("site.yaml/a")));
+        assertEquals("no such file; did you mean 'site.yaml'?", why(folder.resolve("site.yml")));
+        assertEquals("no such file", why(folder.resolve("members.txt")));
+        assertEquals("no such file, and no directory " + folder.resolve("none"), why(folder.resolve("none/a")));
+        assertEquals("is a directory; specify a file in it", why(folder));
+        assertEquals("read failed: Not a directory", why(folder.resolve("site.yaml/a")));
         Files.write(folder.resolve("long"), new byte[MAX + 1]);
-        assertEquals("it is longer than 100 bytes, the most that is read", why(folder.resolve("long")));
+        assertEquals("larger than the limit of 100 bytes", why(folder.resolve("long")));
     }
 
     private static String why(Path file) {
@@ -62,7 +62,7 @@ class TextFileTest {
     @Test
     void aStreamHasTheSameLimit() {
         assertEquals(
-                "it is longer than 2 bytes, the most that is read",
+                "larger than the limit of 2 bytes",
                 assertThrows(
                                 UnreadableFileException.class,
                                 () -> TextFile.read(new ByteArrayInputStream(new byte[] {'a', 'b', 'c'}), 2))

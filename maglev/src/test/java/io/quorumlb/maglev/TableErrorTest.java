@@ -65,8 +65,8 @@ class TableErrorTest {
         var refusal = new TableError.ShareUnderOneSlot(KEY, 1, 1001, 256, OptionalInt.of(1024));
         assertEquals(Optional.of(refusal), starved.validate());
         assertEquals(
-                "member 10.20.0.2:8080 with weight 1 of 1001 has less than one of 256 slots:"
-                        + " at least 1024 slots would do",
+                "member 10.20.0.2:8080 with weight 1 of 1001 would get less than one of 256 slots:"
+                        + " use at least 1024 slots",
                 refusal.message());
         assertEquals(
                 Optional.empty(),

@@ -48,14 +48,14 @@ class BridgeTypesTest {
     void namesEachDifferenceAndWhatToDo() {
         assertEquals(
                 List.of(
-                        "datapath is netdev, configured is system; set the bridge's datapath_type=system or change"
+                        "datapath type is netdev, expected system; set the bridge's datapath_type=system or change"
                                 + " dataplane.datapathType",
-                        "port x-uplink has type afxdp, configured is system; set the interface's type=system or change"
+                        "port x-uplink has type afxdp, expected system; set the interface's type=system or change"
                                 + " dataplane.portType",
-                        "port x-p3 is not in the datapath; 'ovs-vsctl get interface x-p3 error' says why"),
+                        "port x-p3 is not in the datapath; 'ovs-vsctl get interface x-p3 error' shows the reason"),
                 form.differences(DatapathType.SYSTEM, PortType.AF_PACKET, List.of("x-uplink", "x-p2", "x-p3")));
         assertEquals(
-                List.of("the switch has no bridge of that name"),
+                List.of("the bridge does not exist"),
                 BridgeTypes.parse(SHOWN, "br-none").differences(DatapathType.NETDEV, PortType.AF_XDP, List.of("x-p2")));
     }
 

@@ -98,7 +98,7 @@ class FingerprintTest {
             Fingerprint found = datapath.fingerprint(ROUTER, OWN);
             assertEquals(Fingerprint.predicted().of(SlotFunction.MULTIPATH), found.of(SlotFunction.MULTIPATH));
             assertEquals(Optional.empty(), found.of(SlotFunction.DP_HASH));
-            assertTrue(found.datapathError().contains("no slot by the datapath's hash"), found.datapathError());
+            assertTrue(found.datapathError().contains("cannot measure the datapath hash"), found.datapathError());
         }
     }
 

@@ -76,7 +76,7 @@ class GarbageServerTest {
                 var datapath = datapath(Duration.ofSeconds(20))) {
             Thread serving = Thread.ofVirtual().start(() -> serve(server, flood.array()));
             var failure = assertThrows(DatapathException.class, datapath::readBack);
-            assertTrue(failure.getMessage().contains("takes no answers"), failure.getMessage());
+            assertTrue(failure.getMessage().contains("does not read the replies"), failure.getMessage());
             assertEquals(1, datapath.protocolErrors());
             serving.interrupt();
         }
@@ -101,7 +101,7 @@ class GarbageServerTest {
                 var datapath = datapath(Duration.ofSeconds(1))) {
             Thread serving = Thread.ofVirtual().start(() -> serve(server, new byte[0]));
             var failure = assertThrows(DatapathException.class, datapath::readBack);
-            assertTrue(failure.getMessage().contains("not done within 1000 ms"), failure.getMessage());
+            assertTrue(failure.getMessage().contains("timed out after 1000 ms"), failure.getMessage());
             serving.interrupt();
         }
     }

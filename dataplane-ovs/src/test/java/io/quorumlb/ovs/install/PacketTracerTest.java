@@ -184,7 +184,7 @@ class PacketTracerTest {
         install(intent);
         PacketPath found = agreed(intent, WEB);
         assertTrue(found.listener().isPresent());
-        assertEquals("dropped by table 10: no flow of it matches", found.drop());
+        assertEquals("dropped by table 10: no flow in the table matches", found.drop());
     }
 
     @ParameterizedTest
@@ -226,7 +226,7 @@ class PacketTracerTest {
         install(intent);
         PacketPath found = agreed(intent, WEB);
         assertTrue(found.member().isPresent());
-        assertEquals("dropped by table 21: the MAC address of its member is not known", found.drop());
+        assertEquals("dropped by table 21: the member's MAC address is unresolved", found.drop());
     }
 
     @ParameterizedTest

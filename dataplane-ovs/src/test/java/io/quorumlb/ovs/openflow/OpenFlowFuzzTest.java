@@ -171,7 +171,7 @@ class OpenFlowFuzzTest {
                 empty.receive(new Message.Ports(1, List.of(), true));
             }
         });
-        assertEquals("the switch lists in more than 8192 parts", parts.getMessage());
+        assertEquals("the dump has more than 8192 parts", parts.getMessage());
         var full = new ReadExchange(1, 1);
         List<PortDescription> many = Collections.nCopies(1_000, new PortDescription(1, "p1", new MacAddress(1)));
         var ports = assertThrows(MalformedMessageException.class, () -> {

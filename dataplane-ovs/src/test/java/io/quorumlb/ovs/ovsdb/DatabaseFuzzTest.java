@@ -108,7 +108,7 @@ class DatabaseFuzzTest {
         var refused = assertThrows(
                 MalformedDatabaseException.class,
                 () -> new RowCache().update(json("{\"Mirror\":{\"m\":{\"new\":{}}}}")));
-        assertEquals("changes of table Mirror, which was not asked for", refused.getMessage());
+        assertEquals("update for table Mirror, which is not monitored", refused.getMessage());
     }
 
     /** Few rows can be large: sixteen thousand of four megabytes each were allowed. */
@@ -121,6 +121,6 @@ class DatabaseFuzzTest {
                 rows.update(json("{\"Port\":{\"p%d\":{\"new\":{\"interfaces\":\"%s\"}}}}".formatted(row, value)));
             }
         });
-        assertEquals("the rows to watch hold more than 33554432 characters", refused.getMessage());
+        assertEquals("the monitored rows hold more than 33554432 characters", refused.getMessage());
     }
 }

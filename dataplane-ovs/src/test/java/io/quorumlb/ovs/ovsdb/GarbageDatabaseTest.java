@@ -40,18 +40,18 @@ class GarbageDatabaseTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "text | HTTP/1.0 400 Bad | not JSON-RPC",
-                "braces without sense | {{}} | not JSON-RPC",
-                "too deep | DEEP | not JSON-RPC",
-                "too long | LONG | not JSON-RPC",
-                "a refusal | {\"id\":\"monitor\",\"error\":{\"error\":\"unknown database\"},\"result\":null} | refused to be"
-                        + " watched",
-                "no tables | {\"id\":\"monitor\",\"error\":null,\"result\":7} | changes must come by table",
-                "an answer nobody asked for | {\"id\":\"x\",\"error\":null,\"result\":{}} | nobody waits for",
+                "text | HTTP/1.0 400 Bad | invalid JSON-RPC",
+                "braces without sense | {{}} | invalid JSON-RPC",
+                "too deep | DEEP | invalid JSON-RPC",
+                "too long | LONG | invalid JSON-RPC",
+                "a refusal | {\"id\":\"monitor\",\"error\":{\"error\":\"unknown database\"},\"result\":null} | rejected the"
+                        + " monitor request",
+                "no tables | {\"id\":\"monitor\",\"error\":null,\"result\":7} | updates must be an object keyed by table",
+                "an answer nobody asked for | {\"id\":\"x\",\"error\":null,\"result\":{}} | unexpected response",
                 "a row without a column | {\"id\":\"monitor\",\"error\":null,\"result\":{\"Bridge\":{\"u\":{\"new\":{\"name\":1}}}}}"
-                        + " | column name must hold a text",
-                "silence after a beginning | {\"id\": | has not answered for 2000 ms",
-                "silence | {} | nobody waits for",
+                        + " | column name must hold a string",
+                "silence after a beginning | {\"id\": | no response from the database for 2000 ms",
+                "silence | {} | unexpected response",
             })
     void garbageIsSaidAndNeverAHang(String name, String text, String expected) throws Exception {
         String sent = text.strip().equals("DEEP")

@@ -84,7 +84,7 @@ class AmbiguityTest {
         assertTrue(refusal(
                         listener(1, LabIntent.VIP, new Traffic.Everything()),
                         listener(2, OTHER_VIP, new Traffic.Everything()))
-                .contains("two flows have one key"));
+                .contains("two flows have the same key"));
     }
 
     @Test
@@ -92,11 +92,11 @@ class AmbiguityTest {
         assertTrue(refusal(
                         listener(1, LabIntent.VIP, Traffic.port(Protocol.TCP, 80)),
                         listener(2, LabIntent.VIP, Traffic.port(Protocol.TCP, 80)))
-                .contains("two flows have one key"));
+                .contains("two flows have the same key"));
         assertTrue(refusal(
                         listener(1, LabIntent.VIP, new Traffic.Everything()),
                         listener(2, LabIntent.VIP, new Traffic.Everything()))
-                .contains("two flows have one key"));
+                .contains("two flows have the same key"));
     }
 
     @Test
@@ -140,7 +140,7 @@ class AmbiguityTest {
     @Test
     void familiesAreNotMixed() {
         assertEquals(
-                "listener 1 at fd00:99::10 and member 1 at 10.20.0.2 are of different families",
+                "listener 1 at fd00:99::10 and member 1 at 10.20.0.2 have different address families",
                 refusal(listener(1, IpAddress.parse("fd00:99::10"), Traffic.port(Protocol.TCP, 80))));
     }
 

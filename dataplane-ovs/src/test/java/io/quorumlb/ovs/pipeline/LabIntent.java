@@ -82,7 +82,7 @@ final class LabIntent {
         flows.forEach(flow -> {
             Flow other = byKey.put(flow.key(), flow);
             if (other != null) {
-                throw new AssertionError("two flows have one key: " + other + " and " + flow);
+                throw new AssertionError("two flows have the same key: " + other + " and " + flow);
             }
         });
         return byKey;

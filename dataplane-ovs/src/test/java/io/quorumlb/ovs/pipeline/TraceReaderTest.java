@@ -38,13 +38,13 @@ class TraceReaderTest {
             delimiter = '|',
             value = {
                 "forwarded     | 110 | 11    | 119 | 2 | 5 | 02:00:00:00:be:05 | ''",
-                "datapath-hash | 110 | 11    | -   | - | - | -                 | table 10: a flow that leads no further",
+                "datapath-hash | 110 | 11    | -   | - | - | -                 | table 10: the matching flow has no output",
                 "fail-open     | 217 | 65559 | 56  | 8 | 5 | 02:00:00:00:be:05 | ''",
-                "fail-close    | 217 | 23    | 150 | - | - | -                 | table 11: no member has the slot",
-                "no-mac        | 110 | 11    | 119 | 2 | - | - | table 21: the MAC address of its member is not known",
-                "unknown-port  | -   | -     | -   | - | - | - | table 8: no listener of the VIP takes it",
-                "not-ours      | -   | -     | -   | - | - | - | table 0: it is neither for this node nor for a VIP",
-                "foreign       | 110 | 11    | 119 | 9 | - | - | table 11: its flow is not ours"
+                "fail-close    | 217 | 23    | 150 | - | - | -                 | table 11: the slot has no owner",
+                "no-mac        | 110 | 11    | 119 | 2 | - | - | table 21: the member's MAC address is unresolved",
+                "unknown-port  | -   | -     | -   | - | - | - | table 8: no listener on the VIP matches",
+                "not-ours      | -   | -     | -   | - | - | - | table 0: the packet is addressed neither to this node nor to a VIP",
+                "foreign       | 110 | 11    | 119 | 9 | - | - | table 11: a foreign flow matched"
             })
     void aTraceTellsHowFarThePacketGot(
             String name,
