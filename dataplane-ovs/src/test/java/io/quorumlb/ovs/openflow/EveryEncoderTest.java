@@ -82,9 +82,9 @@ class EveryEncoderTest {
         actions.put("ToMeter", new Action.ToMeter(7));
         actions.put("Resubmit", new Action.Resubmit(11));
         actions.put("DecTtl", new Action.DecTtl());
-        actions.put("Track", new Action.Conntrack(7, 12));
+        actions.put("Conntrack", new Action.Conntrack(7, 12));
         actions.put(
-                "Track commit",
+                "Conntrack commit",
                 new Action.Conntrack(
                         7,
                         12,
@@ -93,14 +93,14 @@ class EveryEncoderTest {
                                 new Action.Move(Field.REG2, Field.CT_MARK),
                                 new Action.SetField(Field.CT_MARK, 0x8000_0000L, 0x8000_0000L))));
         actions.put(
-                "Track on",
+                "Conntrack without recirculation",
                 new Action.Conntrack(
                         7,
                         Action.Conntrack.NO_RECIRCULATION,
                         true,
                         List.of(new Action.Move(Field.REG5, Field.CT_MARK))));
-        actions.put("Track anew", new Action.Conntrack(7, Action.Conntrack.NO_RECIRCULATION, true, true, List.of()));
-        actions.put("ForgetTracked", new Action.ConntrackClear());
+        actions.put("Conntrack force", new Action.Conntrack(7, Action.Conntrack.NO_RECIRCULATION, true, true, List.of()));
+        actions.put("ConntrackClear", new Action.ConntrackClear());
         for (Action.PacketFields fields : Action.PacketFields.values()) {
             actions.put("Multipath " + fields, new Action.Multipath(fields, 1, 1023, Field.REG1));
         }
@@ -129,10 +129,10 @@ class EveryEncoderTest {
                 out -> RequestEncoder.flowsRequest(6, new CookieMatch(OURS, 0xffff_0000_0000_0000L), out));
         requests.put("RequestEncoder.flowMonitorRequest", out -> RequestEncoder.flowMonitorRequest(7, out));
         requests.put("RequestEncoder.groupsRequest", out -> RequestEncoder.groupsRequest(8, out));
-        requests.put("RequestEncoder.wantPackets", out -> RequestEncoder.subscribePacketIns(9, out));
+        requests.put("RequestEncoder.subscribePacketIns", out -> RequestEncoder.subscribePacketIns(9, out));
         requests.put("RequestEncoder.addMeter", out -> RequestEncoder.addMeter(new Meter(7, 1000, 200), 9, out));
-        requests.put("RequestEncoder.changeMeter", out -> RequestEncoder.modifyMeter(new Meter(7, 1000, 200), 9, out));
-        requests.put("RequestEncoder.forgetZone", out -> RequestEncoder.flushZone(7, 9, out));
+        requests.put("RequestEncoder.modifyMeter", out -> RequestEncoder.modifyMeter(new Meter(7, 1000, 200), 9, out));
+        requests.put("RequestEncoder.flushZone", out -> RequestEncoder.flushZone(7, 9, out));
         requests.put("RequestEncoder.packetOut", out -> RequestEncoder.packetOut(3, frame(), 10, out));
         requests.put(
                 "RequestEncoder.bundleControl",
