@@ -1,5 +1,5 @@
 import { copy, element, list, part, reveal, say } from './dom.js';
-import { clock } from './words.js';
+import { clock } from './format.js';
 
 /** The timeline: what was committed, when, by whom and why. */
 const STEP = 25;

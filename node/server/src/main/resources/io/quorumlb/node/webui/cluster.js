@@ -1,4 +1,4 @@
-import { ask } from './ask.js';
+import { ask } from './api.js';
 import { Timeline } from './timeline.js';
 
 /**

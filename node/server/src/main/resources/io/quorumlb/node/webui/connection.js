@@ -1,5 +1,5 @@
 import { element, reveal, say } from './dom.js';
-import { clock, duration } from './words.js';
+import { clock, duration } from './format.js';
 
 /** Says how old the figures are once the node does not answer any more. */
 const lost = element('lost', HTMLElement);

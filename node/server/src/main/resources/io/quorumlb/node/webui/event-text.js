@@ -1,4 +1,4 @@
-import { clock, word } from './words.js';
+import { clock, word } from './format.js';
 
 /** What committed events say to people. */
 const SHOWN = 3;

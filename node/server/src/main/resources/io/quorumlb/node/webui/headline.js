@@ -1,5 +1,5 @@
 import { element, plain, say } from './dom.js';
-import { count, word } from './words.js';
+import { count, word } from './format.js';
 
 /** The first thing to see: whether everybody is served. */
 const headline = element('headline', HTMLHeadingElement);

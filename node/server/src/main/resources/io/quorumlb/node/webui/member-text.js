@@ -1,4 +1,4 @@
-import { duration, word } from './words.js';
+import { duration, word } from './format.js';
 
 /**
  * Says why a member takes no traffic, or what is to be known of one that does.

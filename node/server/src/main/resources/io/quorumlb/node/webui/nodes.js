@@ -1,5 +1,5 @@
 import { copy, element, lines, list, part, say } from './dom.js';
-import { clock, duration, word } from './words.js';
+import { clock, duration, word } from './format.js';
 
 /** The nodes: who is heard, announced, and has proven the table of every pool. */
 const rows = element('nodes', HTMLTableElement).tBodies[0];

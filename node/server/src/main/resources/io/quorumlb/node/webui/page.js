@@ -1,4 +1,4 @@
-import { Refusal } from './ask.js';
+import { Refusal } from './api.js';
 import { showChanges } from './changes.js';
 import { Cluster } from './cluster.js';
 import { showAnswered, showLost } from './connection.js';

@@ -1,6 +1,6 @@
 import { copy, element, lines, list, part, say } from './dom.js';
 import { showMembers } from './member-table.js';
-import { clock, word } from './words.js';
+import { clock, word } from './format.js';
 
 /** The services, those in trouble first; an opened one has all members of its pool. */
 const ORDER = ['SERVICE_STATE_DOWN', 'SERVICE_STATE_DEGRADED', 'SERVICE_STATE_SERVING', 'SERVICE_STATE_IDLE'];

@@ -1,6 +1,6 @@
 import { copy, element, list, part, reveal, say } from './dom.js';
-import { colour, draw, letter } from './slot-picture.js';
-import { clock, count } from './words.js';
+import { colour, draw, letter } from './slot-map.js';
+import { clock, count } from './format.js';
 
 /** The slot table of one pool: a picture of it, what the last change has moved, and what is handed over. */
 const ROWS = 20;

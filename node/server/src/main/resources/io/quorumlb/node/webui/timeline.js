@@ -1,4 +1,4 @@
-import { ask, Refusal } from './ask.js';
+import { ask, Refusal } from './api.js';
 import { isWritten, told } from './event-text.js';
 
 /** What the cluster has committed, with who has written it. */
