@@ -1,6 +1,6 @@
-/** What the page reads of the API's answers, as proto3 JSON has them: 64-bit numbers are text. */
+/** The response fields that the web UI reads, in proto3 JSON: 64-bit numbers are strings. */
 declare namespace Api {
-  /** The calls that the page makes, with request and answer. All of them only read. */
+  /** The RPCs that the web UI calls, with request and response. All are read-only. */
   interface Reads {
     ListServices: [Record<string, never>, Services];
     GetClusterStatus: [Record<string, never>, ClusterStatus];
@@ -54,8 +54,8 @@ declare namespace Api {
     problems: string[];
     pools: PoolReport[];
   }
-  /** The report is there once the node was heard. */
-  /** An operator has taken the node out of traffic. */
+  /** The report is present once the node has sent a heartbeat. */
+  /** Set while an operator keeps the node in maintenance. */
   interface NodeMaintenance {
     reason: string;
     sinceMillis: string;
@@ -119,7 +119,7 @@ declare namespace Api {
     elders: number[];
   }
 
-  /** What became of an object, and the object under the name of its kind. */
+  /** The kind of change, and the object under the name of its type. */
   type ObjectEvent<Kind extends string> = { kind: string } & Record<Kind, { name: string }>;
   interface Event {
     segment?: ObjectEvent<'segment'>;

@@ -1,6 +1,6 @@
 /**
- * A real browser that does what it is told: each line of standard input is a JSON text, the body of an async function that gets Playwright's
- * `page` and `context`, and `seen`; each gets one line, {"value": ...} or {"error": "..."}. Ends with its input.
+ * Drives a real browser for the Java tests. Each line of standard input is a JSON string with the body of an async function, which gets
+ * Playwright's `page` and `context`, and `seen`. The response is one line: {"value": ...} or {"error": "..."}. Exits at the end of input.
  *
  * usage: node browser.js [--certificate FILE.crt --key FILE.key --origin URL]
  */
@@ -12,11 +12,11 @@ import { parseArgs } from 'node:util';
 import { chromium } from 'playwright-core';
 
 const QUIET = ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--disable-quic', '--no-first-run'];
-const PATIENCE_MILLIS = 30_000;
+const TIMEOUT_MILLIS = 30_000;
 
-/** Returns where the program is, as a shell would find it. */
+/** Finds a program on the PATH. */
 function onPath(program) {
-  const found = (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, program)).find((file) => {
+  const found = (process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, program)).find((file) => {
     try {
       accessSync(file, constants.X_OK);
       return true;
@@ -28,7 +28,7 @@ function onPath(program) {
   return found;
 }
 
-const { values: given } = parseArgs({ options: { certificate: { type: 'string' }, key: { type: 'string' }, origin: { type: 'string' } } });
+const { values: options } = parseArgs({ options: { certificate: { type: 'string' }, key: { type: 'string' }, origin: { type: 'string' } } });
 const browser = await chromium.launch({
   executablePath: onPath('chromium'),
   args: [...QUIET, ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])],
@@ -36,12 +36,12 @@ const browser = await chromium.launch({
 const context = await browser.newContext({
   ignoreHTTPSErrors: true,
   viewport: { width: 1100, height: 800 },
-  ...(given.certificate ? { clientCertificates: [{ origin: given.origin, certPath: given.certificate, keyPath: given.key }] } : {}),
+  ...(options.certificate ? { clientCertificates: [{ origin: options.origin, certPath: options.certificate, keyPath: options.key }] } : {}),
 });
-context.setDefaultTimeout(PATIENCE_MILLIS);
+context.setDefaultTimeout(TIMEOUT_MILLIS);
 const page = await context.newPage();
 
-/** What the page has asked for, and what the browser complains of. */
+/** The page's requests and the browser's errors. */
 const seen = { requests: [], errors: [] };
 page.on('request', (request) => seen.requests.push(`${request.method()} ${request.url()}`));
 page.on('pageerror', (error) => seen.errors.push(String(error)));
@@ -53,12 +53,12 @@ page.on('dialog', (dialog) => {
 
 const AsyncFunction = (async () => {}).constructor;
 for await (const line of createInterface({ input: process.stdin })) {
-  let answer;
+  let response;
   try {
-    answer = { value: (await new AsyncFunction('page', 'context', 'seen', JSON.parse(line))(page, context, seen)) ?? null };
+    response = { value: (await new AsyncFunction('page', 'context', 'seen', JSON.parse(line))(page, context, seen)) ?? null };
   } catch (error) {
-    answer = { error: String(error) };
+    response = { error: String(error) };
   }
-  process.stdout.write(`${JSON.stringify(answer)}\n`);
+  process.stdout.write(`${JSON.stringify(response)}\n`);
 }
 await browser.close();

@@ -1,15 +1,15 @@
 import js from '@eslint/js';
 import globals from 'globals';
 
-/** Ways to make markup or code of text: the page has none. */
+/** APIs that turn text into markup. The web UI must not use them. */
 const MARKUP = ['innerHTML', 'outerHTML', 'insertAdjacentHTML', 'setHTMLUnsafe'].map((property) => ({
   property,
-  message: 'Text stays text: textContent, or a template of index.html.',
+  message: 'Use textContent, or a template from index.html.',
 }));
 
 export default [
   js.configs.recommended,
-  { files: ['**/page/*.js'], languageOptions: { globals: globals.browser } },
+  { files: ['**/webui/*.js'], languageOptions: { globals: globals.browser } },
   { files: ['verify/web-ui/*.js'], languageOptions: { globals: globals.node } },
   {
     rules: {

@@ -1,16 +1,16 @@
 import { token } from './token.js';
 
-/** Asks the node that has served the page, with the rights of who looks. */
+/** Calls the API of the node that served the page, with the user's permissions. */
 const SERVICE = '/quorumlb.v1.ControlService/';
-const PATIENCE_MILLIS = 5_000;
+const TIMEOUT_MILLIS = 5_000;
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
 
-/** What the node says instead of an answer. */
-export class Refusal extends Error {
+/** An error response from the node. */
+export class ApiError extends Error {
   /**
-   * @param {number} status of HTTP
-   * @param {string} code of gRPC, for example NOT_FOUND
+   * @param {number} status HTTP status
+   * @param {string} code gRPC code, for example NOT_FOUND
    * @param {string} message
    */
   constructor(status, code, message) {
@@ -19,41 +19,41 @@ export class Refusal extends Error {
     this.code = code;
   }
 
-  /** Whether somebody else may be let in. */
-  get unknownCaller() {
+  /** Whether other credentials could succeed. */
+  get needsSignIn() {
     return this.status === UNAUTHORIZED || this.status === FORBIDDEN;
   }
 }
 
 /**
- * Makes one call.
+ * Calls an RPC.
  * @template {keyof Api.Reads} M
- * @param {M} method one that changes nothing
+ * @param {M} method a read-only RPC
  * @param {Api.Reads[M][0]} request
  * @returns {Promise<Api.Reads[M][1]>}
  */
-export async function ask(method, request) {
-  const known = token();
-  const answer = await fetch(SERVICE + method, {
+export async function call(method, request) {
+  const bearer = token();
+  const response = await fetch(SERVICE + method, {
     method: 'POST',
-    headers: { 'Content-Type': 'application/json', ...(known ? { Authorization: `Bearer ${known}` } : {}) },
+    headers: { 'Content-Type': 'application/json', ...(bearer ? { Authorization: `Bearer ${bearer}` } : {}) },
     body: JSON.stringify(request),
-    signal: AbortSignal.timeout(PATIENCE_MILLIS),
+    signal: AbortSignal.timeout(TIMEOUT_MILLIS),
   });
-  if (answer.ok) return answer.json();
-  throw await refusal(answer);
+  if (response.ok) return response.json();
+  throw await toError(response);
 }
 
 /**
- * @param {Response} answer
- * @returns {Promise<Refusal>}
+ * @param {Response} response
+ * @returns {Promise<ApiError>}
  */
-async function refusal(answer) {
-  const text = await answer.text();
+async function toError(response) {
+  const text = await response.text();
   try {
     const { error } = JSON.parse(text);
-    return new Refusal(answer.status, error.status, error.message);
+    return new ApiError(response.status, error.status, error.message);
   } catch {
-    return new Refusal(answer.status, '', text.slice(0, 200) || `HTTP ${answer.status}`);
+    return new ApiError(response.status, '', text.slice(0, 200) || `HTTP ${response.status}`);
   }
 }

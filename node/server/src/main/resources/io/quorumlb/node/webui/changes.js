@@ -1,25 +1,25 @@
-import { copy, element, list, part, reveal, say } from './dom.js';
-import { clock } from './format.js';
+import { copy, element, list, part, setText, setVisible } from './dom.js';
+import { formatTime } from './format.js';
 
-/** The timeline: what was committed, when, by whom and why. */
+/** Renders the timeline of committed changes: time, author, summary and reason. */
 const STEP = 25;
 
-const place = element('changes', HTMLOListElement);
+const container = element('changes', HTMLOListElement);
 const more = element('changes-more', HTMLButtonElement);
 let shown = STEP;
 /** @type {import('./timeline.js').Change[]} */
-let known = [];
+let latest = [];
 
 more.addEventListener('click', () => {
   shown += STEP;
-  showChanges(known);
+  showChanges(latest);
 });
 
 /** @param {import('./timeline.js').Change[]} changes newest first */
 export function showChanges(changes) {
-  known = changes;
-  list(place, changes.slice(0, shown), ({ index }) => String(index), () => copy('change'), fill);
-  reveal(more, changes.length > shown);
+  latest = changes;
+  list(container, changes.slice(0, shown), ({ index }) => String(index), () => copy('change'), fill);
+  setVisible(more, changes.length > shown);
 }
 
 /**
@@ -28,9 +28,9 @@ export function showChanges(changes) {
  */
 function fill(row, change) {
   const time = part(row, 'time');
-  say(time, clock(change.millis));
+  setText(time, formatTime(change.millis));
   time.setAttribute('datetime', new Date(change.millis).toISOString());
-  say(part(row, 'who'), change.who);
-  say(part(row, 'what'), change.what);
-  say(part(row, 'why'), change.why);
+  setText(part(row, 'author'), change.author);
+  setText(part(row, 'summary'), change.summary);
+  setText(part(row, 'reason'), change.reason);
 }

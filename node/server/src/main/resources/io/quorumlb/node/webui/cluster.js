@@ -1,9 +1,9 @@
-import { ask } from './api.js';
+import { call } from './api.js';
 import { Timeline } from './timeline.js';
 
 /**
- * What the node says of the cluster. Small answers are asked for at each look; a pool's table and all of its members only when somebody wants to
- * see them and they have changed.
+ * Fetches the node's view of the cluster. Small responses are fetched on every refresh. A pool's slot table and its full member list are
+ * fetched only while they are visible, and only after they have changed.
  */
 const TROUBLED_MAX = 100;
 const PAGE = 1_000;
@@ -11,7 +11,7 @@ const PAGE = 1_000;
 export class Cluster {
   constructor() {
     this.timeline = new Timeline();
-    this.letIn = false;
+    this.authorised = false;
     /** @type {Map<string, {state: string, troubled: number[], members: Api.MemberStatus[]}>} */
     this.members = new Map();
     /** @type {{pool: string, state: string, slots: Api.Slots} | undefined} */
@@ -21,16 +21,16 @@ export class Cluster {
   /**
    * @param {string[]} opened pools whose members are all shown
    * @param {string} chosen pool whose slots are shown; empty for the first
-   * @returns {Promise<Figures>}
+   * @returns {Promise<ClusterView>}
    */
-  async look(opened, chosen) {
-    // Who is not let in is refused once, not once for each call.
-    if (!this.letIn) await ask('ListServices', {});
-    this.letIn = true;
+  async refresh(opened, chosen) {
+    // Make one call first, so that missing credentials cause one rejection and not one per call.
+    if (!this.authorised) await call('ListServices', {});
+    this.authorised = true;
     const [services, status, troubled] = await Promise.all([
-      ask('ListServices', {}),
-      ask('GetClusterStatus', {}),
-      ask('ListMembers', { troubled: true, pageSize: TROUBLED_MAX }),
+      call('ListServices', {}),
+      call('GetClusterStatus', {}),
+      call('ListMembers', { troubled: true, pageSize: TROUBLED_MAX }),
       this.timeline.follow(),
     ]);
     const pool = status.pools.find((one) => one.name === chosen) ?? status.pools[0];
@@ -42,7 +42,7 @@ export class Cluster {
       status,
       troubled: troubled.members,
       moreTroubled: troubled.nextPageToken !== '',
-      members: new Map([...this.members].map(([name, known]) => [name, current(known.members, troubled.members)])),
+      members: new Map([...this.members].map(([name, cached]) => [name, current(cached.members, troubled.members)])),
       slots: pool && this.table?.pool === pool.name ? { pool: pool.name, table: this.table.slots } : undefined,
       changes: this.timeline.changes,
     };
@@ -51,12 +51,12 @@ export class Cluster {
   /** @param {Api.PoolStatus} pool */
   async slots(pool) {
     if (this.table?.pool === pool.name && this.table.state === pool.generation) return;
-    this.table = { pool: pool.name, state: pool.generation, slots: await ask('GetPoolSlots', { pool: pool.name }) };
+    this.table = { pool: pool.name, state: pool.generation, slots: await call('GetPoolSlots', { pool: pool.name }) };
   }
 
   /**
-   * All members of a pool change only with the configuration and the generation, but for those in trouble, which come at each look: they are
-   * asked for anew as soon as one of them is well again.
+   * Fetches a pool's members unless the cache is current. Healthy members change only with the revision or the generation, and unhealthy
+   * ones are fetched on every refresh. The list is therefore also fetched again when a member recovers.
    * @param {Api.PoolStatus} pool
    * @param {string} revision
    * @param {Api.Members} troubled
@@ -64,12 +64,12 @@ export class Cluster {
   async membersOf(pool, revision, troubled) {
     const state = `${revision}/${pool.generation}`;
     const ids = troubled.members.map((status) => status.member.id);
-    const known = this.members.get(pool.name);
+    const cached = this.members.get(pool.name);
     const complete = troubled.nextPageToken === '';
-    if (complete && known?.state === state && known.troubled.every((id) => ids.includes(id))) return;
+    if (complete && cached?.state === state && cached.troubled.every((id) => ids.includes(id))) return;
     const members = [];
     for (let next = { pageToken: '', more: true }; next.more; ) {
-      const page = await ask('ListMembers', { pool: pool.name, pageSize: PAGE, pageToken: next.pageToken });
+      const page = await call('ListMembers', { pool: pool.name, pageSize: PAGE, pageToken: next.pageToken });
       members.push(...page.members);
       next = { pageToken: page.nextPageToken, more: page.nextPageToken !== '' };
     }
@@ -78,7 +78,7 @@ export class Cluster {
 }
 
 /**
- * Returns the members as they are now.
+ * Overlays cached members with the latest status of the unhealthy ones.
  * @param {Api.MemberStatus[]} members
  * @param {Api.MemberStatus[]} troubled
  */
@@ -88,12 +88,12 @@ function current(members, troubled) {
 }
 
 /**
- * @typedef {object} Figures
+ * @typedef {object} ClusterView
  * @property {Api.Services} services
  * @property {Api.ClusterStatus} status
  * @property {Api.MemberStatus[]} troubled
  * @property {boolean} moreTroubled
- * @property {Map<string, Api.MemberStatus[]>} members all of the opened pools, by pool
+ * @property {Map<string, Api.MemberStatus[]>} members all members of the expanded pools, by pool
  * @property {{pool: string, table: Api.Slots} | undefined} slots
  * @property {import('./timeline.js').Change[]} changes newest first
  */

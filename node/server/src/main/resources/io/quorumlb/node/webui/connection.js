@@ -1,38 +1,38 @@
-import { element, reveal, say } from './dom.js';
-import { clock, duration } from './format.js';
+import { element, setText, setVisible } from './dom.js';
+import { duration, formatTime } from './format.js';
 
-/** Says how old the figures are once the node does not answer any more. */
+/** Shows the age of the displayed data while the node does not respond. */
 const lost = element('lost', HTMLElement);
 const age = element('lost-age', HTMLElement);
 
-let seen = 0;
+let lastResponseMillis = 0;
 /** @type {number | undefined} */
-let ticking;
+let ageTimer;
 
-/** The node has answered. */
-export function showAnswered() {
-  seen = Date.now();
-  clearInterval(ticking);
-  ticking = undefined;
-  reveal(lost, false);
-  reveal(age, false);
+/** Clears the warning after a successful refresh. */
+export function showConnected() {
+  lastResponseMillis = Date.now();
+  clearInterval(ageTimer);
+  ageTimer = undefined;
+  setVisible(lost, false);
+  setVisible(age, false);
   document.body.classList.remove('stale');
 }
 
 /**
- * The node has not answered; it is asked again and again.
+ * Shows the warning after a failed refresh. Polling continues.
  * @param {string} reason
  */
-export function showLost(reason) {
-  say(lost, `This node does not answer: ${reason}. Another node may.`);
-  reveal(lost, true);
+export function showDisconnected(reason) {
+  setText(lost, `This node is not responding: ${reason}. Try another node.`);
+  setVisible(lost, true);
   document.body.classList.add('stale');
-  // Beside the alert, so that nobody hears each second read out.
-  ticking ??= setInterval(showAge, 1_000);
+  // The age is outside the alert, so that screen readers do not announce it every second.
+  ageTimer ??= setInterval(showAge, 1_000);
   showAge();
 }
 
 function showAge() {
-  reveal(age, seen > 0);
-  if (seen) say(age, `What you see is of ${clock(seen)}, ${duration(Date.now() - seen)} old. Asking on.`);
+  setVisible(age, lastResponseMillis > 0);
+  if (lastResponseMillis) setText(age, `Last updated at ${formatTime(lastResponseMillis)}, ${duration(Date.now() - lastResponseMillis)} ago. Retrying.`);
 }

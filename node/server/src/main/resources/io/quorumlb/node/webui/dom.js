@@ -1,4 +1,4 @@
-/** Elements from the document's templates. What comes from people is only ever set as text. */
+/** DOM helpers. Elements come from the document's templates, and user-supplied data is only ever set as text. */
 
 /** @type {WeakMap<Element, Map<string, HTMLElement>>} */
 const keyed = new WeakMap();
@@ -10,7 +10,7 @@ const filled = new WeakMap();
  * Returns the element of the document with the id.
  * @template {HTMLElement} E
  * @param {string} id
- * @param {new () => E} type what it must be
+ * @param {new () => E} type the expected class
  * @returns {E}
  */
 export function element(id, type) {
@@ -20,7 +20,7 @@ export function element(id, type) {
 }
 
 /**
- * Returns a new copy of what a template holds.
+ * Returns a new copy of a template's content.
  * @param {string} template its id
  * @returns {HTMLElement}
  */
@@ -31,61 +31,61 @@ export function copy(template) {
 }
 
 /**
- * Returns the part with the name within a copy.
- * @param {Element} whole
+ * Returns the descendant with the given data-part name.
+ * @param {Element} root
  * @param {string} name
  * @returns {HTMLElement}
  */
-export function part(whole, name) {
-  const found = whole.querySelector(`[data-part="${name}"]`);
+export function part(root, name) {
+  const found = root.querySelector(`[data-part="${name}"]`);
   if (!(found instanceof HTMLElement)) throw new Error(`there is no part '${name}'`);
   return found;
 }
 
 /**
- * Returns the text with escapes for control characters, line separators and whatever changes the direction of writing.
+ * Escapes control characters, line separators and bidirectional controls.
  * @param {string} text
  */
-export function plain(text) {
+export function escapeControls(text) {
   return text.replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 /**
- * Sets the text of an element, if it is another one: what has not changed is not drawn anew.
- * @param {Element} place
+ * Sets the text of an element. Unchanged text is not written, which avoids a repaint.
+ * @param {Element} target
  * @param {string | number} text
  */
-export function say(place, text) {
-  const wanted = plain(String(text));
-  if (place.textContent !== wanted) place.textContent = wanted;
+export function setText(target, text) {
+  const escaped = escapeControls(String(text));
+  if (target.textContent !== escaped) target.textContent = escaped;
 }
 
 /**
  * Shows or hides an element.
- * @param {HTMLElement} place
+ * @param {HTMLElement} target
  * @param {boolean} visible
  */
-export function reveal(place, visible) {
-  if (place.hidden === visible) place.hidden = !visible;
+export function setVisible(target, visible) {
+  if (target.hidden === visible) target.hidden = !visible;
 }
 
 /**
- * Makes the children of an element those of a list. A child stays the same element as long as its key is there, and is filled
- * only when its item has changed.
+ * Reconciles an element's children with a keyed list. A child is reused while its key exists, and is filled again only when its item
+ * has changed.
  * @template T
  * @param {Element} parent
  * @param {T[]} items plain data
  * @param {(item: T, index: number) => string} key unique in the list
- * @param {(item: T) => HTMLElement} make
+ * @param {(item: T) => HTMLElement} create
  * @param {(child: HTMLElement, item: T) => void} fill
  */
-export function list(parent, items, key, make, fill) {
+export function list(parent, items, key, create, fill) {
   const before = keyed.get(parent) ?? new Map();
   const now = new Map();
   const focused = document.activeElement;
   items.forEach((item, index) => {
     const name = key(item, index);
-    const child = before.get(name) ?? make(item);
+    const child = before.get(name) ?? create(item);
     now.set(name, child);
     before.delete(name);
     const content = JSON.stringify(item);
@@ -94,24 +94,24 @@ export function list(parent, items, key, make, fill) {
       filled.set(child, content);
     }
   });
-  for (const gone of before.values()) gone.remove();
-  let place = parent.firstElementChild;
+  for (const removed of before.values()) removed.remove();
+  let target = parent.firstElementChild;
   for (const child of now.values()) {
-    if (child === place) place = child.nextElementSibling;
-    else parent.insertBefore(child, place);
+    if (child === target) target = child.nextElementSibling;
+    else parent.insertBefore(child, target);
   }
   keyed.set(parent, now);
-  // An element that is moved loses the focus.
+  // Moving an element drops its focus.
   if (focused instanceof HTMLElement && focused !== document.activeElement && focused.isConnected) focused.focus();
 }
 
 /**
- * Makes an element hold some lines of text.
- * @param {HTMLElement} parent a list, or what takes no list
+ * Renders lines of text into an element.
+ * @param {HTMLElement} parent a list, or an element that cannot contain one
  * @param {string[]} texts
  */
 export function lines(parent, texts) {
   const kind = parent instanceof HTMLUListElement ? 'li' : 'span';
-  list(parent, texts, (_, index) => String(index), () => document.createElement(kind), say);
-  reveal(parent, texts.length > 0);
+  list(parent, texts, (_, index) => String(index), () => document.createElement(kind), setText);
+  setVisible(parent, texts.length > 0);
 }

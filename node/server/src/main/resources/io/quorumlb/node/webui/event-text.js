@@ -1,13 +1,13 @@
-import { clock, word } from './format.js';
+import { enumLabel, formatTime } from './format.js';
 
-/** What committed events say to people. */
-const SHOWN = 3;
+/** Formats committed events for display. */
+const EVENTS_SHOWN_MAX = 3;
 
 /** @type {(keyof Api.Event)[]} */
 const OBJECTS = ['segment', 'pool', 'member', 'listener', 'loadBalancer'];
 
 /**
- * Returns true if the events come from a write, and not from what nodes have found.
+ * Returns true if the events come from a write, and not from the nodes' observations.
  * @param {Api.Event[]} events
  */
 export function isWritten(events) {
@@ -15,22 +15,22 @@ export function isWritten(events) {
 }
 
 /**
- * @param {Api.Event[]} events of one entry of the log, at least one
- * @returns {{what: string, why: string, millis: number}} millis is 0 if the events have no time
+ * @param {Api.Event[]} events the events of one Raft log entry, at least one
+ * @returns {{summary: string, reason: string, millis: number}} millis is 0 if the events have no time
  */
-export function told(events) {
+export function describe(events) {
   const texts = events.map(text);
-  const more = texts.length > SHOWN ? `, and ${texts.length - SHOWN} more` : '';
+  const more = texts.length > EVENTS_SHOWN_MAX ? `, and ${texts.length - EVENTS_SHOWN_MAX} more` : '';
   const generation = events.find((event) => event.generation)?.generation;
   return {
-    what: texts.slice(0, SHOWN).join(', ') + more,
-    why: generation?.reason ?? reason(events),
+    summary: texts.slice(0, EVENTS_SHOWN_MAX).join(', ') + more,
+    reason: generation?.reason ?? reason(events),
     millis: Number(generation?.committedMillis ?? 0),
   };
 }
 
 /**
- * Why a node has left traffic, or nothing.
+ * Returns the reason why a node stopped forwarding, or the empty string.
  * @param {Api.Event[]} events
  */
 function reason(events) {
@@ -45,22 +45,22 @@ const TEXTS = {
   member: ({ kind, member }) => object(kind, 'member', `${member.pool}/${member.name}`),
   listener: ({ kind, listener }) => object(kind, 'service', listener.name),
   loadBalancer: ({ kind, loadBalancer }) => object(kind, 'load balancer', loadBalancer.name),
-  generation: ({ pool, eligible, members }) => `pool ${pool}: ${eligible} of ${members} members take traffic`,
-  emptiness: ({ pool, empty }) => (empty ? `pool ${pool} is empty` : `pool ${pool} has members again`),
+  generation: ({ pool, eligible, members }) => `pool ${pool}: ${eligible} of ${members} members eligible`,
+  emptiness: ({ pool, empty }) => (empty ? `pool ${pool} is empty` : `pool ${pool} is no longer empty`),
   service: ({ node, inService }) => `node ${node} is ${inService ? 'in' : 'out of'} service`,
   maintenance: ({ node, maintenance }) => `node ${node} is ${maintenance ? 'in maintenance' : 'no longer in maintenance'}`,
   node: ({ kind, node }) => object(kind, 'node', node.id),
-  gateway: ({ home, owner }) => `${owner} answers for the gateway of ${home}`,
-  slotFunction: (chosen) => `slots by ${word(chosen, 'SLOT_FUNCTION_')}`,
+  gateway: ({ home, owner }) => `${owner} now owns the gateway address of ${home}`,
+  slotFunction: (chosen) => `slot function set to ${enumLabel(chosen, 'SLOT_FUNCTION_')}`,
   featureLevel: (level) => `feature level ${level}`,
-  timers: ({ pool, member, timers }) => `${pool}/${member}: ${timed(timers)}`,
+  timers: ({ pool, member, timers }) => `${pool}/${member}: ${describeTimers(timers)}`,
 };
 
 /** @param {Api.Event} event */
 function text(event) {
   const [kind, content] = Object.entries(event)[0] ?? [];
-  const say = /** @type {Record<string, ((content: unknown) => string) | undefined>} */ (TEXTS)[kind ?? ''];
-  return say ? say(content) : 'a change that this page does not know';
+  const format = /** @type {Record<string, ((content: unknown) => string) | undefined>} */ (TEXTS)[kind ?? ''];
+  return format ? format(content) : 'unknown kind of change';
 }
 
 /**
@@ -69,13 +69,13 @@ function text(event) {
  * @param {string} name
  */
 function object(kind, noun, name) {
-  return `${noun} ${name} ${word(kind, 'CHANGE_KIND_')}`;
+  return `${noun} ${name} ${enumLabel(kind, 'CHANGE_KIND_')}`;
 }
 
 /** @param {Api.Timers | undefined} timers */
-function timed(timers) {
+function describeTimers(timers) {
   const { hold, drainEnd, ramp } = timers ?? {};
-  if (hold) return `held ${word(hold.heldAs, 'HELD_AS_')} until ${clock(Number(hold.untilMillis))}${hold.reason && `: ${hold.reason}`}`;
-  if (drainEnd) return `deleted at ${clock(Number(drainEnd.untilMillis))}`;
-  return ramp ? `takes its weight in ${ramp.steps} steps, ${ramp.done} done` : 'nothing more to come by time';
+  if (hold) return `held ${enumLabel(hold.heldAs, 'HELD_AS_')} until ${formatTime(Number(hold.untilMillis))}${hold.reason && `: ${hold.reason}`}`;
+  if (drainEnd) return `will be deleted at ${formatTime(Number(drainEnd.untilMillis))}`;
+  return ramp ? `ramping up, ${ramp.done} of ${ramp.steps} steps done` : 'no timers left';
 }

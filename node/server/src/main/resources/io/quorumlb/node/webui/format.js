@@ -1,20 +1,20 @@
-/** Words, numbers and times as people read them. */
+/** Formats enum values, numbers and times for display. */
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 
 /**
- * Returns the word of an enum's value without the prefix that all of them have.
+ * Returns an enum value in lower case, without its prefix.
  * @param {string} value for example HEALTH_UP
  * @param {string} prefix for example HEALTH_
  */
-export function word(value, prefix) {
+export function enumLabel(value, prefix) {
   return value.replace(prefix, '').toLowerCase().replaceAll('_', ' ');
 }
 
 /**
- * Returns a length of time by its largest unit.
+ * Formats a duration in the largest unit that fits at least twice.
  * @param {number} millis
  */
 export function duration(millis) {
@@ -25,10 +25,10 @@ export function duration(millis) {
 }
 
 /**
- * Returns the time of day where the reader is, with the date if it is another day.
+ * Formats a local time, with the date unless it is today.
  * @param {number} millis since 1970
  */
-export function clock(millis) {
+export function formatTime(millis) {
   const time = new Date(millis);
   const two = (/** @type {number} */ number) => String(number).padStart(2, '0');
   const day = `${time.getFullYear()}-${two(time.getMonth() + 1)}-${two(time.getDate())} `;

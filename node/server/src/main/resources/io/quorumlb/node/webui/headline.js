@@ -1,28 +1,29 @@
-import { element, plain, say } from './dom.js';
-import { count, word } from './format.js';
+import { element, escapeControls, setText } from './dom.js';
+import { count, enumLabel } from './format.js';
 
-/** The first thing to see: whether everybody is served. */
+/** Renders the headline, which summarises the state of all services. */
 const headline = element('headline', HTMLHeadingElement);
 
-/** @param {import('./cluster.js').Figures} figures */
+/** @param {import('./cluster.js').ClusterView} view */
 export function showHeadline({ services: { services, verdict, answeredBy }, status }) {
   const { text, state } = summary(services);
-  say(headline, text);
+  setText(headline, text);
   if (headline.className !== state) headline.className = state;
-  say(element('cluster', HTMLElement), status.clusterId);
-  say(element('source', HTMLElement), `${verdict} · told by ${answeredBy}`);
-  document.title = plain(`${text} · ${status.clusterId}`);
+  setText(element('cluster', HTMLElement), status.clusterId);
+  setText(element('source', HTMLElement), `${verdict} · reported by ${answeredBy}`);
+  document.title = escapeControls(`${text} · ${status.clusterId}`);
 }
 
 /** @param {Api.Service[]} services */
 function summary(services) {
   const inState = (/** @type {string} */ state) => services.filter((service) => service.state === `SERVICE_STATE_${state}`).length;
-  const all = count(services.length - inState('IDLE'), 'service', 'services');
+  const active = services.length - inState('IDLE');
+  const all = count(active, 'service', 'services');
   const troubled = ['DOWN', 'DEGRADED'].filter((state) => inState(state) > 0);
   if (troubled[0]) {
-    const text = troubled.map((state) => `${inState(state)} ${word(state, '')}`).join(', ');
-    return { text: `${text} of ${all}`, state: word(troubled[0], '') };
+    const text = troubled.map((state, index) => `${inState(state)}${index === 0 ? ` of ${all}` : ''} ${enumLabel(state, '')}`).join(', ');
+    return { text, state: enumLabel(troubled[0], '') };
   }
-  if (services.length === 0) return { text: 'There is no service yet', state: 'idle' };
-  return { text: all.startsWith('1 ') ? 'The one service is served' : `All ${all} are served`, state: 'serving' };
+  if (services.length === 0) return { text: 'No services yet', state: 'idle' };
+  return { text: `${active} of ${all} serving`, state: 'serving' };
 }

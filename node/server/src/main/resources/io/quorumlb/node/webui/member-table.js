@@ -1,26 +1,26 @@
-import { copy, list, part, say } from './dom.js';
-import { why } from './member-text.js';
+import { copy, list, part, setText } from './dom.js';
+import { memberReason } from './member-text.js';
 
 /**
- * Members against observers: who takes traffic, and which node sees whom up or down.
- * @param {Element} place gets the table
+ * Renders a table of members with their slots and one column for each node's observation.
+ * @param {Element} container receives the table
  * @param {string} caption
  * @param {Api.MemberStatus[]} members
- * @param {Set<string>} silent nodes of which nothing is heard
+ * @param {Set<string>} unreachable IDs of the unreachable nodes
  * @param {boolean} [withPool] whether members of several pools are shown
  */
-export function showMembers(place, caption, members, silent, withPool = false) {
-  let table = place.querySelector('table');
+export function showMembers(container, caption, members, unreachable, withPool = false) {
+  let table = container.querySelector('table');
   if (!table) {
     table = /** @type {HTMLTableElement} */ (copy('members'));
-    place.replaceChildren(table);
+    container.replaceChildren(table);
   }
-  say(part(table, 'caption'), caption);
-  const observers = (members[0]?.observations ?? []).map((seen) => seen.observer);
+  setText(part(table, 'caption'), caption);
+  const observers = (members[0]?.observations ?? []).map((observation) => observation.observer);
   header(part(table, 'head'), observers);
-  const rows = members.map((status) => row(status, silent, withPool));
-  // Those of whom there is something to say come first.
-  const sorted = [...rows.filter((member) => member.why), ...rows.filter((member) => !member.why)];
+  const rows = members.map((status) => row(status, unreachable, withPool));
+  // Members with a reason sort first.
+  const sorted = [...rows.filter((member) => member.reason), ...rows.filter((member) => !member.reason)];
   list(part(table, 'rows'), sorted, ({ id }) => String(id), () => copy('member'), fill);
 }
 
@@ -35,15 +35,15 @@ function header(head, observers) {
     cell.scope = 'col';
     head.append(cell);
   }
-  observers.forEach((observer, index) => say(/** @type {Element} */ (head.children[index + 2]), observer));
+  observers.forEach((observer, index) => setText(/** @type {Element} */ (head.children[index + 2]), observer));
 }
 
 /**
  * @param {Api.MemberStatus} status
- * @param {Set<string>} silent
+ * @param {Set<string>} unreachable
  * @param {boolean} withPool
  */
-function row(status, silent, withPool) {
+function row(status, unreachable, withPool) {
   const { member } = status;
   return {
     id: member.id,
@@ -52,16 +52,16 @@ function row(status, silent, withPool) {
     labels: Object.entries(member.labels).map(([key, value]) => (value ? `${key}=${value}` : key)).join(' '),
     out: status.effectiveWeight === 0,
     slots: status.slots,
-    why: why(status),
-    sights: status.observations.map((seen) => (silent.has(seen.observer) ? 'silent' : sight(seen))),
+    reason: memberReason(status),
+    cells: status.observations.map((observation) => (unreachable.has(observation.observer) ? 'unreachable' : healthLabel(observation))),
   };
 }
 
-/** @param {Api.MemberObservation} seen */
-function sight({ health, suspicion }) {
+/** @param {Api.MemberObservation} observation */
+function healthLabel({ health, suspicion }) {
   if (health === 'HEALTH_DOWN') return 'down';
-  if (suspicion === 'SUSPICION_SUSPECT') return 'doubt';
-  return health === 'HEALTH_UP' ? 'up' : 'no word';
+  if (suspicion === 'SUSPICION_SUSPECT') return 'suspect';
+  return health === 'HEALTH_UP' ? 'up' : 'unknown';
 }
 
 /**
@@ -70,13 +70,13 @@ function sight({ health, suspicion }) {
  */
 function fill(element, member) {
   element.classList.toggle('out', member.out);
-  for (const name of /** @type {const} */ (['name', 'address', 'labels', 'why'])) say(part(element, name), member[name]);
-  say(part(element, 'slots'), member.out ? 'out' : member.slots);
-  while (element.children.length > member.sights.length + 2) element.lastElementChild?.remove();
-  while (element.children.length < member.sights.length + 2) element.append(document.createElement('td'));
-  member.sights.forEach((seen, index) => {
+  for (const name of /** @type {const} */ (['name', 'address', 'labels', 'reason'])) setText(part(element, name), member[name]);
+  setText(part(element, 'slots'), member.out ? 'out' : member.slots);
+  while (element.children.length > member.cells.length + 2) element.lastElementChild?.remove();
+  while (element.children.length < member.cells.length + 2) element.append(document.createElement('td'));
+  member.cells.forEach((label, index) => {
     const cell = /** @type {Element} */ (element.children[index + 2]);
-    say(cell, seen);
-    cell.className = `sight ${seen.replace(' ', '-')}`;
+    setText(cell, label);
+    cell.className = label;
   });
 }

@@ -1,48 +1,48 @@
-import { duration, word } from './format.js';
+import { duration, enumLabel } from './format.js';
 
 /**
- * Says why a member takes no traffic, or what is to be known of one that does.
+ * Explains why a member gets no traffic, or gives the warnings for a member that does.
  * @param {Api.MemberStatus} status
- * @returns {string} a sentence, or more of them; empty if all is well
+ * @returns {string} reasons separated by semicolons; empty for a healthy member
  */
-export function why(status) {
-  const said = [...timed(status.timers), configured(status), doubts(status)].filter((text) => text !== '');
-  return said.length === 0 && status.effectiveWeight === 0 ? unexplained(status) : said.join('; ');
+export function memberReason(status) {
+  const reasons = [...timerReasons(status.timers), configured(status), healthReason(status)].filter((text) => text !== '');
+  return reasons.length === 0 && status.effectiveWeight === 0 ? unexplained(status) : reasons.join('; ');
 }
 
 /** @param {Api.Timers} [timers] */
-function timed({ hold, drainEnd, ramp } = {}) {
+function timerReasons({ hold, drainEnd, ramp } = {}) {
   const left = (/** @type {string} */ millis) => duration(Number(millis));
   return [
-    hold ? `held ${word(hold.heldAs, 'HELD_AS_')} for another ${left(hold.leftMillis)}${hold.reason && `: ${hold.reason}`}` : '',
-    drainEnd ? `deleted in ${left(drainEnd.leftMillis)}` : '',
-    ramp ? `ramps up, ${ramp.done} of ${ramp.steps} steps done` : '',
+    hold ? `held ${enumLabel(hold.heldAs, 'HELD_AS_')} for another ${left(hold.leftMillis)}${hold.reason && `: ${hold.reason}`}` : '',
+    drainEnd ? `will be deleted in ${left(drainEnd.leftMillis)}` : '',
+    ramp ? `ramping up, ${ramp.done} of ${ramp.steps} steps done` : '',
   ];
 }
 
 /** @param {Api.MemberStatus} status */
 function configured({ member, heldDown }) {
   if (member.admin === 'ADMIN_STATE_DRAINED') return 'drained';
-  if (member.weight === 0) return 'has weight 0';
-  if (member.ceiling === 0) return 'has ceiling 0';
-  return heldDown && `kept out: ${heldDown}`;
+  if (member.weight === 0) return 'weight is 0';
+  if (member.ceiling === 0) return 'ceiling is 0';
+  return heldDown && `held down: ${heldDown}`;
 }
 
 /** @param {Api.MemberStatus} status */
-function doubts({ observations }) {
-  const down = observations.filter((seen) => seen.health === 'HEALTH_DOWN');
+function healthReason({ observations }) {
+  const down = observations.filter((observation) => observation.health === 'HEALTH_DOWN');
   if (down.length > 0) {
-    return `${mostFrequent(down.map((seen) => seen.detail)) || 'down'}, seen by ${down.length} of ${observations.length} nodes`;
+    return `${mostFrequent(down.map((observation) => observation.detail)) || 'down'}, seen by ${down.length} of ${observations.length} nodes`;
   }
-  const suspects = observations.filter((seen) => seen.suspicion === 'SUSPICION_SUSPECT');
+  const suspects = observations.filter((observation) => observation.suspicion === 'SUSPICION_SUSPECT');
   return suspects.length > 0 ? `last probe failed: ${suspects[0]?.detail}` : '';
 }
 
 /** @param {Api.MemberStatus} status */
 function unexplained({ member, observations }) {
-  return observations.some((seen) => seen.health === 'HEALTH_UP')
-    ? `up, and not taken in yet: 'lbctl member explain ${member.pool}/${member.name}' says why`
-    : 'not probed often enough yet';
+  return observations.some((observation) => observation.health === 'HEALTH_UP')
+    ? `up, but not eligible yet: see 'lbctl member explain ${member.pool}/${member.name}'`
+    : 'waiting for enough probe results';
 }
 
 /** @param {string[]} texts at least one */

@@ -1,7 +1,7 @@
-import { copy, element, lines, list, part, say } from './dom.js';
-import { clock, duration, word } from './format.js';
+import { copy, element, lines, list, part, setText } from './dom.js';
+import { duration, enumLabel, formatTime } from './format.js';
 
-/** The nodes: who is heard, announced, and has proven the table of every pool. */
+/** Renders the node table: reachability, route announcement and verified pools. */
 const rows = element('nodes', HTMLTableElement).tBodies[0];
 
 /** @param {Api.ClusterStatus} status */
@@ -15,38 +15,38 @@ export function showNodes({ nodes, pools }) {
  * @param {Api.PoolStatus[]} pools
  */
 function row({ node, reachable, heard, ageMillis, report, maintenance }, pools) {
-  const aside = maintenance ? [maintained(maintenance)] : [];
+  const notes = maintenance ? [describeMaintenance(maintenance)] : [];
   if (!reachable) {
-    const silent = heard ? `silent for ${duration(ageMillis)}` : 'never heard';
-    return { name: node, role: '', heard: silent, announced: 'not known', proven: 'not known', well: Boolean(maintenance), reasons: aside };
+    const lastSeen = heard ? `no, for ${duration(ageMillis)}` : 'never seen';
+    return { name: node, role: '', reachable: lastSeen, announced: 'unknown', verified: 'unknown', healthy: Boolean(maintenance), reasons: notes };
   }
-  const unproven = pools.filter((pool) => !report.pools.some((of) => of.poolId === pool.id && isProven(of, pool)));
+  const unverified = pools.filter((pool) => !report.pools.some((of) => of.poolId === pool.id && isVerified(of, pool)));
   return {
     name: node,
-    role: word(report.role, 'RAFT_ROLE_'),
-    heard: 'yes',
+    role: enumLabel(report.role, 'RAFT_ROLE_'),
+    reachable: 'yes',
     announced: report.announced ? 'yes' : 'no',
-    proven: `${pools.length - unproven.length}/${pools.length}`,
-    well: (report.announced || Boolean(maintenance)) && unproven.length === 0 && report.problems.length === 0,
+    verified: `${pools.length - unverified.length}/${pools.length}`,
+    healthy: (report.announced || Boolean(maintenance)) && unverified.length === 0 && report.problems.length === 0,
     reasons: [
-      ...aside,
+      ...notes,
       ...(report.announced || maintenance ? [] : [report.notAnnouncedReason || 'its routes are withdrawn']),
-      ...unproven.map((pool) => unprovenReason(report.pools.find((of) => of.poolId === pool.id), pool)),
+      ...unverified.map((pool) => unverifiedReason(report.pools.find((of) => of.poolId === pool.id), pool)),
       ...report.problems,
     ],
   };
 }
 
 /** @param {Api.NodeMaintenance} maintenance */
-export function maintained({ reason, sinceMillis, by }) {
-  return `in maintenance since ${clock(Number(sinceMillis))}${by && ` by ${by}`}${reason && `: ${reason}`}`;
+export function describeMaintenance({ reason, sinceMillis, by }) {
+  return `in maintenance since ${formatTime(Number(sinceMillis))}${by && ` by ${by}`}${reason && `: ${reason}`}`;
 }
 
 /**
  * @param {Api.PoolReport} report
  * @param {Api.PoolStatus} pool
  */
-function isProven(report, pool) {
+function isVerified(report, pool) {
   return report.state === 'INSTALL_STATE_CONVERGED' && report.generation === pool.generation;
 }
 
@@ -54,9 +54,9 @@ function isProven(report, pool) {
  * @param {Api.PoolReport | undefined} report
  * @param {Api.PoolStatus} pool
  */
-function unprovenReason(report, pool) {
-  if (!report) return `pool ${pool.name}: nothing yet`;
-  return `pool ${pool.name}: ${word(report.state, 'INSTALL_STATE_')}${report.detail && `, ${report.detail}`}`;
+function unverifiedReason(report, pool) {
+  if (!report) return `pool ${pool.name}: no report yet`;
+  return `pool ${pool.name}: ${enumLabel(report.state, 'INSTALL_STATE_')}${report.detail && `, ${report.detail}`}`;
 }
 
 /**
@@ -64,7 +64,7 @@ function unprovenReason(report, pool) {
  * @param {ReturnType<typeof row>} node
  */
 function fill(element, node) {
-  element.classList.toggle('out', !node.well);
-  for (const name of /** @type {const} */ (['name', 'role', 'heard', 'announced', 'proven'])) say(part(element, name), node[name]);
+  element.classList.toggle('out', !node.healthy);
+  for (const name of /** @type {const} */ (['name', 'role', 'reachable', 'announced', 'verified'])) setText(part(element, name), node[name]);
   lines(part(element, 'reasons'), node.reasons);
 }

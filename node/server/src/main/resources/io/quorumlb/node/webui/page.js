@@ -1,71 +1,71 @@
-import { Refusal } from './api.js';
+import { ApiError } from './api.js';
 import { showChanges } from './changes.js';
 import { Cluster } from './cluster.js';
-import { showAnswered, showLost } from './connection.js';
-import { element, reveal, say } from './dom.js';
+import { showConnected, showDisconnected } from './connection.js';
+import { element, setText, setVisible } from './dom.js';
 import { showHeadline } from './headline.js';
 import { showMembers } from './member-table.js';
 import { showNodes } from './nodes.js';
 import { Poll } from './poll.js';
-import { openedPools, showServices, whenOpened } from './services.js';
-import { hideSignIn, showSignIn, whenSignedIn } from './sign-in.js';
-import { chosenPool, showSlots, whenChosen } from './slots.js';
+import { onToggle, openedPools, showServices } from './services.js';
+import { hideSignIn, onCredentialsChanged, showSignIn } from './sign-in.js';
+import { chosenPool, onPoolSelected, showSlots } from './slots.js';
 
-/** Looks at the cluster and shows it. */
-const main = element('figures', HTMLElement);
+/** The entry point: polls the cluster and renders it. */
+const main = element('content', HTMLElement);
 const source = element('source', HTMLElement);
 
 let cluster = new Cluster();
-const poll = new Poll(look);
+const poll = new Poll(refresh);
 
-whenOpened(() => poll.now());
-whenChosen(() => poll.now());
-whenSignedIn(() => {
+onToggle(() => poll.now());
+onPoolSelected(() => poll.now());
+onCredentialsChanged(() => {
   cluster = new Cluster();
   poll.now();
 });
 poll.now();
 
-/** @returns {Promise<'seen' | 'lost' | 'stop'>} */
-async function look() {
+/** @returns {Promise<'ok' | 'failed' | 'stop'>} */
+async function refresh() {
   try {
-    show(await cluster.look(openedPools(), chosenPool()));
+    show(await cluster.refresh(openedPools(), chosenPool()));
   } catch (failure) {
-    if (failure instanceof Refusal && failure.unknownCaller) {
+    if (failure instanceof ApiError && failure.needsSignIn) {
       signOut(failure.message);
       return 'stop';
     }
-    showLost(failure instanceof Error ? failure.message : String(failure));
-    return 'lost';
+    showDisconnected(failure instanceof Error ? failure.message : String(failure));
+    return 'failed';
   }
-  showAnswered();
-  return 'seen';
+  showConnected();
+  return 'ok';
 }
 
-/** @param {import('./cluster.js').Figures} figures */
-function show(figures) {
-  const { status, troubled, moreTroubled, slots, changes } = figures;
-  const silent = new Set(status.nodes.filter((node) => !node.reachable).map(({ node }) => node));
+/** @param {import('./cluster.js').ClusterView} view */
+function show(view) {
+  const { status, troubled, moreTroubled, slots, changes } = view;
+  const unreachable = new Set(status.nodes.filter((node) => !node.reachable).map(({ node }) => node));
   hideSignIn();
-  showHeadline(figures);
-  reveal(source, true);
-  showServices(figures, silent);
-  const place = element('troubled', HTMLElement);
-  reveal(place, troubled.length > 0);
-  reveal(element('troubled-none', HTMLElement), troubled.length === 0);
-  reveal(element('troubled-more', HTMLElement), moreTroubled);
-  if (troubled.length > 0) showMembers(place, '', troubled, silent, true);
+  showHeadline(view);
+  setVisible(source, true);
+  showServices(view, unreachable);
+  const container = element('troubled', HTMLElement);
+  setVisible(container, troubled.length > 0);
+  setVisible(element('troubled-none', HTMLElement), troubled.length === 0);
+  setVisible(element('troubled-more', HTMLElement), moreTroubled);
+  if (troubled.length > 0) showMembers(container, '', troubled, unreachable, true);
   showNodes(status);
-  reveal(main, true);
+  setVisible(main, true);
   showSlots(status.pools, slots);
   showChanges(changes);
 }
 
 /** @param {string} reason */
 function signOut(reason) {
-  reveal(main, false);
-  reveal(source, false);
-  showAnswered();
-  say(element('headline', HTMLElement), 'Who are you?');
+  setVisible(main, false);
+  setVisible(source, false);
+  showConnected();
+  setText(element('headline', HTMLElement), 'Authentication required');
   showSignIn(reason);
 }

@@ -1,39 +1,39 @@
 /**
- * Looks again and again while somebody sees the page. A look that takes long is repeated later, so that neither a busy node nor a thin line
- * is asked for more than a sixth of its time; the longest rest is ten seconds.
+ * Refreshes periodically while the page is visible. A slow refresh lengthens the pause, up to ten seconds, so that polling takes at most
+ * a sixth of the time of a busy node or a slow link.
  */
 const PERIOD_MILLIS = 2_000;
 const PERIOD_MILLIS_MAX = 10_000;
-const REST = 5;
+const PAUSE_FACTOR = 5;
 
 export class Poll {
-  /** @param {() => Promise<'seen' | 'lost' | 'stop'>} look never fails */
-  constructor(look) {
-    this.look = look;
-    this.looking = false;
-    this.again = false;
+  /** @param {() => Promise<'ok' | 'failed' | 'stop'>} refresh never rejects */
+  constructor(refresh) {
+    this.refresh = refresh;
+    this.running = false;
+    this.pending = false;
     /** @type {number | undefined} */
     this.timer = undefined;
     document.addEventListener('visibilitychange', () => this.now());
   }
 
-  /** Looks at once, or as soon as the present look has ended. */
+  /** Refreshes at once, or as soon as the running refresh has ended. */
   async now() {
     clearTimeout(this.timer);
     if (document.hidden) return;
-    if (this.looking) {
-      this.again = true;
+    if (this.running) {
+      this.pending = true;
       return;
     }
-    this.looking = true;
-    this.again = false;
+    this.running = true;
+    this.pending = false;
     const begin = performance.now();
-    const outcome = await this.look();
-    this.looking = false;
-    const rest = outcome === 'seen' ? (performance.now() - begin) * REST : 0;
-    if (this.again) this.now();
+    const outcome = await this.refresh();
+    this.running = false;
+    const pause = outcome === 'ok' ? (performance.now() - begin) * PAUSE_FACTOR : 0;
+    if (this.pending) this.now();
     else if (outcome !== 'stop') {
-      this.timer = setTimeout(() => this.now(), Math.min(Math.max(rest, PERIOD_MILLIS), PERIOD_MILLIS_MAX));
+      this.timer = setTimeout(() => this.now(), Math.min(Math.max(pause, PERIOD_MILLIS), PERIOD_MILLIS_MAX));
     }
   }
 }

@@ -1,33 +1,33 @@
-import { copy, element, lines, list, part, say } from './dom.js';
+import { copy, element, lines, list, part, setText } from './dom.js';
 import { showMembers } from './member-table.js';
-import { clock, word } from './format.js';
+import { enumLabel, formatTime } from './format.js';
 
-/** The services, those in trouble first; an opened one has all members of its pool. */
+/** Renders the services, unhealthy ones first. An expanded service lists all members of its pool. */
 const ORDER = ['SERVICE_STATE_DOWN', 'SERVICE_STATE_DEGRADED', 'SERVICE_STATE_SERVING', 'SERVICE_STATE_IDLE'];
 
-const place = element('services', HTMLUListElement);
+const container = element('services', HTMLUListElement);
 
-/** @param {() => void} opened is called when somebody wants to see the members of a service */
-export function whenOpened(opened) {
-  place.addEventListener('toggle', opened, true);
+/** @param {() => void} opened called when the user expands or collapses a service */
+export function onToggle(opened) {
+  container.addEventListener('toggle', opened, true);
 }
 
-/** Returns the pools whose members are all to be seen. */
+/** Returns the pools of the expanded services. */
 export function openedPools() {
-  return [...place.querySelectorAll('details[open]')].map((details) => /** @type {HTMLElement} */ (details).dataset.pool ?? '');
+  return [...container.querySelectorAll('details[open]')].map((details) => /** @type {HTMLElement} */ (details).dataset.pool ?? '');
 }
 
 /**
- * @param {import('./cluster.js').Figures} figures
- * @param {Set<string>} silent nodes of which nothing is heard
+ * @param {import('./cluster.js').ClusterView} view
+ * @param {Set<string>} unreachable IDs of the unreachable nodes
  */
-export function showServices({ services, members }, silent) {
+export function showServices({ services, members }, unreachable) {
   const sorted = services.services.toSorted((one, other) => ORDER.indexOf(one.state) - ORDER.indexOf(other.state));
-  list(place, sorted.map((service) => ({ ...service, all: services.nodes })), ({ listener }) => String(listener.id), () => copy('service'), fill);
-  for (const details of /** @type {NodeListOf<HTMLElement>} */ (place.querySelectorAll('details[open]'))) {
+  list(container, sorted.map((service) => ({ ...service, all: services.nodes })), ({ listener }) => String(listener.id), () => copy('service'), fill);
+  for (const details of /** @type {NodeListOf<HTMLElement>} */ (container.querySelectorAll('details[open]'))) {
     const pool = details.dataset.pool ?? '';
-    const known = members.get(pool);
-    if (known) showMembers(part(details, 'inside'), `Pool ${pool}`, known, silent);
+    const poolMembers = members.get(pool);
+    if (poolMembers) showMembers(part(details, 'inside'), `Pool ${pool}`, poolMembers, unreachable);
   }
 }
 
@@ -37,16 +37,16 @@ export function showServices({ services, members }, silent) {
  */
 function fill(row, service) {
   const { listener } = service;
-  const state = word(service.state, 'SERVICE_STATE_');
+  const state = enumLabel(service.state, 'SERVICE_STATE_');
   const details = /** @type {HTMLElement} */ (row.querySelector('details'));
   details.dataset.pool = listener.pool;
   row.className = state;
-  say(part(row, 'state'), state);
-  say(part(row, 'name'), listener.name);
-  say(part(row, 'address'), address(listener));
-  say(part(row, 'members'), `${service.serving}/${service.wanted} members`);
-  say(part(row, 'nodes'), `${service.nodes}/${service.all} nodes`);
-  say(part(row, 'since'), service.sinceMillis === '0' ? '' : `since ${clock(Number(service.sinceMillis))}`);
+  setText(part(row, 'state'), state);
+  setText(part(row, 'name'), listener.name);
+  setText(part(row, 'address'), address(listener));
+  setText(part(row, 'members'), `${service.serving}/${service.wanted} members`);
+  setText(part(row, 'nodes'), `${service.nodes}/${service.all} nodes`);
+  setText(part(row, 'since'), service.sinceMillis === '0' ? '' : `since ${formatTime(Number(service.sinceMillis))}`);
   lines(part(row, 'reasons'), service.reasons);
 }
 
@@ -55,5 +55,5 @@ function address({ vip, protocol, port, portLast, allPorts }) {
   const host = vip.includes(':') ? `[${vip}]` : vip;
   if (protocol === 'PROTOCOL_ANY') return `any ${vip}`;
   const ports = allPorts ? '*' : portLast ? `${port}-${portLast}` : port;
-  return `${word(protocol, 'PROTOCOL_')} ${host}:${ports}`;
+  return `${enumLabel(protocol, 'PROTOCOL_')} ${host}:${ports}`;
 }

@@ -1,34 +1,34 @@
-import { element, reveal, say } from './dom.js';
-import { forgetToken, keepToken, token } from './token.js';
+import { element, setText, setVisible } from './dom.js';
+import { clearToken, storeToken, token } from './token.js';
 
-/** Asks who looks, where the node wants to know it. */
+/** The sign-in form, shown if the node requires authentication. */
 const form = element('sign-in', HTMLFormElement);
 const field = element('token', HTMLInputElement);
-const forget = element('forget', HTMLButtonElement);
+const signOut = element('sign-out', HTMLButtonElement);
 
-/** @param {() => void} changed is called when somebody else looks from now on */
-export function whenSignedIn(changed) {
+/** @param {() => void} changed called when the credentials change */
+export function onCredentialsChanged(changed) {
   form.addEventListener('submit', (event) => {
     event.preventDefault();
-    keepToken(field.value);
+    storeToken(field.value);
     field.value = '';
     changed();
   });
-  forget.addEventListener('click', () => {
-    forgetToken();
+  signOut.addEventListener('click', () => {
+    clearToken();
     changed();
   });
 }
 
-/** @param {string} reason of the node */
+/** @param {string} reason the node's error message */
 export function showSignIn(reason) {
-  say(element('refusal', HTMLElement), reason);
+  setText(element('sign-in-error', HTMLElement), reason);
   if (!form.hidden) return;
-  reveal(form, true);
+  setVisible(form, true);
   field.focus();
 }
 
 export function hideSignIn() {
-  reveal(form, false);
-  reveal(forget, token() !== null);
+  setVisible(form, false);
+  setVisible(signOut, token() !== null);
 }

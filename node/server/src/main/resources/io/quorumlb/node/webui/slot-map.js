@@ -1,16 +1,16 @@
 /**
- * Draws a slot table: a cell for each slot in the colour of its owner, with the owner's letter where there is room. Slots that the last change
- * has moved are full, the others pale; what is handed over has a bar at its foot.
+ * Draws a slot table: one cell per slot in its owner's colour, with the owner's letter if it fits. Slots that the last change moved are
+ * solid and the others pale. Slots in a handover are underlined.
  */
 const HEIGHT_MAX = 320;
 const CELL_MAX = 14;
-const LETTERED = 9;
-const BARRED = 4;
+const LETTER_CELL_MIN = 9;
+const BAR_CELL_MIN = 4;
 const GOLDEN_ANGLE = 137.508;
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
 
 /**
- * Returns the letter of a member, as lbctl gives it.
+ * Returns the letter of a member, the same as in lbctl.
  * @param {number} index of the member in its pool
  */
 export function letter(index) {
@@ -20,15 +20,15 @@ export function letter(index) {
 /**
  * @param {number} index of the member in its pool
  * @param {boolean} dark
- * @param {number} [share] of the colour, 0..1
+ * @param {number} [opacity] 0..1
  */
-export function colour(index, dark, share = 1) {
-  return `hsl(${(210 + index * GOLDEN_ANGLE) % 360} 55% ${dark ? 70 : 30}% / ${share})`;
+export function colour(index, dark, opacity = 1) {
+  return `hsl(${(210 + index * GOLDEN_ANGLE) % 360} 55% ${dark ? 70 : 30}% / ${opacity})`;
 }
 
 /**
- * @param {HTMLCanvasElement} canvas as wide as it may be
- * @param {{owner: number, moved: boolean, handedOver: boolean}[]} slots owner is the member's index in its pool, negative for nobody
+ * @param {HTMLCanvasElement} canvas takes the width of its parent
+ * @param {{owner: number, moved: boolean, handedOver: boolean}[]} slots owner is the member's index in its pool, negative if the slot is unowned
  * @param {boolean} dark
  */
 export function draw(canvas, slots, dark) {
@@ -42,27 +42,27 @@ export function draw(canvas, slots, dark) {
   canvas.height = height * scale;
   canvas.style.width = `${columns * cell}px`;
   canvas.style.height = `${height}px`;
-  const pen = canvas.getContext('2d');
-  if (!pen) return;
-  pen.scale(scale, scale);
-  pen.font = `${cell - 3}px monospace`;
-  pen.textAlign = 'center';
-  pen.textBaseline = 'middle';
-  const gap = cell > BARRED ? 1 : 0;
+  const context = canvas.getContext('2d');
+  if (!context) return;
+  context.scale(scale, scale);
+  context.font = `${cell - 3}px monospace`;
+  context.textAlign = 'center';
+  context.textBaseline = 'middle';
+  const gap = cell > BAR_CELL_MIN ? 1 : 0;
   slots.forEach(({ owner, moved, handedOver }, slot) => {
     const x = (slot % columns) * cell;
     const y = Math.floor(slot / columns) * cell;
     if (owner >= 0) {
-      pen.fillStyle = colour(owner, dark, moved ? 1 : 0.3);
-      pen.fillRect(x, y, cell - gap, cell - gap);
+      context.fillStyle = colour(owner, dark, moved ? 1 : 0.3);
+      context.fillRect(x, y, cell - gap, cell - gap);
     }
-    if (cell >= LETTERED) {
-      pen.fillStyle = moved && owner >= 0 ? (dark ? '#111' : '#fff') : dark ? '#ddd' : '#222';
-      pen.fillText(owner < 0 ? '·' : letter(owner), x + (cell - gap) / 2, y + (cell - gap) / 2 + 0.5);
+    if (cell >= LETTER_CELL_MIN) {
+      context.fillStyle = moved && owner >= 0 ? (dark ? '#111' : '#fff') : dark ? '#ddd' : '#222';
+      context.fillText(owner < 0 ? '·' : letter(owner), x + (cell - gap) / 2, y + (cell - gap) / 2 + 0.5);
     }
-    if (handedOver && cell >= BARRED) {
-      pen.fillStyle = dark ? '#fff' : '#000';
-      pen.fillRect(x, y + cell - gap - 2, cell - gap, 2);
+    if (handedOver && cell >= BAR_CELL_MIN) {
+      context.fillStyle = dark ? '#fff' : '#000';
+      context.fillRect(x, y + cell - gap - 2, cell - gap, 2);
     }
   });
 }

@@ -1,8 +1,8 @@
-import { copy, element, list, part, reveal, say } from './dom.js';
+import { copy, element, list, part, setText, setVisible } from './dom.js';
 import { colour, draw, letter } from './slot-map.js';
-import { clock, count } from './format.js';
+import { count, formatTime } from './format.js';
 
-/** The slot table of one pool: a picture of it, what the last change has moved, and what is handed over. */
+/** Renders one pool's slot table, the slots that the last change moved, and the slots in a handover. */
 const ROWS = 20;
 
 const select = element('pool', HTMLSelectElement);
@@ -16,8 +16,8 @@ let drawn;
 dark.addEventListener('change', redraw);
 new ResizeObserver(redraw).observe(element('slots', HTMLDivElement));
 
-/** @param {() => void} chosen is called when another pool is to be seen */
-export function whenChosen(chosen) {
+/** @param {() => void} chosen called when the user selects another pool */
+export function onPoolSelected(chosen) {
   select.addEventListener('change', chosen);
 }
 
@@ -30,8 +30,8 @@ export function chosenPool() {
  * @param {{pool: string, table: Api.Slots} | undefined} slots
  */
 export function showSlots(pools, slots) {
-  list(select, pools.map((pool) => pool.name), (name) => name, () => document.createElement('option'), say);
-  reveal(element('slots', HTMLDivElement), slots !== undefined);
+  list(select, pools.map((pool) => pool.name), (name) => name, () => document.createElement('option'), setText);
+  setVisible(element('slots', HTMLDivElement), slots !== undefined);
   if (!slots || slots.table === drawn?.table) return;
   drawn = slots;
   redraw();
@@ -52,7 +52,7 @@ function redraw() {
     })),
     dark.matches,
   );
-  picture.setAttribute('aria-label', `The ${table.owners.length} slots of pool ${pool}; the table below has the figures`);
+  picture.setAttribute('aria-label', `The ${table.owners.length} slots of pool ${pool}; the table below has the counts`);
   for (const swatch of /** @type {Iterable<HTMLElement>} */ (rows?.querySelectorAll('[data-part="swatch"]') ?? [])) paint(swatch);
 }
 
@@ -67,22 +67,22 @@ function explain(table) {
   const before = lastChange?.ownersBefore ?? [];
   const moved = owners.filter((owner, slot) => before[slot] !== owner).length;
   const time = Number(lastChange?.committedMillis ?? 0);
-  say(
+  setText(
     element('slots-change', HTMLElement),
     lastChange
-      ? `The last change${time ? `, at ${clock(time)},` : ''} moved ${moved} of ${count(owners.length, 'slot', 'slots')}, shown full: ${lastChange.reason}.`
-      : `${count(owners.length, 'slot', 'slots')}, none of which has moved.`,
+      ? `The last change${time ? `, at ${formatTime(time)},` : ''} moved ${moved} of ${count(owners.length, 'slot', 'slots')} (solid cells): ${lastChange.reason}.`
+      : `${count(owners.length, 'slot', 'slots')}; none has moved.`,
   );
-  const handed = elders.filter((elder) => elder !== 0).length;
-  say(
+  const inHandover = elders.filter((previousOwner) => previousOwner !== 0).length;
+  setText(
     element('slots-handover', HTMLElement),
-    handed
-      ? `${count(handed, 'slot is', 'slots are')} handed over, with a bar at the foot: connections from before stay with the members that they have.`
-      : 'Nothing is handed over.',
+    inHandover
+      ? `${count(inHandover, 'slot is', 'slots are')} in a handover (underlined cells): existing connections stay on their members.`
+      : 'No handover is in progress.',
   );
   if (!rows) return;
-  const had = tally(before);
-  const older = tally(elders.filter((elder, slot) => elder !== owners[slot]));
+  const slotsBefore = countById(before);
+  const handover = countById(elders.filter((previousOwner, slot) => previousOwner !== owners[slot]));
   const shares = table.members
     .map(({ id, name, retired, slots }, index) => ({
       id,
@@ -90,21 +90,21 @@ function explain(table) {
       name: name ? (retired ? `${name} (deleted)` : name) : `deleted ${id}`,
       slots,
       percent: (100 * slots) / owners.length,
-      change: before.length ? slots - (had.get(id) ?? 0) : 0,
-      older: older.get(id) ?? 0,
+      change: before.length ? slots - (slotsBefore.get(id) ?? 0) : 0,
+      handover: handover.get(id) ?? 0,
     }))
     .toSorted((one, other) => Math.abs(other.change) - Math.abs(one.change) || one.index - other.index);
   list(rows, shares.slice(0, ROWS), ({ id }) => String(id), () => copy('share'), fill);
   const more = element('shares-more', HTMLElement);
-  reveal(more, shares.length > ROWS);
-  say(more, `and ${shares.length - ROWS} more`);
+  setVisible(more, shares.length > ROWS);
+  setText(more, `and ${shares.length - ROWS} more`);
 }
 
 /**
- * Counts how often each id is there.
+ * Counts the occurrences of each ID.
  * @param {number[]} ids
  */
-function tally(ids) {
+function countById(ids) {
   const times = new Map();
   for (const id of ids) times.set(id, (times.get(id) ?? 0) + 1);
   return times;
@@ -112,18 +112,18 @@ function tally(ids) {
 
 /**
  * @param {HTMLElement} row
- * @param {{index: number, name: string, slots: number, percent: number, change: number, older: number}} share
+ * @param {{index: number, name: string, slots: number, percent: number, change: number, handover: number}} share
  */
-function fill(row, { index, name, slots, percent, change, older }) {
+function fill(row, { index, name, slots, percent, change, handover }) {
   const swatch = part(row, 'swatch');
   swatch.dataset.index = String(index);
-  say(swatch, letter(index));
+  setText(swatch, letter(index));
   paint(swatch);
-  say(part(row, 'name'), name);
-  say(part(row, 'slots'), slots);
-  say(part(row, 'share'), `${percent.toFixed(1)} %`);
-  say(part(row, 'change'), change > 0 ? `+${change}` : change < 0 ? `−${-change}` : '0');
-  say(part(row, 'older'), older ? `${older} slots` : '–');
+  setText(part(row, 'name'), name);
+  setText(part(row, 'slots'), slots);
+  setText(part(row, 'share'), `${percent.toFixed(1)} %`);
+  setText(part(row, 'change'), change > 0 ? `+${change}` : change < 0 ? `−${-change}` : '0');
+  setText(part(row, 'handover'), handover ? `${handover} slots` : '–');
 }
 
 /** @param {HTMLElement} swatch */

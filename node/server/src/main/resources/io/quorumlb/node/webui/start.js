@@ -1,22 +1,22 @@
 /**
- * Loads the page anew when a part of it has not come, as happens on a thin line: without that part nothing else would notice.
- * The node sends this script within the document.
+ * Reloads the page when a script or style sheet fails to load, as happens on a poor link. No other code would be running to notice.
+ * The node inlines this script in the document.
  */
 {
-  const REST_MILLIS = 2_000;
+  const RETRY_MILLIS = 2_000;
 
-  const again = async () => {
-    const answer = await fetch('/').catch(() => undefined);
-    if (answer?.ok) location.reload();
-    else setTimeout(again, REST_MILLIS);
+  const retry = async () => {
+    const response = await fetch('/').catch(() => undefined);
+    if (response?.ok) location.reload();
+    else setTimeout(retry, RETRY_MILLIS);
   };
 
   let failed = false;
-  const notice = (/** @type {Event} */ event) => {
-    // Errors of scripts that run have the window as their target.
+  const onError = (/** @type {Event} */ event) => {
+    // Runtime errors have the window as their target.
     if (failed || !(event.target instanceof HTMLScriptElement || event.target instanceof HTMLLinkElement)) return;
     failed = true;
-    setTimeout(again, REST_MILLIS);
+    setTimeout(retry, RETRY_MILLIS);
   };
-  window.addEventListener('error', notice, true);
+  window.addEventListener('error', onError, true);
 }

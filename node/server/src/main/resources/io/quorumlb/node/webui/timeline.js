@@ -1,18 +1,18 @@
-import { ask, Refusal } from './api.js';
-import { isWritten, told } from './event-text.js';
+import { ApiError, call } from './api.js';
+import { describe, isWritten } from './event-text.js';
 
-/** What the cluster has committed, with who has written it. */
-const FIRST = 300;
-const KEPT = 500;
+/** Tracks the committed changes and their authors. */
+const INITIAL_ENTRIES = 300;
+const CHANGES_MAX = 500;
 
 /**
- * One entry of the log.
+ * One Raft log entry.
  * @typedef {object} Change
  * @property {number} index
  * @property {number} millis since 1970
- * @property {string} who
- * @property {string} what
- * @property {string} why may be empty
+ * @property {string} author
+ * @property {string} summary
+ * @property {string} reason may be empty
  */
 
 export class Timeline {
@@ -23,20 +23,20 @@ export class Timeline {
     this.changes = [];
   }
 
-  /** Takes in what has been committed since the last time. */
+  /** Fetches the changes that were committed since the last call. */
   async follow() {
     if (this.index === undefined) {
-      const ends = await ask('ListChanges', {});
-      this.index = Math.max(Number(ends.since), Number(ends.index) - FIRST);
+      const ends = await call('ListChanges', {});
+      this.index = Math.max(Number(ends.since), Number(ends.index) - INITIAL_ENTRIES);
     }
     try {
-      const page = await ask('ListChanges', { afterIndex: String(this.index) });
-      const news = page.changes.filter(({ change }) => change.events.length > 0);
-      this.changes = ordered([...news.reverse().map((one) => this.change(one)), ...this.changes].slice(0, KEPT));
+      const page = await call('ListChanges', { afterIndex: String(this.index) });
+      const added = page.changes.filter(({ change }) => change.events.length > 0);
+      this.changes = ordered([...added.reverse().map((one) => this.change(one)), ...this.changes].slice(0, CHANGES_MAX));
       this.index = Number(page.index);
     } catch (failure) {
-      if (!(failure instanceof Refusal && failure.code === 'OUT_OF_RANGE')) throw failure;
-      // The node does not keep what came next: begin with what it has.
+      if (!(failure instanceof ApiError && failure.code === 'OUT_OF_RANGE')) throw failure;
+      // The node no longer retains the next change, so start again from its oldest.
       this.index = undefined;
       this.changes = [];
     }
@@ -47,13 +47,13 @@ export class Timeline {
    * @returns {Change}
    */
   change({ change, appliedMillis, write: record }) {
-    const { what, why, millis } = told(change.events);
+    const { summary, reason, millis } = describe(change.events);
     return {
       index: Number(change.index),
       millis: Number(record?.timeMillis ?? 0) || millis || Number(appliedMillis),
-      who: author(change.events, record),
-      what: record ? `${what} (${record.method})` : what,
-      why,
+      author: author(change.events, record),
+      summary: record ? `${summary} (${record.method})` : summary,
+      reason,
     };
   }
 }
@@ -63,13 +63,13 @@ export class Timeline {
  * @param {Api.AuditRecord | undefined} record
  */
 function author(events, record) {
-  if (record) return record.caller || `somebody at ${record.address}`;
-  // What happens by time is nobody's write.
-  return isWritten(events) && !events.some((event) => event.timers) ? 'no record' : 'the cluster';
+  if (record) return record.caller || `anonymous at ${record.address}`;
+  // Timer events have no author.
+  return isWritten(events) && !events.some((event) => event.timers) ? 'unknown' : 'cluster';
 }
 
 /**
- * After a start a node knows of some entries only that they were before: none is later than the next one.
+ * Makes the times monotonic. After a restart, a node has only an upper bound for the time of some entries.
  * @param {Change[]} changes newest first
  */
 function ordered(changes) {

@@ -1,4 +1,4 @@
-/** The token of who looks, kept for this tab only. */
+/** The user's bearer token, stored for this tab only. */
 const KEY = 'quorumlb-token';
 
 /** @returns {string | null} */
@@ -6,11 +6,11 @@ export function token() {
   return sessionStorage.getItem(KEY);
 }
 
-/** @param {string} given */
-export function keepToken(given) {
-  sessionStorage.setItem(KEY, given.trim());
+/** @param {string} value */
+export function storeToken(value) {
+  sessionStorage.setItem(KEY, value.trim());
 }
 
-export function forgetToken() {
+export function clearToken() {
   sessionStorage.removeItem(KEY);
 }

@@ -55,10 +55,10 @@ class WebUiBrowserTest {
     private static final Pattern ALLOWED = Pattern.compile("GET http://127.0.0.1:\\d+/(page/[a-z-]+\\.[a-z]+)?"
             + "|POST http://127.0.0.1:\\d+/quorumlb.v1.ControlService/(List|Get)[A-Za-z]+");
 
-    /** Of {@link SampleRequests}'s probes. */
+    /** The probe interval of {@link SampleRequests}. */
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
-    /** Lists texts whose contrast with what is behind them is below 4.5. */
+    /** Lists the texts whose contrast with their background is below 4.5. */
     private static final String PALE = """
             return page.evaluate(() => {
               const channels = (colour) => colour.match(/[0-9.]+/g).map(Number);
@@ -104,9 +104,9 @@ class WebUiBrowserTest {
         open(StandaloneNode.leading());
     }
 
-    /** Whatever a test does: nothing was run that is not the page's, and nothing asked for elsewhere, or written. */
+    /** No test may run foreign scripts, contact another origin or call a write RPC. */
     @AfterEach
-    void nothingElseWasRunOrAskedFor() throws IOException {
+    void assertNoForeignRequestsOrErrors() throws IOException {
         JsonNode seen = browser.run(
                 "await page.goto('about:blank'); const was = { ...seen }; seen.errors = []; seen.requests = []; return was;");
         close();
@@ -154,23 +154,23 @@ class WebUiBrowserTest {
     }
 
     @Test
-    void aMemberThatDiesAndComesBackIsSeenWithoutReloading() throws IOException {
-        browser.await("#headline", "The one service is served");
-        browser.await("#troubled-none", "Every member takes traffic");
+    void showsMemberFailureAndRecoveryWithoutReload() throws IOException {
+        browser.await("#headline", "1 of 1 service serving");
+        browser.await("#troubled-none", "All members receive traffic");
         var _ = browser.run("await page.evaluate(() => { window.same = true; });");
         node.silentMember = "10.20.0.2:8080";
-        browser.await("#headline", "1 degraded of 1 service");
+        browser.await("#headline", "1 of 1 service degraded");
         browser.await("#services", "degraded.*www.*1/2 members.*be1: silent, seen by 1 of 1 nodes");
         browser.await("#troubled", "web/be1 10.20.0.2:8080.*silent, seen by 1 of 1 nodes\\s+out\\s+down");
-        browser.await("#changes", "the cluster\\s+pool web: 1 of 2 members take traffic be1 down");
-        browser.await("#slots-change", "moved 1\\d\\d of 256 slots, shown full: be1 down");
+        browser.await("#changes", "cluster\\s+pool web: 1 of 2 members eligible be1 down");
+        browser.await("#slots-change", "moved 1\\d\\d of 256 slots \\(solid cells\\): be1 down");
         node.membersAnswer = false;
-        browser.await("#headline", "1 down of 1 service");
-        browser.await("#services", "down.*0/2 members.*clients get no answer");
+        browser.await("#headline", "1 of 1 service down");
+        browser.await("#services", "down.*0/2 members.*client packets are dropped");
         node.silentMember = "";
         node.membersAnswer = true;
-        browser.await("#headline", "The one service is served");
-        assertTrue(browser.run("return page.evaluate(() => window.same);").asBoolean(), "the page was loaded anew");
+        browser.await("#headline", "1 of 1 service serving");
+        assertTrue(browser.run("return page.evaluate(() => window.same);").asBoolean(), "the page was reloaded");
     }
 
     @Test
@@ -188,7 +188,7 @@ class WebUiBrowserTest {
     }
 
     @Test
-    void textOfPeopleIsTextAndNothingElse() throws IOException {
+    void rendersUserInputAsText() throws IOException {
         var _ = node.api()
                 .setLabels(SetLabelsRequest.newBuilder()
                         .setKind(ObjectKind.OBJECT_KIND_MEMBER)
@@ -207,15 +207,15 @@ class WebUiBrowserTest {
         browser.await("#changes", "web/be1: held down until [0-9:]+: " + MARKUP_PATTERN);
         assertEquals(
                 0,
-                browser.run("return page.locator('img, #figures script').count();")
+                browser.run("return page.locator('img, #content script').count();")
                         .asInt());
     }
 
     @Test
-    void eachNodesViewOfAMemberStandsBesideIt() throws IOException {
+    void showsEachNodesObservation() throws IOException {
         close();
         open(StandaloneNode.ofThree(new Leadership.Leading(1), new TreeMap<>()));
-        browser.await("#nodes", "n1 leader.*n2\\s+never heard.*n3\\s+never heard");
+        browser.await("#nodes", "n1 leader.*n2\\s+never seen.*n3\\s+never seen");
         try (var other = Executors.newSingleThreadScheduledExecutor()) {
             var sequence = new AtomicLong();
             var _ = other.scheduleAtFixedRate(
@@ -224,14 +224,14 @@ class WebUiBrowserTest {
                     100,
                     TimeUnit.MILLISECONDS);
             browser.await("#troubled", "Member\\s+Slots\\s+n1\\s+n2\\s+n3");
-            browser.await("#troubled", "web/be2.*no answer, seen by 1 of 3 nodes\\s+out\\s+up\\s+down\\s+silent");
+            browser.await("#troubled", "web/be2.*no answer, seen by 1 of 3 nodes\\s+out\\s+up\\s+down\\s+unreachable");
             browser.await(
-                    "#services", "degraded.*1/2 members.*be2: no answer, seen by 1 of 3 nodes.*not over node n2, n3");
+                    "#services", "degraded.*1/2 members.*be2: no answer, seen by 1 of 3 nodes.*nodes n2, n3 are not forwarding");
             other.shutdownNow();
         }
     }
 
-    /** The second node's beat with its record: it is as well as the first, and sees the second of two members down. */
+    /** Returns the second node's heartbeat and record: it is healthy and sees the second member down. */
     private GossipMessage fromSecond(long sequence) {
         var report = ReportBuilder.report(node.watch.current(), new MonotonicTime(System.nanoTime()));
         List<RecordEntry> entries = List.of(
@@ -264,44 +264,44 @@ class WebUiBrowserTest {
     }
 
     @Test
-    void aNodeThatIsLostAndComesBack() throws IOException {
-        browser.await("#headline", "The one service is served");
+    void recoversAfterTheNodeWasUnreachable() throws IOException {
+        browser.await("#headline", "1 of 1 service serving");
         int was = port.listening().getFirst().getPort();
         port.close();
-        browser.await("#lost", "This node does not answer");
-        browser.await("#lost-age", "What you see is of [0-9: -]+, [3-9] s old");
+        browser.await("#lost", "This node is not responding");
+        browser.await("#lost-age", "Last updated at [0-9: -]+, [3-9] s ago");
         browser.await("#services", "www");
         serve(node, was);
-        browser.await("#source", "told by n1");
+        browser.await("#source", "reported by n1");
         var _ = browser.run("await page.locator('#lost').waitFor({ state: 'hidden' });");
     }
 
     @Test
-    void aPartThatDoesNotComeIsAskedForAgain() throws IOException {
+    void reloadsWhenOneScriptFailsToLoad() throws IOException {
         var _ = browser.run("""
-                await page.route('**/page/words.js', (route) => route.abort(), { times: 1 });
+                await page.route('**/page/format.js', (route) => route.abort(), { times: 1 });
                 await page.reload();
                 """);
-        browser.await("#headline", "The one service is served");
+        browser.await("#headline", "1 of 1 service serving");
     }
 
-    /** As when the network changes under the browser: it drops all that is under way. */
+    /** A browser aborts all requests in flight when the network changes. */
     @Test
-    void soAreAllPartsIfOnlyTheDocumentHasCome() throws IOException {
+    void reloadsWhenAllScriptsFailToLoad() throws IOException {
         var _ = browser.run("""
                 await page.route('**/page/*', (route) => route.abort());
                 await page.reload();
                 await page.unroute('**/page/*');
                 """);
-        browser.await("#headline", "The one service is served");
+        browser.await("#headline", "1 of 1 service serving");
     }
 
     @Test
-    void theKeyboardIsEnough() throws IOException {
-        browser.await("#headline", "The one service is served");
+    void worksWithTheKeyboardAlone() throws IOException {
+        browser.await("#headline", "1 of 1 service serving");
         var _ = browser.run("await page.keyboard.press('Tab'); await page.keyboard.press('Enter');");
         browser.await("#services table", "Pool web\\s+Member\\s+Slots\\s+n1.*be1 10.20.0.2:8080\\s+1\\d\\d\\s+up.*be2");
-        // It stays where it is while the figures change.
+        // The focus stays in place while the data changes.
         node.silentMember = "10.20.0.2:8080";
         browser.await("#services table", "be1[^b]*silent.*down.*be2");
         assertEquals(
@@ -315,9 +315,9 @@ class WebUiBrowserTest {
                         .asString());
     }
 
-    /** Each text against its ground has the contrast that WCAG 2 asks for (4.5), in both schemes. */
+    /** WCAG 2 requires a contrast of 4.5. Both colour schemes are checked. */
     @Test
-    void aPhoneShowsAllWithoutSidewaysScrolling() throws IOException {
+    void fitsAPhoneScreenWithEnoughContrast() throws IOException {
         String name = "m".repeat(63);
         var member = SampleRequests.member(name, "10.20.0.4:8080").toBuilder();
         member.getMemberBuilder().setStaticMac("02:00:00:00:02:04").putLabels("k".repeat(63), "v".repeat(63));
@@ -340,7 +340,7 @@ class WebUiBrowserTest {
     }
 
     @Test
-    void aThousandMembersAreDrawnOnce() throws IOException {
+    void doesNotRedrawUnchangedMembers() throws IOException {
         var site = ApplyRequest.newBuilder();
         site.getSiteBuilder()
                 .addPools(SampleRequests.POOL.getPool().toBuilder()
@@ -361,7 +361,7 @@ class WebUiBrowserTest {
         }
         var _ = node.api().apply(site.build());
         browser.await("#services", "1000/1000 members");
-        browser.await("#troubled-none", "Every member takes traffic");
+        browser.await("#troubled-none", "All members receive traffic");
         var _ = browser.run("await page.click('summary:has-text(\"many\")');");
         browser.await("#services table", "m999");
         browser.await("#source", "^CONVERGED 1/1");

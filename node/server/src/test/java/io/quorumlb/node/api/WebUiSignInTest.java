@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class WebUiSignInTest {
     private static final String TOKEN = "look";
-    private static final String SHOWN = "There is no service yet";
+    private static final String SHOWN = "No services yet";
 
     @TempDir
     private Path directory;
@@ -57,28 +57,28 @@ class WebUiSignInTest {
     }
 
     @Test
-    void aTokenIsAskedForAndKeptForTheTabOnly() throws IOException {
+    void promptsForATokenAndKeepsItOnlyInTheTab() throws IOException {
         try (var browser = new Browser()) {
             var _ = browser.run("await page.goto('%s/');".formatted(origin));
-            browser.await("#headline", "Who are you\\?");
-            browser.await("#refusal", "without a client certificate and without a token");
+            browser.await("#headline", "Authentication required");
+            browser.await("#sign-in-error", "neither a client certificate nor a token");
             assertEquals(
                     List.of("ListServices"),
                     node.refused().stream().map(AuditRecord::getMethod).toList());
             type(browser, "guess");
-            browser.await("#refusal", "token is not known");
+            browser.await("#sign-in-error", "token is not known");
             type(browser, TOKEN);
             browser.await("#headline", SHOWN);
             var _ = browser.run("await page.reload();");
             browser.await("#headline", SHOWN);
-            assertEquals("Who are you?", browser.run("""
+            assertEquals("Authentication required", browser.run("""
                             const other = await context.newPage();
                             await other.goto('%s/');
                             await other.waitForSelector('#token');
                             return other.locator('#headline').innerText();
                             """.formatted(origin)).asString());
-            var _ = browser.run("await page.click('#forget');");
-            browser.await("#headline", "Who are you\\?");
+            var _ = browser.run("await page.click('#sign-out');");
+            browser.await("#headline", "Authentication required");
             assertEquals(
                     0,
                     browser.run(
@@ -88,7 +88,7 @@ class WebUiSignInTest {
     }
 
     @Test
-    void aClientCertificateIsEnough() throws IOException {
+    void acceptsAClientCertificate() throws IOException {
         try (var browser = new Browser(
                 "--certificate", ca.certificate("viewer").toString(),
                 "--key", ca.key("viewer").toString(),
