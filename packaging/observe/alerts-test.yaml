@@ -1,8 +1,9 @@
-# promtool test rules packaging/observe/alerts-test.yaml: how long the alerts wait. Whether they fire at all is tested with pages of real nodes.
+# Tests the "for" durations of the alerts: promtool test rules packaging/observe/alerts-test.yaml
+# AlertsTest checks that the alerts fire on the metrics of simulated clusters.
 rule_files: [alerts.yaml]
 evaluation_interval: 15s
 tests:
-  - name: a controller that is back before three minutes have passed wakes nobody
+  - name: a controller restart of under three minutes fires no alert
     interval: 15s
     input_series:
       - {series: 'up{job="quorumlb",instance="a"}', values: "1+0x40"}
@@ -15,7 +16,7 @@ tests:
       - {series: 'quorumlb_node_identity{job="quorumlb",instance="b",node="n2"}', values: "1+0x4 stale _x9 1+0x25"}
       - {series: 'quorumlb_node_serving{job="quorumlb",instance="a",node="n2"}', values: "1+0x4 0+0x10 1+0x24"}
       - {series: 'quorumlb_node_serving{job="quorumlb",instance="c",node="n2"}', values: "1+0x4 0+0x10 1+0x24"}
-      # What has just started has heard nobody yet.
+      # A node that has just started has received no heartbeats yet.
       - {series: 'quorumlb_service_up{job="quorumlb",instance="a",listener="web",vip="10.99.0.10"}', values: "1+0x40"}
       - {series: 'quorumlb_service_up{job="quorumlb",instance="b",listener="web",vip="10.99.0.10"}', values: "1+0x4 stale _x9 0 0 1+0x23"}
       - {series: 'quorumlb_service_degraded{job="quorumlb",instance="a",listener="web",vip="10.99.0.10"}', values: "0+0x4 1+0x10 0+0x24"}
@@ -24,10 +25,10 @@ tests:
     promql_expr_test:
       - {expr: "count(ALERTS{alertstate=\"firing\"}) or vector(0)", eval_time: 3m45s, exp_samples: [{labels: "{}", value: 0}]}
       - {expr: "count_over_time(ALERTS{alertstate=\"firing\"}[10m])", eval_time: 10m}
-      # The test would see nothing if nothing had waited.
+      # The alert must have been pending, or this test would prove nothing.
       - {expr: "ALERTS{alertname=\"QuorumlbNodeOutOfService\"}", eval_time: 3m, exp_samples: [{labels: 'ALERTS{alertname="QuorumlbNodeOutOfService",alertstate="pending",job="quorumlb",node="n2",severity="warning"}', value: 1}]}
 
-  - name: one that stays away does
+  - name: a controller that stays down fires one alert
     external_labels: {quorumlb_runbook: "https://wiki.example.com/lb/runbook"}
     interval: 15s
     input_series:
@@ -37,7 +38,7 @@ tests:
       - {series: 'quorumlb_role{job="quorumlb",instance="a",role="leader"}', values: "1+0x80"}
       - {series: 'quorumlb_node_identity{job="quorumlb",instance="b",node="n2"}', values: "1+0x4 stale"}
       - {series: 'quorumlb_node_serving{job="quorumlb",instance="a",node="n2"}', values: "1+0x4 0+0x75"}
-      - {series: 'quorumlb_node_reason{job="quorumlb",instance="a",node="n2",reason="the other nodes do not hear it"}', values: "_x4 1+0x75"}
+      - {series: 'quorumlb_node_reason{job="quorumlb",instance="a",node="n2",reason="unreachable from the other nodes"}', values: "_x4 1+0x75"}
     alert_rule_test:
       - {eval_time: 4m, alertname: QuorumlbNodeOutOfService}
       - eval_time: 4m30s
@@ -45,12 +46,12 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: quorumlb, node: n2}
             exp_annotations:
-              summary: "Node n2 takes no traffic: the other nodes do not hear it. The other nodes have its part."
+              summary: "Node n2 is not forwarding: unreachable from the other nodes. Its traffic goes to the remaining nodes."
               runbook_url: https://wiki.example.com/lb/runbook#quorumlbnodeoutofservice
-      # One sentence is enough.
+      # The same outage must not fire a second alert.
       - {eval_time: 19m, alertname: QuorumlbNotWatched}
 
-  - name: who tells that nobody serves may die; as long as anybody answers it is told
+  - name: a service alert keeps firing while any node reports it
     external_url: http://prometheus.example.com:9090
     interval: 15s
     input_series:
@@ -61,15 +62,15 @@ tests:
       - {series: 'quorumlb_service_up{job="quorumlb",instance="b",listener="web",vip="10.99.0.10"}', values: "1+0x7 0+0x12 stale"}
     alert_rule_test:
       - {eval_time: 2m45s, alertname: QuorumlbServiceDown}
-      - &told
+      - &firing
         eval_time: 3m
         alertname: QuorumlbServiceDown
         exp_alerts:
           - exp_labels: {severity: critical, job: quorumlb, listener: web, vip: 10.99.0.10}
             exp_annotations:
-              summary: "Nobody serves web (10.99.0.10): 'lbctl status' says why."
+              summary: "Service web (10.99.0.10) is down: see 'lbctl status'."
               runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbservicedown
-      - {<<: *told, eval_time: 8m}
+      - {<<: *firing, eval_time: 8m}
 
   - name: a contained defect raises one alert for the cluster
     external_url: http://prometheus.example.com:9090
@@ -110,5 +111,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: quorumlb, pool_name: web}
             exp_annotations:
-              summary: "Pool web has members without fresh health check results (2): one that dies keeps its traffic."
+              summary: "Pool web has members without fresh health check results (2): a failed member would keep receiving traffic."
               runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbmembersunobserved

@@ -1,10 +1,10 @@
-# Prometheus' rules for quorumlb. The job that scrapes a cluster's nodes has a name that begins with quorumlb, one job for each cluster.
+# Prometheus alerting rules for quorumlb. Use one scrape job per cluster, with a name that starts with "quorumlb".
 # Remedies: docs/operations/alerts.md. Setup: docs/operations/monitoring.md.
-# runbook_url begins with the external label quorumlb_runbook, or else with the copy that Prometheus serves (--web.user-assets).
+# runbook_url uses the external label quorumlb_runbook, or else the copy of docs/ that Prometheus serves (--web.user-assets).
 groups:
   - name: quorumlb
     rules:
-      # Every node tells of all services and nodes. Who knows a leader knows what is committed; where nobody leads, all who answer count.
+      # Every node reports on all services and nodes. Trust the nodes that know a leader, or all scraped nodes if there is no leader.
       - record: quorumlb:informed
         expr: |
           quorumlb_role{role="searching"} == 0
@@ -21,11 +21,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            Nobody serves {{ $labels.listener }} ({{ $labels.vip }}):
-            {{ with printf "quorumlb_service_reason{job=%q,listener=%q,vip=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.listener $labels.vip | query }}{{ . | first | label "reason" }}{{ else }}'lbctl status' says why{{ end }}.
+            Service {{ $labels.listener }} ({{ $labels.vip }}) is down:
+            {{ with printf "quorumlb_service_reason{job=%q,listener=%q,vip=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.listener $labels.vip | query }}{{ . | first | label "reason" }}{{ else }}see 'lbctl status'{{ end }}.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbservicedown'
 
-      # A node that is out has an alert of its own; until it is back only services that lack members have one, too.
+      # A node that is not forwarding has its own alert. While it is out, only services that also lack members alert.
       - alert: QuorumlbServiceDegraded
         expr: |
           min by (job, listener, vip) (quorumlb_service_degraded and on (job, instance) quorumlb:informed) == 1
@@ -39,8 +39,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $labels.listener }} ({{ $labels.vip }}) is served, but not by all:
-            {{ with printf "quorumlb_service_reason{job=%q,listener=%q,vip=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.listener $labels.vip | query }}{{ . | first | label "reason" }}{{ else }}'lbctl status' says why{{ end }}.
+            Service {{ $labels.listener }} ({{ $labels.vip }}) is degraded:
+            {{ with printf "quorumlb_service_reason{job=%q,listener=%q,vip=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.listener $labels.vip | query }}{{ . | first | label "reason" }}{{ else }}see 'lbctl status'{{ end }}.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbservicedegraded'
 
       - alert: QuorumlbMembersUnobserved
@@ -49,7 +49,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            Pool {{ $labels.pool_name }} has members without fresh health check results ({{ $value }}): one that dies keeps its traffic.
+            Pool {{ $labels.pool_name }} has members without fresh health check results ({{ $value }}): a failed member would keep receiving traffic.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbmembersunobserved'
 
       - alert: QuorumlbDefectContained
@@ -70,7 +70,7 @@ groups:
             failed with an internal error: see event=effect-failed in its log.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbeffectfails'
 
-      # An operator knows of a node in maintenance.
+      # Maintenance is intentional, so it does not alert.
       - alert: QuorumlbNodeOutOfService
         expr: |
           quorumlb:node_serving == 0
@@ -80,12 +80,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            Node {{ $labels.node }} takes no traffic:
-            {{ with printf "quorumlb_node_reason{job=%q,node=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.node | query }}{{ . | first | label "reason" }}{{ else }}'lbctl cluster status' says why{{ end }}.
-            The other nodes have its part.
+            Node {{ $labels.node }} is not forwarding:
+            {{ with printf "quorumlb_node_reason{job=%q,node=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.node | query }}{{ . | first | label "reason" }}{{ else }}see 'lbctl cluster status'{{ end }}.
+            Its traffic goes to the remaining nodes.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbnodeoutofservice'
 
-      # Also where another session still exports the VIPs, which no other alert shows.
+      # Also fires while another session still exports the VIPs, a case that no other alert covers.
       - alert: QuorumlbBgpSessionDown
         expr: |
           (quorumlb_bgp_session_up == 0) * on (job, instance) group_left (node) quorumlb_node_identity
@@ -97,7 +97,7 @@ groups:
             BGP session {{ $labels.session }} of node {{ $labels.node }} is not Established: the node gets no traffic through it.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbbgpsessiondown'
 
-      # Where no node answers there is no role to ask for: then the targets are what is left.
+      # If no node can be scraped there is no role metric, so fall back to the scrape targets.
       - alert: QuorumlbNoQuorum
         expr: |
           (sum by (job) (quorumlb_role{role!="searching"}) or sum by (job) (0 * up{job=~"quorumlb.*"})) == 0
@@ -105,8 +105,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            The nodes of {{ $labels.job }} have no leader: nothing can change, and a member that dies keeps its traffic.
-            {{ with printf "up{job=%q} == 0" $labels.job | query }}No answer from{{ range . }} {{ .Labels.instance }}{{ end }}.{{ else }}All answer, so look at the network between them.{{ end }}
+            Cluster {{ $labels.job }} has no leader: writes fail, and a failed member would keep receiving traffic.
+            {{ with printf "up{job=%q} == 0" $labels.job | query }}Unreachable:{{ range . }} {{ .Labels.instance }}{{ end }}.{{ else }}All nodes can be scraped, so check the network between them.{{ end }}
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbnoquorum'
 
       - alert: QuorumlbDigestDiffers
@@ -115,11 +115,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            Node {{ $labels.node }} and the cluster do not agree on a slot table:
-            {{ with printf "quorumlb_node_reason{job=%q,node=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.node | query }}{{ . | first | label "reason" }}{{ else }}'lbctl cluster status' has the digests{{ end }}.
+            Node {{ $labels.node }} disagrees with the cluster on a slot table:
+            {{ with printf "quorumlb_node_reason{job=%q,node=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.node | query }}{{ . | first | label "reason" }}{{ else }}see the digests in 'lbctl cluster status'{{ end }}.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbdigestdiffers'
 
-      # Who shows a certificate that has ended cannot be scraped any more, and who has no room stops: the last word of either counts for a while.
+      # An expired certificate or a full disk also stops the scrapes, so the next two alerts use the last sample for a while.
       - alert: QuorumlbCertificateEnds
         expr: |
           (
@@ -134,9 +134,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            The certificate that {{ $labels.seen_by }} see of node
+            The certificate that node
             {{ with printf "last_over_time(quorumlb_node_identity{job=%q,instance=%q}[2d])" $labels.job $labels.instance | query }}{{ . | first | label "node" }}{{ else }}{{ $labels.instance }}{{ end }}
-            {{ if gt $value 0.0 }}ends in {{ printf "%.1f" $value }} days{{ else }}has ended: they refuse the node{{ end }}.
+            presents to {{ $labels.seen_by }}
+            {{ if gt $value 0.0 }}expires in {{ printf "%.1f" $value }} days{{ else }}has expired, so they reject the node{{ end }}.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbcertificateends'
 
       - alert: QuorumlbDiskNearlyFull
@@ -152,10 +153,10 @@ groups:
         annotations:
           summary: >-
             Node {{ with printf "last_over_time(quorumlb_node_identity{job=%q,instance=%q}[1h])" $labels.job $labels.instance | query }}{{ . | first | label "node" }}{{ else }}{{ $labels.instance }}{{ end }}
-            has {{ humanize1024 $value }}B left in the file system of {{ $labels.path }}: without room it stops.
+            has {{ humanize1024 $value }}B free on the file system of {{ $labels.path }}. The node stops when the disk is full.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbdisknearlyfull'
 
-      # Against the middle one of the nodes' clocks: Prometheus' own may be the one that is wrong.
+      # Compares with the median of the nodes' clocks, because Prometheus' own clock may be wrong.
       - alert: QuorumlbClockOff
         expr: |
           abs(
@@ -167,10 +168,10 @@ groups:
         annotations:
           summary: >-
             The clock of node {{ with printf "quorumlb_node_identity{job=%q,instance=%q}" $labels.job $labels.instance | query }}{{ . | first | label "node" }}{{ else }}{{ $labels.instance }}{{ end }}
-            is {{ printf "%.0f" $value }} s off those of the others: times in logs and of repeated writes do not fit together.
+            differs from the cluster median by {{ printf "%.0f" $value }} s: timestamps in logs and of retried writes are inconsistent.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbclockoff'
 
-      # Not for a node that the others call out of service, nor where nobody answers: these have their alerts.
+      # Excludes nodes that are out of service and clusters with no reachable node, which have their own alerts.
       - alert: QuorumlbNotWatched
         expr: |
           (
@@ -184,6 +185,6 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            Prometheus gets no metrics of {{ with $labels.instance }}{{ . }}, although the other nodes hear it{{ else }}any node of quorumlb: no job has a name that begins so{{ end }}.
-            Nobody watches its disk, its clock and its certificates.
+            Prometheus cannot scrape {{ with $labels.instance }}{{ . }}, although the other nodes reach it{{ else }}any node: no job name starts with quorumlb{{ end }}.
+            Disk, clock and certificates are not monitored.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbnotwatched'

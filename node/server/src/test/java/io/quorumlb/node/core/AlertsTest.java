@@ -86,38 +86,38 @@ class AlertsTest {
     }
 
     @Test
-    void onWholeClustersNothingFires() {
+    void healthyClustersFireNoAlert() {
         assertEquals(List.of(), whole);
     }
 
     @Test
-    void eachFaultHasItsSentence() {
+    void eachFaultFiresItsAlerts() {
         assertEquals("""
             quorumlb-bgp QuorumlbBgpSessionDown: BGP session router of node n2 is not Established: the node gets no traffic through it.
-            quorumlb-bgp QuorumlbNodeOutOfService: Node n2 takes no traffic: no Established BGP session exports the IPv4 VIPs (down: router). The other nodes have its part.
-            quorumlb-certificate QuorumlbCertificateEnds: The certificate that clients see of node n1 ends in 3.0 days.
-            quorumlb-clock QuorumlbClockOff: The clock of node n2 is 10 s off those of the others: times in logs and of repeated writes do not fit together.
-            quorumlb-digest QuorumlbDigestDiffers: Node n3 and the cluster do not agree on a slot table: diverged: built 61fad93e35b79875 from generation 3 of pool web, a majority built the committed 6c5bb0a164d76e61.
-            quorumlb-disk QuorumlbDiskNearlyFull: Node n3 has 300MiB left in the file system of /var/lib/quorumlb: without room it stops.
-            quorumlb-member QuorumlbServiceDegraded: web-http (10.99.0.10) is served, but not by all: be1: probe, seen by 3 of 3 nodes.
-            quorumlb-members QuorumlbServiceDown: Nobody serves web-http (10.99.0.10): clients get no answer; be1: probe, seen by 3 of 3 nodes; be2: probe, seen by 3 of 3 nodes; be3: probe, seen by 3 of 3 nodes; others that are out: 1.
-            quorumlb-minority QuorumlbNoQuorum: The nodes of quorumlb-minority have no leader: nothing can change, and a member that dies keeps its traffic. No answer from n2 n3.
-            quorumlb-minority QuorumlbNodeOutOfService: Node n2 takes no traffic: the other nodes do not hear it. The other nodes have its part.
-            quorumlb-minority QuorumlbNodeOutOfService: Node n3 takes no traffic: the other nodes do not hear it. The other nodes have its part.
-            quorumlb-node QuorumlbNodeOutOfService: Node n3 takes no traffic: the other nodes do not hear it. The other nodes have its part.
-            quorumlb-silence QuorumlbNoQuorum: The nodes of quorumlb-silence have no leader: nothing can change, and a member that dies keeps its traffic. No answer from n1 n2 n3.
-            quorumlb-unseen QuorumlbNotWatched: Prometheus gets no metrics of n2, although the other nodes hear it. Nobody watches its disk, its clock and its certificates.
+            quorumlb-bgp QuorumlbNodeOutOfService: Node n2 is not forwarding: no Established BGP session exports the IPv4 VIPs (down: router). Its traffic goes to the remaining nodes.
+            quorumlb-certificate QuorumlbCertificateEnds: The certificate that node n1 presents to clients expires in 3.0 days.
+            quorumlb-clock QuorumlbClockOff: The clock of node n2 differs from the cluster median by 10 s: timestamps in logs and of retried writes are inconsistent.
+            quorumlb-digest QuorumlbDigestDiffers: Node n3 disagrees with the cluster on a slot table: diverged: this node built digest 61fad93e35b79875 from generation 3 of pool web, but a majority built the committed digest 6c5bb0a164d76e61.
+            quorumlb-disk QuorumlbDiskNearlyFull: Node n3 has 300MiB free on the file system of /var/lib/quorumlb. The node stops when the disk is full.
+            quorumlb-member QuorumlbServiceDegraded: Service web-http (10.99.0.10) is degraded: be1: probe, seen by 3 of 3 nodes.
+            quorumlb-members QuorumlbServiceDown: Service web-http (10.99.0.10) is down: no healthy members: client packets are dropped; be1: probe, seen by 3 of 3 nodes; be2: probe, seen by 3 of 3 nodes; be3: probe, seen by 3 of 3 nodes; 1 more not receiving traffic.
+            quorumlb-minority QuorumlbNoQuorum: Cluster quorumlb-minority has no leader: writes fail, and a failed member would keep receiving traffic. Unreachable: n2 n3.
+            quorumlb-minority QuorumlbNodeOutOfService: Node n2 is not forwarding: unreachable from the other nodes. Its traffic goes to the remaining nodes.
+            quorumlb-minority QuorumlbNodeOutOfService: Node n3 is not forwarding: unreachable from the other nodes. Its traffic goes to the remaining nodes.
+            quorumlb-node QuorumlbNodeOutOfService: Node n3 is not forwarding: unreachable from the other nodes. Its traffic goes to the remaining nodes.
+            quorumlb-silence QuorumlbNoQuorum: Cluster quorumlb-silence has no leader: writes fail, and a failed member would keep receiving traffic. Unreachable: n1 n2 n3.
+            quorumlb-unseen QuorumlbNotWatched: Prometheus cannot scrape n2, although the other nodes reach it. Disk, clock and certificates are not monitored.
             """, String.join("\n", planted) + "\n");
     }
 
     @Test
-    void whatANodeSaidLastCountsWhenItIsSilent() {
+    void diskAndCertificateAlertsOutliveTheNode() {
         List<String> still = new ArrayList<>(planted);
-        still.add("quorumlb-certificate QuorumlbNotWatched: Prometheus gets no metrics of n1, although the other nodes"
-                + " hear it. Nobody watches its disk, its clock and its certificates.");
+        still.add("quorumlb-certificate QuorumlbNotWatched: Prometheus cannot scrape n1, although the other nodes"
+                + " reach it. Disk, clock and certificates are not monitored.");
         still.add(
-                "quorumlb-disk QuorumlbNodeOutOfService: Node n3 takes no traffic: the other nodes do not hear it. The"
-                        + " other nodes have its part.");
+                "quorumlb-disk QuorumlbNodeOutOfService: Node n3 is not forwarding: unreachable from the other nodes."
+                        + " Its traffic goes to the remaining nodes.");
         assertEquals(still.stream().sorted().toList(), silent);
     }
 
@@ -136,9 +136,9 @@ class AlertsTest {
     }
 
     @Test
-    void everyQueryOfTheBoardReturnsSomething() throws IOException {
-        JsonNode board = new JsonMapper().readTree(Files.readString(OBSERVE.resolve("dashboard.json")));
-        List<String> queries = board.findValuesAsString("expr");
+    void everyDashboardQueryReturnsData() throws IOException {
+        JsonNode dashboard = new JsonMapper().readTree(Files.readString(OBSERVE.resolve("dashboard.json")));
+        List<String> queries = dashboard.findValuesAsString("expr");
         assertTrue(queries.size() > 40, queries::toString);
         List<String> empty = new ArrayList<>();
         for (String query : queries) {
@@ -152,7 +152,7 @@ class AlertsTest {
     }
 
     @Test
-    void alertsWaitAsLongAsTheyShould() throws IOException, InterruptedException {
+    void alertsRespectTheirForDurations() throws IOException, InterruptedException {
         Process promtool = new ProcessBuilder(PrometheusServer.program("promtool"), "test", "rules", "alerts-test.yaml")
                 .directory(OBSERVE.toFile())
                 .redirectErrorStream(true)
