@@ -99,7 +99,8 @@ class EveryEncoderTest {
                         Action.Conntrack.NO_RECIRCULATION,
                         true,
                         List.of(new Action.Move(Field.REG5, Field.CT_MARK))));
-        actions.put("Conntrack force", new Action.Conntrack(7, Action.Conntrack.NO_RECIRCULATION, true, true, List.of()));
+        actions.put(
+                "Conntrack force", new Action.Conntrack(7, Action.Conntrack.NO_RECIRCULATION, true, true, List.of()));
         actions.put("ConntrackClear", new Action.ConntrackClear());
         for (Action.PacketFields fields : Action.PacketFields.values()) {
             actions.put("Multipath " + fields, new Action.Multipath(fields, 1, 1023, Field.REG1));

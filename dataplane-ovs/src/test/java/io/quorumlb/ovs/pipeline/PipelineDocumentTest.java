@@ -165,7 +165,10 @@ class PipelineDocumentTest {
                 .toList();
         assertEquals(
                 expected,
-                document().stream().filter(line -> line.startsWith("## Table ")).sorted().toList());
+                document().stream()
+                        .filter(line -> line.startsWith("## Table "))
+                        .sorted()
+                        .toList());
     }
 
     @Test

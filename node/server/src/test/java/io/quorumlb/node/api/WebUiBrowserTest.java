@@ -226,7 +226,8 @@ class WebUiBrowserTest {
             browser.await("#troubled", "Member\\s+Slots\\s+n1\\s+n2\\s+n3");
             browser.await("#troubled", "web/be2.*no answer, seen by 1 of 3 nodes\\s+out\\s+up\\s+down\\s+unreachable");
             browser.await(
-                    "#services", "degraded.*1/2 members.*be2: no answer, seen by 1 of 3 nodes.*nodes n2, n3 are not forwarding");
+                    "#services",
+                    "degraded.*1/2 members.*be2: no answer, seen by 1 of 3 nodes.*nodes n2, n3 are not forwarding");
             other.shutdownNow();
         }
     }

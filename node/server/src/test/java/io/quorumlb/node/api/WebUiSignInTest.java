@@ -71,7 +71,9 @@ class WebUiSignInTest {
             browser.await("#headline", SHOWN);
             var _ = browser.run("await page.reload();");
             browser.await("#headline", SHOWN);
-            assertEquals("Authentication required", browser.run("""
+            assertEquals(
+                    "Authentication required",
+                    browser.run("""
                             const other = await context.newPage();
                             await other.goto('%s/');
                             await other.waitForSelector('#token');

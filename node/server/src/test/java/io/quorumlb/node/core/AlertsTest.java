@@ -115,9 +115,8 @@ class AlertsTest {
         List<String> still = new ArrayList<>(planted);
         still.add("quorumlb-certificate QuorumlbNotWatched: Prometheus cannot scrape n1, although the other nodes"
                 + " reach it. Disk, clock and certificates are not monitored.");
-        still.add(
-                "quorumlb-disk QuorumlbNodeOutOfService: Node n3 is not forwarding: unreachable from the other nodes."
-                        + " Its traffic goes to the remaining nodes.");
+        still.add("quorumlb-disk QuorumlbNodeOutOfService: Node n3 is not forwarding: unreachable from the other nodes."
+                + " Its traffic goes to the remaining nodes.");
         assertEquals(still.stream().sorted().toList(), silent);
     }
 

@@ -37,7 +37,7 @@ final class MeteredNode implements AutoCloseable {
     final TreeMap<String, Long> peersRefused = new TreeMap<>();
     final TreeMap<String, Long> events = new TreeMap<>();
     final AtomicLong gossipDropped = new AtomicLong();
-    final AtomicReference<List<PoolHealth>> standings = new AtomicReference<>(List.of());
+    final AtomicReference<List<PoolHealth>> poolHealth = new AtomicReference<>(List.of());
     final NodeMeters meters = new NodeMeters(
             new NodeEnvironment(
                     new NodeId("n1"),
@@ -70,10 +70,10 @@ final class MeteredNode implements AutoCloseable {
                             3,
                             List.of("be4: 503 in 12 ms, seen by 3 of 3 nodes"),
                             1_700_000_000_000L)),
-                    standings::get,
+                    poolHealth::get,
                     () -> List.of(
                             new NodeHealth(new NodeId("n1"), true, false, 0, ""),
-                            new NodeHealth(new NodeId("n2"), false, false, 2, "its cable")),
+                            new NodeHealth(new NodeId("n2"), false, false, 2, "link down")),
                     () -> new TrackedConnections(
                             new TreeMap<>(Map.of(7, 12L, new ConntrackZones.ByPoolId().udp(7), 3L))),
                     () -> events,
@@ -91,7 +91,7 @@ final class MeteredNode implements AutoCloseable {
                 Optional.of(Duration.ofMillis(confirmedMillis)));
     }
 
-    /** Asserts that Prometheus is told this line. */
+    /** Asserts that a scrape contains this line. */
     static void assertLine(String text, String line) {
         assertTrue(text.lines().anyMatch(line::equals), () -> "no line '" + line + "' in\n" + text);
     }

@@ -1,6 +1,7 @@
 package io.quorumlb.node.telemetry;
 
 import static io.quorumlb.node.telemetry.MeteredNode.assertLine;
+import static io.quorumlb.node.telemetry.SampleReports.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,13 +19,9 @@ import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
-import io.quorumlb.node.core.report.state.PoolReport;
-import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.report.state.RouteReport;
-import io.quorumlb.node.core.report.state.SwitchReport;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -40,20 +37,20 @@ class NodeMetersTest {
     }
 
     @Test
-    void showsNodesByName() {
+    void exportsNodesByName() {
         String text = node.meters.scrape();
         assertLine(text, "quorumlb_node_identity{node=\"n1\",version=\"1.2\"} 1.0");
         assertLine(text, "quorumlb_clock_seconds 1.7000000005E9");
         assertLine(text, "quorumlb_node_serving{node=\"n1\"} 1.0");
         assertLine(text, "quorumlb_node_serving{node=\"n2\"} 0.0");
         assertLine(text, "quorumlb_node_other_tables{node=\"n2\"} 2.0");
-        assertLine(text, "quorumlb_node_reason{node=\"n2\",reason=\"its cable\"} 1.0");
+        assertLine(text, "quorumlb_node_reason{node=\"n2\",reason=\"link down\"} 1.0");
         assertFalse(text.contains("quorumlb_node_reason{node=\"n1\""), text);
         assertTrue(text.contains("disk_free_bytes{path="), text);
     }
 
     @Test
-    void showsNeighbours() {
+    void exportsNeighbours() {
         String text = node.meters.scrape();
         assertLine(text, "quorumlb_neighbours{state=\"reachable\"} 1.0");
         assertLine(text, "quorumlb_neighbours{state=\"conflict\"} 1.0");
@@ -63,7 +60,7 @@ class NodeMetersTest {
     }
 
     @Test
-    void showsTheReport() {
+    void exportsTheReport() {
         node.report.set(Optional.of(report(new Leadership.Leading(7), InstallState.CONVERGED)));
         String text = node.meters.scrape();
 
@@ -90,7 +87,7 @@ class NodeMetersTest {
     }
 
     @Test
-    void followsTheReport() {
+    void updatesWithTheReport() {
         node.report.set(Optional.of(report(new Leadership.Leading(7), InstallState.CONVERGED)));
         node.meters.scrape();
         node.report.set(Optional.of(report(new Leadership.Following(8, new NodeId("n2")), InstallState.INSTALLING)));
@@ -103,7 +100,7 @@ class NodeMetersTest {
     }
 
     @Test
-    void poolsAndPeersThatAreGoneAreNotShown() {
+    void removesMetersOfDeletedPoolsAndPeers() {
         node.report.set(Optional.of(report(new Leadership.Searching(7), InstallState.CONVERGED)));
         node.meters.scrape();
         NodeReport last = node.report.get().orElseThrow();
@@ -133,7 +130,7 @@ class NodeMetersTest {
     }
 
     @Test
-    void beforeTheFirstReportNothingIsPretended() {
+    void exportsNanBeforeTheFirstReport() {
         String text = node.meters.scrape();
         assertLine(text, "quorumlb_applied_index NaN");
         assertLine(text, "quorumlb_switch_connected NaN");
@@ -141,7 +138,7 @@ class NodeMetersTest {
     }
 
     @Test
-    void showsWhatThePartsCount() {
+    void exportsComponentCounters() {
         node.gossipDropped.set(2);
         node.meters.scrape();
         node.events.put("member-health", 5L);
@@ -189,7 +186,7 @@ class NodeMetersTest {
     }
 
     @Test
-    void showsWhatTheLogTakes() {
+    void exportsRaftLogTimings() {
         String text = node.meters.scrape();
         assertLine(text, "quorumlb_log_sync_seconds_count 10");
         assertLine(text, "quorumlb_log_sync_seconds_sum 0.25");
@@ -201,57 +198,9 @@ class NodeMetersTest {
     }
 
     @Test
-    void showsTheJvm() {
+    void exportsJvmMetrics() {
         String text = node.meters.scrape();
         assertTrue(text.contains("\njvm_memory_used_bytes{"), text);
         assertTrue(text.contains("\nprocess_uptime_seconds "), text);
-    }
-
-    private static NodeReport report(Leadership leadership, InstallState state) {
-        var pool = new PoolReport(
-                1,
-                5,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                state,
-                "",
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
-                false);
-        var peers = new TreeMap<>(Map.of(new NodeId("n2"), Duration.ofMillis(250)));
-        return new NodeReport(
-                leadership,
-                41,
-                Optional.empty(),
-                new SwitchReport(
-                        true,
-                        false,
-                        "",
-                        "3.1.0",
-                        "netdev",
-                        2,
-                        new RepairCounts(5, 1, 2),
-                        true,
-                        1040,
-                        9,
-                        3,
-                        Duration.ofMillis(250),
-                        Duration.ofMillis(1500),
-                        Optional.empty()),
-                List.of(pool),
-                true,
-                "",
-                RouteReport.NONE,
-                "",
-                false,
-                peers,
-                GatewayReport.NONE,
-                CertificateReport.NONE,
-                1,
-                "",
-                List.of("clock steps"),
-                List.of());
     }
 }

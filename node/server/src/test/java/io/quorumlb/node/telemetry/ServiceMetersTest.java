@@ -1,31 +1,23 @@
 package io.quorumlb.node.telemetry;
 
 import static io.quorumlb.node.telemetry.MeteredNode.assertLine;
+import static io.quorumlb.node.telemetry.SampleReports.traffic;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.TestObjects;
-import io.quorumlb.consensus.model.AdminState;
-import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.HashAlgoVersion;
-import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.node.core.install.state.RatedCount;
 import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
-import io.quorumlb.ovs.pipeline.DropCause;
-import io.quorumlb.ovs.pipeline.FlowCounterKey;
-import io.quorumlb.ovs.pipeline.PacketCount;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +31,7 @@ class ServiceMetersTest {
     }
 
     @Test
-    void showsHowManyMembersServeUntilThePoolIsGone() {
+    void exportsMemberCountsUntilThePoolIsDeleted() {
         Pool pool = TestObjects.pool(
                 7,
                 "web",
@@ -60,7 +52,7 @@ class ServiceMetersTest {
     }
 
     @Test
-    void saysWhyAServiceIsNotWhole() {
+    void exportsTheReasonOfADegradedService() {
         String text = node.meters.scrape();
         String web = "{listener=\"web-http\",vip=\"10.99.0.10\"} ";
         assertLine(text, "quorumlb_service_degraded" + web + "1.0");
@@ -73,7 +65,7 @@ class ServiceMetersTest {
     }
 
     @Test
-    void showsMembersByNameUntilTheyAreGone() {
+    void exportsMembersUntilTheyAreDeleted() {
         var web = TestObjects.pool(
                 1,
                 "web",
@@ -84,7 +76,7 @@ class ServiceMetersTest {
                 traffic(TestObjects.listener(1, "http", Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 1));
         Member be1 = view.members().getFirst().member();
         node.traffic.set(Optional.of(view));
-        node.standings.set(List.of(new PoolHealth(
+        node.poolHealth.set(List.of(new PoolHealth(
                 web,
                 Optional.of(false),
                 List.of(new PoolHealth.MemberHealth(be1, false, false, Optional.of(true), 1_700_000_000_000L)),
@@ -101,13 +93,13 @@ class ServiceMetersTest {
         assertLine(text, "quorumlb_member_wanted" + member + "0.0");
         assertLine(text, "quorumlb_member_changed_seconds" + member + "1.7E9");
         assertLine(text, "quorumlb_member_remaining_packets_per_second" + member + "3.5");
-        assertFalse(text.contains("quorumlb_pool_changed_seconds{"), "what is not known is not shown");
-        node.standings.set(List.of());
+        assertFalse(text.contains("quorumlb_pool_changed_seconds{"), "an unknown time has no meter");
+        node.poolHealth.set(List.of());
         assertFalse(node.meters.scrape().contains("pool_name=\"web\""), "a deleted pool has no meters");
     }
 
     @Test
-    void showsWhatTheSwitchCountedUntilItsObjectIsGone() {
+    void exportsTrafficCountersUntilTheListenerIsDeleted() {
         Ipv4Address vip = Ipv4Address.parse("10.99.0.10");
         var http = TestObjects.listener(1, "http", vip, Protocol.TCP, 80, 1);
         var dns = TestObjects.listener(2, "dns", vip, Protocol.UDP, 53, 1);
@@ -129,37 +121,6 @@ class ServiceMetersTest {
         node.traffic.set(Optional.of(traffic(http)));
         assertFalse(node.meters.scrape().contains("listener=\"dns\""), "a deleted listener has no meters");
         node.traffic.set(Optional.of(traffic(http, dns)));
-        assertTrue(node.meters.scrape().contains("listener=\"dns\""), "and another one of its name has");
-    }
-
-    private static RatedCount packets(long packets) {
-        return new RatedCount(new PacketCount(packets, packets * 100), packets / 2.0, 0);
-    }
-
-    private static TrafficView traffic(Listener... listeners) {
-        var be1 = new Member(
-                3, 1, 1, "be1", new MemberKey(Ipv4Address.parse("10.20.0.2"), 8080), 100, AdminState.ENABLED);
-        List<TrafficView.OfListener> ofListeners = new ArrayList<>();
-        List<TrafficView.OfMember> ofMembers = new ArrayList<>();
-        for (Listener listener : listeners) {
-            ofListeners.add(new TrafficView.OfListener(listener, packets(10 + listener.id()), packets(20)));
-            ofMembers.add(new TrafficView.OfMember(listener, be1, packets(7), packets(8)));
-        }
-        return new TrafficView(
-                Duration.ofSeconds(1),
-                ofListeners,
-                new TreeMap<>(),
-                ofMembers,
-                List.of(
-                        new TrafficView.OfDrop(
-                                new FlowCounterKey.Dropped(DropCause.NO_MAC, 21, 1, 3), "web", "be1", packets(4)),
-                        new TrafficView.OfDrop(
-                                new FlowCounterKey.Dropped(DropCause.UNKNOWN_PORT, 8, 0, 0), "", "", packets(5)),
-                        new TrafficView.OfDrop(
-                                new FlowCounterKey.Dropped(DropCause.NO_MEMBER, 11, 1, 0), "web", "", packets(2)),
-                        new TrafficView.OfDrop(
-                                new FlowCounterKey.Dropped(DropCause.REJECTED, 12, 1, 0), "web", "", packets(9))),
-                packets(6),
-                List.of());
+        assertTrue(node.meters.scrape().contains("listener=\"dns\""), "a new listener with the same name has meters");
     }
 }
