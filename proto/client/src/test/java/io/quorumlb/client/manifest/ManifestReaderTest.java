@@ -61,7 +61,7 @@ class ManifestReaderTest {
     }
 
     @Test
-    void severalDocumentsAreTakenTogether() {
+    void documentsAreMerged() {
         Site site = ManifestReader.read("f", "members: [{name: a}]\n---\nmembers: [{name: b}]\npools: []\n---\n");
         assertEquals(
                 List.of("a", "b"),
@@ -75,52 +75,52 @@ class ManifestReaderTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "pools:~- name: web~  slotts: 5| f:3: pools[0]: field 'slotts' is not known, did you mean 'slots'?",
-                "members:~- address: [fd00::2]:80  # v6| f:2: a text that begins with [ needs quotes: ",
-                "listeners:~- vip: [fd00::2]| f:2: listeners[0].vip: a single value expected, a text that begins with [ needs quotes: ",
-                "members:~- name:\u00a0a| f:2: members[0]: fields expected, as in 'name: web' (the line has a no-break space",
-                "members:~- name: @a| f:2: a text that begins with @ needs quotes around it",
-                "members:~\t- name: a| f:2: indent with spaces, tabs are not allowed there",
-                "members:~- name: a~    pool: web| f:3: a ':' too many: is the line indented as those beside it?",
-                "members:~- name: 'a~| f:2: the text that begins here has no quote at its end",
-                "members:~- name: a~  pool: web~ name: b| f:4: the line is indented otherwise than those beside it",
-                "members:~- weight: ten| f:2: members[0].weight: 'ten' is not a whole number",
-                "polls: []| f:1: field 'polls' is not known, did you mean 'pools'?",
-                "sites: []| f:1: field 'sites' is not known, there are: segments, pools, members, listeners",
-                "pools:~- name: web~  slots: many| f:3: pools[0].slots: 'many' is not a whole number",
+                "pools:~- name: web~  slotts: 5| f:3: pools[0]: unknown field 'slotts', did you mean 'slots'?",
+                "members:~- address: [fd00::2]:80  # v6| f:2: a string that begins with [ must be quoted: ",
+                "listeners:~- vip: [fd00::2]| f:2: listeners[0].vip: expected a single value; a string that begins with [ must be quoted: ",
+                "members:~- name:\u00a0a| f:2: members[0]: expected an object, as in 'name: web' (the line contains a no-break space",
+                "members:~- name: @a| f:2: a string that begins with @ must be quoted",
+                "members:~\t- name: a| f:2: indent with spaces, not tabs",
+                "members:~- name: a~    pool: web| f:3: unexpected ':': check the indentation",
+                "members:~- name: 'a~| f:2: the string that begins here has no closing quote",
+                "members:~- name: a~  pool: web~ name: b| f:4: the indentation does not match the neighbouring lines",
+                "members:~- weight: ten| f:2: members[0].weight: 'ten' is not an integer",
+                "polls: []| f:1: unknown field 'polls', did you mean 'pools'?",
+                "sites: []| f:1: unknown field 'sites', valid fields: segments, pools, members, listeners",
+                "pools:~- name: web~  slots: many| f:3: pools[0].slots: 'many' is not an integer",
                 "pools:~- slots: -1| f:2: pools[0].slots: -1 is outside 0..",
-                "pools:~- slots: 1.5| f:2: pools[0].slots: '1.5' is not a whole number",
+                "pools:~- slots: 1.5| f:2: pools[0].slots: '1.5' is not an integer",
                 "pools:~- slots: 4294967296| f:2: pools[0].slots: 4294967296 is outside 0..",
-                "pools:~- slots: [1]| f:2: pools[0].slots: a single value expected",
-                "pools:~- name: a~  name: b| f:3: pools[0].name: is there twice",
-                "pools:~- minEligible: 1~  min_eligible: 1| f:3: pools[0].minEligible: is there twice",
-                "pools: []~pools: []| f:2: pools: is there twice",
-                "pools: web| f:1: pools: a list expected",
-                "pools:~- web| f:2: pools[0]: fields expected",
+                "pools:~- slots: [1]| f:2: pools[0].slots: expected a single value",
+                "pools:~- name: a~  name: b| f:3: pools[0].name: is set twice",
+                "pools:~- minEligible: 1~  min_eligible: 1| f:3: pools[0].minEligible: is set twice",
+                "pools: []~pools: []| f:2: pools: is set twice",
+                "pools: web| f:1: pools: expected a list",
+                "pools:~- web| f:2: pools[0]: expected an object",
                 "listeners:~- allPorts: yes| f:2: listeners[0].allPorts: 'yes' is neither true nor false",
-                "listeners:~- protocol: tpc| f:2: listeners[0].protocol: 'tpc' is not known, there are: PROTOCOL_UNSPECIFIED, PROTOCOL_TCP, PROTOCOL_UDP, PROTOCOL_ANY",
+                "listeners:~- protocol: tpc| f:2: listeners[0].protocol: unknown value 'tpc', valid values: PROTOCOL_UNSPECIFIED, PROTOCOL_TCP, PROTOCOL_UDP, PROTOCOL_ANY",
                 "pools:~- monitor:~    payload: '!'| f:3: pools[0].monitor.payload: '!' is not Base64",
                 "pools: *a| f:1: alias *a has no anchor",
                 "pools:~- name: !!str web| f:2: tag",
-                "- a| f:1: a list is no site",
-                "hello| f:1: 'hello' is no site",
-                "{[1]: 2}| f:1: the name of a field expected",
+                "- a| f:1: a list is not a manifest",
+                "hello| f:1: 'hello' is not a manifest",
+                "{[1]: 2}| f:1: expected a field name",
             })
-    void whatIsWrongIsNamedWithItsLine(String text, String sentence) {
+    void errorNamesLineAndField(String text, String message) {
         var failure = assertThrows(ManifestException.class, () -> ManifestReader.read("f", text.replace('~', '\n')));
-        assertTrue(failure.getMessage().startsWith(sentence), failure.getMessage());
+        assertTrue(failure.getMessage().startsWith(message), failure.getMessage());
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"pools: [", "a: b: c", "\tpools: []", "pools: 'x", "%YAML 3.0\n---\n", "\u0000", "pools: []\n}"})
-    void whatIsNoYamlIsRefusedWithALine(String text) {
+    void invalidYamlIsRejectedWithALine(String text) {
         var failure = assertThrows(ManifestException.class, () -> ManifestReader.read("f", text));
         assertTrue(failure.getMessage().matches("(?s)f:[0-9]+: .+"), failure.getMessage());
     }
 
     @Test
-    void neitherDepthNorAliasesExhaustAnything() {
+    void depthAndAliasesAreLimited() {
         for (String text : List.of(
                 "[".repeat(100_000), "pools: " + "[".repeat(100_000), "{a: ".repeat(50_000), "pools: &a [*a, *a]")) {
             assertThrows(ManifestException.class, () -> ManifestReader.read("f", text));
@@ -134,7 +134,7 @@ class ManifestReaderTest {
     /** What is written is read back, as YAML and as the JSON that protobuf itself writes. */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void whatIsWrittenIsReadBack(long seed) throws InvalidProtocolBufferException {
+    void writtenManifestReadsBack(long seed) throws InvalidProtocolBufferException {
         // Through bytes, so that a key is in a map once.
         Site site = Site.parseFrom(random(Site.newBuilder(), new Random(seed)).toByteArray());
         assertEquals(site, ManifestReader.read("f", ManifestWriter.write(site)), () -> ManifestWriter.write(site));
@@ -210,7 +210,7 @@ class ManifestReaderTest {
     /** A bent file is read or refused with a line, whatever is bent. */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void bentTextsAreReadOrRefused(long seed) {
+    void mutatedManifestIsReadOrRejected(long seed) {
         Random random = new Random(seed);
         String real = ManifestWriter.write(random(Site.newBuilder(), new Random(seed))) + SITE;
         for (int i = 0; i < 200; i++) {

@@ -43,7 +43,7 @@ class ManifestSchemaTest {
 
     @ParameterizedTest
     @MethodSource("examples")
-    void anExampleIsValidAndReadable(Path example) throws IOException {
+    void exampleIsValidAndReadable(Path example) throws IOException {
         String text = Files.readString(example);
         // Editors resolve aliases before they validate; this validator's own YAML parser does not.
         Object resolved = new Load(LoadSettings.builder().build()).loadFromString(text);
@@ -72,7 +72,7 @@ class ManifestSchemaTest {
                 "listeners: [{allPorts: 1}]",
                 "[]"
             })
-    void whatTheReaderRefusesIsNotValid(String text) {
+    void schemaRejectsTheSameInputAsTheReader(String text) {
         assertFalse(schema.validate(text, InputFormat.YAML).isEmpty());
         assertThrows(ManifestException.class, () -> ManifestReader.read("f", text));
     }

@@ -67,13 +67,13 @@ class ManifestSpellingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     pools: [{monitor: {interval: 2}}] | '2' is not a duration
-                    pools: [{monitor: {interval: 0s}}] | a whole number above 0
+                    pools: [{monitor: {interval: 0s}}] | an integer above 0
                     pools: [{monitor: {interval: 1.5s}}] | '1.5s' is not a duration
                     pools: [{monitor: {intervall: 1s}}] | did you mean 'interval'?
                     pools: [{monitor: {payloadHex: abc}}] | pairs of hexadecimal digits
                     pools: [{monitor: ftp}] | one of http, tcp, udp
                     pools: [{algorithm: 3}] | 1 or 2
-                    pools: [{x-note: 1}] | field 'x-note' is not known
+                    pools: [{x-note: 1}] | unknown field 'x-note'
                     pools: [{<<: text}] | << takes a mapping
                     listeners: [{port: http}] | a range such as 8000-8100
                     defaults: {} | keys that begin with x-
@@ -87,8 +87,8 @@ class ManifestSpellingsTest {
     void twoSpellingsOfOneFieldAreRejected() {
         assertEquals(
                 List.of(
-                        "f:1: pools[0].monitor.intervalMillis: is there twice, once expected",
-                        "f:2: listeners[0].vip: port is there twice, once expected"),
+                        "f:1: pools[0].monitor.intervalMillis: is set twice",
+                        "f:2: listeners[0].vip: port is set twice"),
                 errors("""
                         pools: [{monitor: {interval: 1s, intervalMillis: 5}}]
                         listeners: [{port: 81, vip: "10.0.0.1:80"}]

@@ -59,13 +59,13 @@ class YamlTextTest {
                 "0b11",
                 "1,000"
             })
-    void textsThatLookLikeSomethingElseStayTexts(String text) {
+    void ambiguousStringsReadBackAsStrings(String text) {
         staysText(text);
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void whateverTheTextItStaysOne(long seed) {
+    void randomStringsReadBackAsStrings(long seed) {
         var random = new Random(seed);
         var text = new StringBuilder();
         for (int i = 0; i <= random.nextInt(5); i++) {
@@ -75,7 +75,7 @@ class YamlTextTest {
     }
 
     @Test
-    void whatNobodyMistakesIsNotQuoted() {
+    void unambiguousStringsAreNotQuoted() {
         assertEquals(
                 "address: 10.20.0.2:8080\nname: web-1\nweight: 100\n",
                 YamlText.of(
