@@ -4,7 +4,6 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.PagedList;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.StatusMessages;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.ListListenersRequest;
 import io.quorumlb.proto.v1.ListListenersResponse;
@@ -46,7 +45,7 @@ final class PruneGuard {
                 session.read(listeners(selector)).getListenersList().forEach(listener -> owned.add(listener.getName()));
             }
         } catch (CommandFailure failure) {
-            if (failure.message().contains(StatusMessages.UNKNOWN_CALL)) {
+            if (failure.isUnimplemented()) {
                 // Nodes of the first release lack the RPC.
                 return;
             }

@@ -6,6 +6,7 @@ import io.quorumlb.client.ChangeWatch;
 import io.quorumlb.client.ClientBuilder;
 import io.quorumlb.client.CredentialsException;
 import io.quorumlb.client.QuorumlbClient;
+import io.quorumlb.client.QuorumlbException;
 import io.quorumlb.client.RejectedException;
 import io.quorumlb.client.UnavailableException;
 import io.quorumlb.client.UnknownOutcomeException;
@@ -105,16 +106,19 @@ final class ClusterClient implements AutoCloseable {
             R response = request.get();
             printWarnings(response);
             return response;
-        } catch (RejectedException e) {
-            e.certificateProblem().ifPresent(console::printMessage);
-            throw StatusMessages.failure(e);
-        } catch (WatchExpiredException e) {
-            throw StatusMessages.failure(e);
-        } catch (UnknownOutcomeException e) {
-            throw StatusMessages.failure(
-                    e.failures(), "the write may still be committed: check before you retry; ", budget.limit());
-        } catch (UnavailableException e) {
-            throw StatusMessages.failure(e.failures(), unavailableNote, budget.limit());
+        } catch (QuorumlbException failure) {
+            throw switch (failure) {
+                case RejectedException e -> {
+                    e.certificateProblem().ifPresent(console::printMessage);
+                    yield StatusMessages.failure(e);
+                }
+                case WatchExpiredException e -> StatusMessages.failure(e);
+                case CredentialsException e -> StatusMessages.failure(e);
+                case UnknownOutcomeException e ->
+                    StatusMessages.failure(
+                            e.failures(), "the write may still be committed: check before you retry; ", budget.limit());
+                case UnavailableException e -> StatusMessages.failure(e.failures(), unavailableNote, budget.limit());
+            };
         }
     }
 

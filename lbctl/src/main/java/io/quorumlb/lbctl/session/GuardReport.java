@@ -41,7 +41,7 @@ final class GuardReport {
             holds = client.readEach(NODE_TIMEOUT, stub -> stub.listGuardHolds(request))
                     .getHoldsList();
         } catch (CommandFailure e) {
-            if (!e.message().contains(StatusMessages.UNKNOWN_CALL) && reported.add("")) {
+            if (!e.isUnimplemented() && reported.add("")) {
                 console.printMessage("could not check whether a guard blocks the change: see 'lbctl status'");
             }
             return false;

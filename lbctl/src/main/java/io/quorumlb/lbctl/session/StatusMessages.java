@@ -14,14 +14,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Converts the client library's errors into an exit code and a one-line message with a next step. */
-public final class StatusMessages {
-    /** The message for an RPC that the node's version does not implement. */
-    public static final String UNKNOWN_CALL = "the node does not implement this RPC";
-
+final class StatusMessages {
     private StatusMessages() {}
 
     static CommandFailure failure(RejectedException e) {
-        return describe(e.code(), e.getMessage()).withRejection(new Rejection(e.reason(), e.fieldErrors()));
+        return describe(e.code(), e.getMessage()).withRejection(new Rejection(e.code(), e.reason(), e.fieldErrors()));
     }
 
     static CommandFailure failure(WatchExpiredException e) {
@@ -95,7 +92,8 @@ public final class StatusMessages {
             case RESOURCE_EXHAUSTED -> rejected(message, "retry shortly");
             case PERMISSION_DENIED -> rejected(message, "or ask a user who has that role");
             case UNAUTHENTICATED -> rejected(message, "'lbctl config set-context' saves the credentials");
-            case UNIMPLEMENTED -> rejected(UNKNOWN_CALL, "use an lbctl of the same version as the node");
+            case UNIMPLEMENTED ->
+                rejected("the node does not implement this RPC", "use an lbctl of the same version as the node");
             case UNKNOWN -> unknown(message, "the write may still be committed: check before you retry");
             case DEADLINE_EXCEEDED -> unknown(message, "check the state before you retry, and raise --timeout");
             default -> unknown("node error: " + message, "see the node's log, or use another node with --endpoints");
