@@ -144,7 +144,7 @@ class BatchTest {
         refused(
                 Cause.INVALID,
                 "listeners[two].port",
-                "could not be told from",
+                "would be indistinguishable from",
                 new Command.CreateListener("web", listener("two", "192.0.2.2")));
     }
 
@@ -156,7 +156,7 @@ class BatchTest {
         refused(
                 Cause.LIMIT,
                 "parts",
-                "20001 changes in one batch, at most 20000",
+                "batch has 20001 changes, at most 20000",
                 new Command.Batch(Collections.nCopies(size, part)));
         state = StateMachine.apply(state, new Command.Batch(Collections.nCopies(size - 1, part)))
                 .state();
@@ -198,7 +198,7 @@ class BatchTest {
         refused(
                 Cause.INVALID,
                 "members[web/be3].static_mac",
-                "member 'be1' at the same address",
+                "member 'be1', which has the same address",
                 Command.setMemberMac("web", "be3", two));
         var _ = done(Command.setMemberMac("web", "be1", two), Command.setMemberMac("web", "be3", two));
     }
@@ -254,7 +254,7 @@ class BatchTest {
         refused(
                 Cause.INVALID,
                 "segments[p2].prefix",
-                "is 10.20.0.0/24 and cannot become 10.20.0.0/23",
+                "cannot change from 10.20.0.0/24 to 10.20.0.0/23",
                 new Command.SetSegmentGateways(other));
     }
 

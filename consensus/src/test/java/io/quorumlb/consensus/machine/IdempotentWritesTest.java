@@ -96,7 +96,7 @@ class IdempotentWritesTest {
         done(write("b", drain, Duration.ZERO));
         String message =
                 refused(Cause.INVALID, write("b", enable, Duration.ZERO)).message();
-        assertTrue(message.contains("'b' was used for another write"), message);
+        assertTrue(message.contains("'b' was already used for a different write"), message);
     }
 
     @Test
@@ -113,7 +113,7 @@ class IdempotentWritesTest {
         done(write("b", enable, Duration.ZERO, OptionalLong.of(state.revision())));
         String message = refused(Cause.CHANGED, write("c", drain, Duration.ZERO, OptionalLong.of(revision)))
                 .message();
-        assertTrue(message.contains("at revision " + state.revision() + ", " + revision + " was expected"), message);
+        assertTrue(message.contains("at revision " + state.revision() + ", but " + revision + " was expected"), message);
         // The write that made the revision is answered all the same.
         done(write("b", enable, Duration.ZERO, OptionalLong.of(state.revision() - 1)));
     }
@@ -184,7 +184,7 @@ class IdempotentWritesTest {
         done(write("a", enable, Duration.ZERO));
         Duration far = Duration.ofDays(11 * 365);
         String message = refused(Cause.LIMIT, write("b", drain, far)).message();
-        assertTrue(message.contains("clock of the leading node"), message);
+        assertTrue(message.contains("the leader's clock reads"), message);
         ApplyResult passed = StateMachine.apply(state, new Command.AdvanceClock(START + far.toMillis()));
         assertSame(state, passed.state());
         done(write("b", drain, Duration.ofDays(9 * 365)));

@@ -128,7 +128,7 @@ class LinkedPoolsTest {
 
     @Test
     void whatIsAskedOfACopyIsRefusedWithTheCommandToType() {
-        String why = "pool 'web-tls' follows 'web', and has its members as they are there: use 'lbctl member ";
+        String why = "pool 'web-tls' follows 'web' and mirrors its members: use 'lbctl member ";
         assertEquals(why + "drain web/be1'", refused(Command.setMemberAdmin("web-tls", "be1", AdminState.DRAINED)));
         assertEquals(
                 why + "drain web/be1'", refused(new Command.DrainMember("web-tls", "be1", OptionalLong.of(5_000))));
@@ -224,21 +224,21 @@ class LinkedPoolsTest {
     @Test
     void aFollowedPoolStaysAndThereAreNoChains() {
         assertEquals(
-                "pool 'web' is followed by pool 'web-tls': delete that first, or let it keep its members with 'lbctl pool set web-tls --unfollow'",
+                "pool 'web' is followed by pool 'web-tls': delete that pool first, or unlink it with 'lbctl pool set web-tls --unfollow'",
                 refused(new Command.Batch(List.of(
                                 new Command.DeleteMember("web", "be1"),
                                 new Command.DeleteMember("web", "be2"),
                                 new Command.DeletePool("web"))))
                         .replace("pools[web]: ", ""));
         assertEquals(
-                "pool 'c' cannot follow 'web-tls', which follows 'web' itself: follow 'web'",
+                "pool 'c' cannot follow 'web-tls', which itself follows 'web': follow 'web' instead",
                 refused(new Command.CreatePool(pool("c").withFollow(follow("web-tls", 1)))));
         done(new Command.CreatePool(pool("c")));
         assertEquals(
-                "pool 'web' cannot follow 'c', as 'web-tls' follows it: have that follow 'c' first",
+                "pool 'web' cannot follow 'c' because 'web-tls' follows it: make that pool follow 'c' first",
                 refused(Command.setPoolFollow("web", follow("c", 1))));
         assertEquals(
-                "pool 'c' cannot follow itself: the name of another pool expected",
+                "pool 'c' cannot follow itself: name another pool",
                 refused(Command.setPoolFollow("c", follow("c", 1))));
         assertEquals("pool 'wbe' does not exist", refused(Command.setPoolFollow("c", follow("wbe", 1))));
     }

@@ -154,7 +154,7 @@ class ListenersTest {
         refused(
                 Cause.INVALID,
                 "listener.port",
-                "replies of 10.20.0.2:8080 to listener 'second'",
+                "replies from 10.20.0.2:8080 to listener 'second'",
                 listener("second", "a", "192.0.2.2", second));
     }
 
@@ -171,7 +171,7 @@ class ListenersTest {
         refused(
                 Cause.INVALID,
                 "listener.port",
-                "they can once every node is of a version that remembers who was asked",
+                "sharing a member port needs feature level 1, upgrade all nodes first",
                 listener("second", "a", "192.0.2.2", second));
         done(new Command.SetFeatureLevel(1));
         done(listener("second", "a", "192.0.2.2", second));
@@ -194,7 +194,7 @@ class ListenersTest {
         refused(
                 Cause.INVALID,
                 "listener.port",
-                "replies of 10.20.0.2:8080 to listener 'second'",
+                "replies from 10.20.0.2:8080 to listener 'second'",
                 listener("second", "a", "192.0.2.2", second));
     }
 
@@ -207,7 +207,7 @@ class ListenersTest {
         refused(
                 Cause.INVALID,
                 "listener.port",
-                "listener 'l1' (tcp 80): at most 8 listeners lead to one port of a member",
+                "listener 'l1' (tcp 80): at most 8 listeners may share a member port",
                 listener("more", "a", "192.0.2.99", "tcp 80"));
         done(listener("other", "b", "192.0.2.99", "tcp 80"));
     }
@@ -219,7 +219,7 @@ class ListenersTest {
         refused(
                 Cause.INVALID,
                 "listener.pool",
-                "replies of 10.20.0.2:8080 to listener 'dns' (udp 53) could not be told from those of 10.20.0.2:8081",
+                "replies from 10.20.0.2:8080 to listener 'dns' (udp 53) would be indistinguishable from those from 10.20.0.2:8081",
                 listener("dns", "a", "192.0.2.1", "udp 53>53"));
     }
 
@@ -233,7 +233,7 @@ class ListenersTest {
         refused(
                 Cause.INVALID,
                 "listener.pool",
-                "those of 10.20.0.2:9999 to listener 'http' (tcp 80)",
+                "those from 10.20.0.2:9999 to listener 'http' (tcp 80)",
                 listener("all", "a", "192.0.2.1", "tcp all"));
     }
 
@@ -247,11 +247,11 @@ class ListenersTest {
         refused(
                 Cause.INVALID,
                 "listener.vip",
-                "a pool and its listeners are of one family",
+                "a pool and its listeners must use one address family",
                 listener("www", pool, foreign, "tcp 80"));
         done(listener("www", pool, own, "tcp 80"));
         String stranger = four ? "[fd00:20::9]:80" : "10.20.0.9:80";
-        refused(Cause.INVALID, "member.address", "a pool and its listeners are of one family", member(pool, stranger));
+        refused(Cause.INVALID, "member.address", "a pool and its listeners must use one address family", member(pool, stranger));
         done(member(pool, four ? "10.20.0.9:80" : "[fd00:20::9]:80"));
     }
 
@@ -272,7 +272,7 @@ class ListenersTest {
     @ParameterizedTest
     @CsvSource({"10.20.0.9", "fd00:20::9"})
     void aVipLiesOutsideTheSegments(String vip) {
-        refused(Cause.INVALID, "listener.vip", "lies in segment 'p2'", listener("www", "a", vip, "any"));
+        refused(Cause.INVALID, "listener.vip", "is inside segment 'p2'", listener("www", "a", vip, "any"));
     }
 
     @ParameterizedTest

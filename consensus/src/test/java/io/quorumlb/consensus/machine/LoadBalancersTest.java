@@ -85,12 +85,12 @@ class LoadBalancersTest {
         refused(
                 Cause.INVALID,
                 "listener.vip",
-                "VIP 192.0.2.1 is that of load balancer 'shop'",
+                "VIP 192.0.2.1 belongs to load balancer 'shop'",
                 listen(listener("tls", "192.0.2.1", 443)));
         refused(
                 Cause.INVALID,
                 "listener.vip",
-                "VIP 192.0.2.2 is none of load balancer 'shop' (192.0.2.1, 2001:db8::1)",
+                "VIP 192.0.2.2 does not belong to load balancer 'shop' (192.0.2.1, 2001:db8::1)",
                 listen(owned("tls", "192.0.2.2", 443, "shop")));
         refused(
                 Cause.NOT_FOUND,
@@ -115,7 +115,7 @@ class LoadBalancersTest {
                 "VIP 192.0.2.1 as that of load balancer 'shop'",
                 create("news", "192.0.2.1"));
         refused(Cause.ALREADY_EXISTS, "load_balancer.name", "load balancer 'shop'", create("shop", "192.0.2.2"));
-        refused(Cause.INVALID, "load_balancer.vip", "lies in segment 'p2'", create("news", "10.20.0.9"));
+        refused(Cause.INVALID, "load_balancer.vip", "is inside segment 'p2'", create("news", "10.20.0.9"));
         refused(Cause.INVALID, "load_balancer.vip", "loopback", create("news", "127.0.0.1"));
         refused(
                 Cause.INVALID,
@@ -131,7 +131,7 @@ class LoadBalancersTest {
         refused(
                 Cause.INVALID,
                 "load_balancer.vip",
-                "VIP 192.0.2.1 is that of listener 'www', which does not name load balancer 'shop'",
+                "VIP 192.0.2.1 is used by listener 'www', which does not name load balancer 'shop'",
                 create("shop", "192.0.2.1"));
         long id = done(new Command.Batch(List.of(
                         create("shop", "192.0.2.1"),
@@ -158,7 +158,7 @@ class LoadBalancersTest {
         refused(
                 Cause.INVALID,
                 "load_balancers[shop].vip",
-                "VIP 192.0.2.1 of listener 'www' is none of load balancer 'shop'",
+                "VIP 192.0.2.1 of listener 'www' does not belong to load balancer 'shop'",
                 new Command.Batch(List.of(new Command.DeleteLoadBalancer("shop"), create("shop", "192.0.2.7"))));
         done(new Command.Batch(
                 List.of(new Command.DeleteLoadBalancer("shop"), create("shop", "192.0.2.1", "2001:db8::1"))));
@@ -195,7 +195,7 @@ class LoadBalancersTest {
         for (String[] vips : List.of(new String[] {}, new String[] {"192.0.2.1", "192.0.2.2"})) {
             String message = String.valueOf(assertThrows(IllegalArgumentException.class, () -> owner("shop", vips))
                     .getMessage());
-            assertTrue(message.contains("one address, or one of each version of IP expected"), message);
+            assertTrue(message.contains("one address, or one per address family, expected"), message);
         }
     }
 }

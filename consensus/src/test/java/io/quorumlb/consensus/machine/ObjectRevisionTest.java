@@ -120,7 +120,7 @@ class ObjectRevisionTest {
         assertEquals(state.revision(), revision(ObjectKind.MEMBER, name));
         String message = refused(Cause.CHANGED, label(ObjectKind.MEMBER, name, "b"), seen);
         assertTrue(
-                message.startsWith("members[%s] was last changed by revision %d, %d was expected"
+                message.startsWith("members[%s] was last changed by revision %d, but %d was expected"
                         .formatted(name, state.revision(), seen)),
                 message);
     }
@@ -151,7 +151,7 @@ class ObjectRevisionTest {
     @Test
     void aWriteOfManyObjectsCannotExpectOne() {
         String message = refused(Cause.INVALID, new Command.Batch(List.of()), 7);
-        assertTrue(message.contains("only a write of one object"), message);
+        assertTrue(message.contains("applies only to a write of one object"), message);
     }
 
     @Test

@@ -145,7 +145,7 @@ class StateMachineTest {
         refused(
                 Cause.INVALID,
                 "member.static_mac",
-                "member 'be1' at the same address 10.20.0.2 has 02:00:00:00:00:07",
+                "member 'be1', which has the same address 10.20.0.2 and MAC address 02:00:00:00:00:07",
                 Command.setMemberMac("api", "be1", Optional.of(MacAddress.parse("02:00:00:00:00:08"))));
         done(Command.setMemberMac("api", "be1", Optional.empty()));
         done(Command.setMemberMac("web", "be1", Optional.of(MacAddress.parse("02:00:00:00:00:08"))));
@@ -201,11 +201,11 @@ class StateMachineTest {
     void whenAllIdsAreGivenNothingMoreIsMade() {
         configure();
         state = state.withLastIds(new LastIds(65_535, 65_535, 16_777_215, 65_535));
-        refused(Cause.INVALID, "segment.id", "all segment ids", segment("p3", "10.30.0.0/24"));
-        refused(Cause.INVALID, "pool.id", "all pool ids", pool("api"));
-        refused(Cause.INVALID, "member.id", "all member ids", member("web", "p2", "be2", "10.20.0.3:8080"));
+        refused(Cause.INVALID, "segment.id", "IDs are in use", segment("p3", "10.30.0.0/24"));
+        refused(Cause.INVALID, "pool.id", "IDs are in use", pool("api"));
+        refused(Cause.INVALID, "member.id", "IDs are in use", member("web", "p2", "be2", "10.20.0.3:8080"));
         state = StateMachine.apply(state, new Command.DeleteListener("www")).state();
-        refused(Cause.INVALID, "listener.id", "all listener ids", listener("web", "www", "192.0.2.10", 80));
+        refused(Cause.INVALID, "listener.id", "IDs are in use", listener("web", "www", "192.0.2.10", 80));
     }
 
     @Test
@@ -216,7 +216,7 @@ class StateMachineTest {
         refused(
                 Cause.STALE,
                 "feature_level",
-                "at feature level 2: it does not go back to 1",
+                "at feature level 2 and cannot go back to 1",
                 new Command.SetFeatureLevel(1));
         assertEquals(2, state.featureLevel());
         assertEquals(0, state.revision());
@@ -236,7 +236,7 @@ class StateMachineTest {
                 "10.30.0.2 is outside segment 'p2' (10.20.0.0/24)",
                 member("web", "p2", "be3", "10.30.0.2:8080"));
         done(pool("api"));
-        refused(Cause.INVALID, "listener.vip", "lies in segment 'p2'", listener("api", "api", "10.20.0.77", 80));
+        refused(Cause.INVALID, "listener.vip", "is inside segment 'p2'", listener("api", "api", "10.20.0.77", 80));
         refused(
                 Cause.ALREADY_EXISTS,
                 "listener.vip",
@@ -268,7 +268,7 @@ class StateMachineTest {
         refused(
                 Cause.INVALID,
                 "member.weight",
-                "member 10.20.0.12:8080 with weight 1 of 301 has less than one of 256 slots: at least 512 slots would do",
+                "member 10.20.0.12:8080 with weight 1 of 301 would get less than one of 256 slots: use at least 512 slots",
                 Command.setMemberWeight("small", "s1", 300));
         done(Command.setMemberWeight("small", "s1", 255));
         refused(Cause.INVALID, "member.weight", "less than one", member("small", "p2", "s3", "10.20.0.13:8080"));
@@ -318,10 +318,10 @@ class StateMachineTest {
     @Test
     void aGenerationHasTheNextNumberAndThePresentRevision() {
         configure();
-        refused(Cause.STALE, "generation.number", "1 is the next", generation(1, 0));
-        refused(Cause.STALE, "generation.number", "1 is the next", generation(1, 2));
+        refused(Cause.STALE, "generation.number", "the next is 1", generation(1, 0));
+        refused(Cause.STALE, "generation.number", "the next is 1", generation(1, 2));
         done(generation(1, 1));
-        refused(Cause.STALE, "generation.number", "2 is the next", generation(1, 1));
+        refused(Cause.STALE, "generation.number", "the next is 2", generation(1, 1));
         Command planned = generation(1, 2);
         done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         refused(Cause.STALE, "generation.revision", "planned from revision 4, now 5", planned);

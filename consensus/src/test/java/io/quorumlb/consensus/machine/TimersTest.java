@@ -272,11 +272,11 @@ class TimersTest {
     void onlyARiseIsRamped() {
         String less = refused(Cause.INVALID, new Command.RampWeight("web", "be1", 50, 9_000, 3))
                 .message();
-        assertTrue(less.contains("weight 50 is less than the 100 that member 'be1' may take now"), less);
+        assertTrue(less.contains("weight 50 is below the current ceiling 100 of member 'be1'"), less);
         for (int weight : new int[] {100, 101}) {
             String nothing = refused(Cause.INVALID, new Command.RampWeight("web", "be1", weight, 9_000, 3))
                     .message();
-            assertTrue(nothing.contains("nothing between"), nothing);
+            assertTrue(nothing.contains("too small to ramp"), nothing);
         }
         refused(Cause.INVALID, new Command.RampWeight("web", "be1", 1_001, 9_000, 3));
         refused(Cause.INVALID, new Command.RampWeight("web", "be1", 200, 999, 3));

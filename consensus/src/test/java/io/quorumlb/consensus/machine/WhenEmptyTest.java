@@ -99,7 +99,7 @@ class WhenEmptyTest {
         refused(
                 Cause.INVALID,
                 "listener.fallback_pool",
-                "fallback pool 'web' of listener 'www' is its own pool",
+                "fallback pool 'web' of listener 'www' is the listener's own pool",
                 fallBack("www", "web"));
         refused(
                 Cause.NOT_FOUND,
@@ -121,14 +121,14 @@ class WhenEmptyTest {
         refused(
                 Cause.INVALID,
                 "listener.fallback_pool",
-                "replies of 10.20.0.4:8080 to listener 'www' (tcp 80) could not be told from those to listener 'api'",
+                "replies from 10.20.0.4:8080 to listener 'www' (tcp 80) would be indistinguishable from those to listener 'api'",
                 fallBack("www", "busy"));
         done(fallBack("www", "sorry"));
-        refused(Cause.INVALID, "listener.fallback_pool", "replies of 10.20.0.3:8080", fallBack("api", "sorry"));
+        refused(Cause.INVALID, "listener.fallback_pool", "replies from 10.20.0.3:8080", fallBack("api", "sorry"));
         refused(
                 Cause.INVALID,
                 "listener.port",
-                "replies of 10.20.0.3:8080",
+                "replies from 10.20.0.3:8080",
                 listener("own", "sorry", "192.0.2.4", new EmptyPolicy.Drop()));
         done(new Command.SetWhenEmpty("www", new EmptyPolicy.Drop()));
         done(fallBack("api", "sorry"));
@@ -175,7 +175,7 @@ class WhenEmptyTest {
                 new Command.SetWhenEmpty("www", new EmptyPolicy.FailOpen()));
         state = before;
         done(new Command.SetFeatureLevel(1));
-        refused(Cause.LIMIT, "pool.slots", "524288 is the most", last);
+        refused(Cause.LIMIT, "pool.slots", "at most 524288 are allowed", last);
         done(new Command.SetWhenEmpty("www", new EmptyPolicy.FailOpen()));
         done(new Command.DeletePool("large0"));
         done(last);

@@ -76,7 +76,7 @@ class ManifestDiffTest {
     private static void reaches(ClusterState from, Manifest wanted) {
         switch (ManifestDiff.between(wanted, from.model(), Absent.DELETED, LabelSelector.ALL)) {
             case ManifestPlan.Rejected(var refused) ->
-                assertTrue(refused.message().contains("cannot become"), refused::message);
+                assertTrue(refused.message().contains("cannot change"), refused::message);
             case ManifestPlan.Changes changes -> {
                 ApplyResult applied = applied(from, changes);
                 switch (applied.outcome()) {
@@ -194,7 +194,7 @@ class ManifestDiffTest {
         fixed(
                 state,
                 "pools[web].slots",
-                "slots is 1024 and cannot become 2048 by a site: 'lbctl pool upgrade web --slots 2048 --plan'",
+                "a manifest cannot change slots from 1024 to 2048: preview the change with 'lbctl pool upgrade web --slots 2048 --plan'",
                 site(SEGMENT, larger, "10.20.0.2:80"));
         Pool older = TestObjects.pool(0, "web", HashAlgoVersion.V1, 1024, POOL.monitor());
         fixed(
@@ -217,6 +217,6 @@ class ManifestDiffTest {
         var twice = assertThrows(
                 IllegalArgumentException.class,
                 () -> new Manifest(List.of(SEGMENT, SEGMENT), List.of(), List.of(), List.of()));
-        assertEquals("site.segments: 'p2' is there twice, once expected", twice.getMessage());
+        assertEquals("site.segments: 'p2' is defined twice", twice.getMessage());
     }
 }

@@ -113,7 +113,7 @@ class UndoPlannerTest {
                 obstacles.forEach(obstacle -> {
                     assertEquals(0, obstacle.revision(), "nothing was changed since: " + obstacle);
                     assertTrue(
-                            obstacle.reason().contains("cannot become")
+                            obstacle.reason().contains("cannot change")
                                     || asked(before.model()).equals(asked(after.model())),
                             obstacle::reason);
                 });
@@ -230,7 +230,7 @@ class UndoPlannerTest {
         done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         long later = done(Command.setMemberWeight("web", "be1", 2));
         done(new Command.SetLabels(ObjectKind.MEMBER, "web/be1", Labels.NONE));
-        assertEquals(new UndoPlan.Conflict("weight of member web/be1 was changed since", later), obstacle(slip));
+        assertEquals(new UndoPlan.Conflict("weight of member web/be1 has changed since", later), obstacle(slip));
         undo(later);
         undo(slip);
         assertEquals(100, member("be1").weight());
@@ -241,10 +241,10 @@ class UndoPlannerTest {
     void anotherObjectOfTheNameStandsInTheWay() {
         long slip = done(new Command.DeleteMember("web", "be1"));
         long later = done(create("be1", "10.20.0.9:80"));
-        assertEquals(new UndoPlan.Conflict("there is another member web/be1 since", later), obstacle(slip));
+        assertEquals(new UndoPlan.Conflict("another member web/be1 has been created since", later), obstacle(slip));
         long changed = done(Command.setMemberWeight("web", "be2", 7));
         long gone = done(new Command.DeleteMember("web", "be2"));
-        assertEquals(new UndoPlan.Conflict("member web/be2 was deleted since", gone), obstacle(changed));
+        assertEquals(new UndoPlan.Conflict("member web/be2 has been deleted since", gone), obstacle(changed));
     }
 
     @Test
@@ -269,7 +269,7 @@ class UndoPlannerTest {
         assertEquals(Optional.of(Health.DOWN), state.heldHealth(member("be1").id()));
         assertEquals(1_060_000, state.timers().nextMillis().orElseThrow());
         long longer = done(new Command.HoldMember("web", "be1", Health.DOWN, 70_000, "a longer one"));
-        assertEquals(new UndoPlan.Conflict("hold of member web/be1 was changed since", longer), obstacle(held));
+        assertEquals(new UndoPlan.Conflict("hold of member web/be1 has changed since", longer), obstacle(held));
         done(new Command.DrainMember("web", "be2", OptionalLong.of(90_000)));
         long enabled = done(Command.setMemberAdmin("web", "be2", AdminState.ENABLED));
         undo(enabled);

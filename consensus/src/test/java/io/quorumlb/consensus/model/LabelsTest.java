@@ -131,7 +131,7 @@ class LabelsTest {
         String message =
                 String.valueOf(assertThrows(IllegalArgumentException.class, () -> LabelSelector.parse("a".repeat(1025)))
                         .getMessage());
-        assertEquals("selector of 1025 characters, at most 1024 are allowed", message);
+        assertEquals("selector has 1025 characters, at most 1024 are allowed", message);
     }
 
     private static LongStream seeds() {

@@ -34,8 +34,7 @@ class ChangedMonitorTest {
         assertEquals(
                 List.of(new Hold(
                         "mass-failure-held",
-                        "the changed health monitor fails be1, be2, be3, be4, 4 of 4 of the eligible weight: they stay"
-                                + " until they pass it, it is changed again or it is overridden")),
+                        "the changed health monitor fails be1, be2, be3, be4 (4 of 4 of the eligible weight): they stay eligible until they pass it, the monitor is changed again or the guard is overridden")),
                 held.holds());
         assertTrue(held.isPersistentHealthHold());
     }

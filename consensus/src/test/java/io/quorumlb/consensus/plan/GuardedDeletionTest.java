@@ -48,9 +48,7 @@ class GuardedDeletionTest {
     void theLastMemberThatServesStays() {
         PoolFixture web = served(1);
         assertEquals(
-                "disruption-held: deleting be1 would move 1024 of 1024 slots of pool 'web', more than 60 %, and leave"
-                        + " nobody to take traffic: have others take traffic first; 'lbctl pool override web --guard"
-                        + " disruption' lets it pass once",
+                "disruption-held: deleting be1 would move 1024 of 1024 slots of pool 'web' (limit 60 %) and leave no member to receive traffic: bring other members into service first, or run 'lbctl pool override web --guard disruption' to allow this once",
                 refused(web, delete(1)));
     }
 
@@ -71,14 +69,14 @@ class GuardedDeletionTest {
         web.apply(delete(1));
         assertTrue(refused(web, delete(2)).contains("be1, be2"), "before the first has left the table");
         web.commit();
-        assertTrue(refused(web, delete(2)).contains("leave nobody"), "and after it has");
+        assertTrue(refused(web, delete(2)).contains("leave no member"), "and after it has");
     }
 
     @Test
     void aBatchIsAskedAsOne() {
         PoolFixture web = served(3);
         String words = refused(web, new Command.Batch(List.of(delete(1), delete(3))));
-        assertTrue(words.contains("deleting be1, be3") && words.contains("leave be2 to take traffic"), words);
+        assertTrue(words.contains("deleting be1, be3") && words.contains("leave be2 to receive traffic"), words);
     }
 
     @Test
@@ -86,7 +84,7 @@ class GuardedDeletionTest {
         PoolFixture web = served(1);
         web.drain(1);
         assertEquals(List.of("disruption-held"), web.held());
-        assertTrue(refused(web, delete(1)).contains("leave nobody"));
+        assertTrue(refused(web, delete(1)).contains("leave no member"));
     }
 
     @Test
@@ -123,9 +121,7 @@ class GuardedDeletionTest {
         web.apply(new Command.CreatePool(TestObjects.pool(
                 0, "green", HashAlgoVersion.V2, 1024, web.pool().monitor())));
         assertEquals(
-                "disruption-held: nobody in pool 'green' takes traffic, 2 members of the present pool do, and listener 'www'"
-                        + " would lose them: have members of 'green' take traffic first; 'lbctl pool override green"
-                        + " --guard disruption' lets it pass once",
+                "disruption-held: pool 'green' has no eligible members, and the 2 eligible members of the current pool would stop serving listener 'www': wait until 'green' has eligible members, or run 'lbctl pool override green --guard disruption' to allow this once",
                 refused(web, www("green")));
         SortedSet<Guard> guards = new TreeSet<>(List.of(Guard.DISRUPTION));
         web.apply(new Command.OverrideGuards("green", new GuardOverride(guards, 0)));

@@ -174,7 +174,7 @@ class PoolUpgradeTest {
                 assertInstanceOf(Outcome.Rejected.class, apply(late)).cause());
         Outcome again = apply(new Command.CancelPoolUpgrade("web"));
         assertEquals(
-                "no upgrade of pool 'web' waits: it has algorithm V2 and 1024 slots",
+                "pool 'web' has no pending upgrade: it uses algorithm V2 and 1024 slots",
                 assertInstanceOf(Outcome.Rejected.class, again).message());
     }
 
@@ -192,7 +192,7 @@ class PoolUpgradeTest {
     @Test
     void whatCannotBeBuiltIsRefusedAtOnce() {
         assertEquals(
-                "slots 1000: a power of two in 256..65536 expected",
+                "slots 1000: expected a power of two in 256..65536",
                 assertInstanceOf(Outcome.Rejected.class, asked(HashAlgoVersion.V2, 1000))
                         .message());
         web.apply(Command.setMemberWeight("web", "be1", 300));
@@ -213,7 +213,7 @@ class PoolUpgradeTest {
         assertEquals(1024, after.upgrade().orElseThrow().slots());
         assertEquals(HashAlgoVersion.V2, after.upgrade().orElseThrow().algorithm());
         var nothing = assertInstanceOf(UndoPlan.Blocked.class, UndoPlanner.of(state(), state().revision()));
-        assertTrue(nothing.conflicts().getFirst().reason().contains("take that one back"));
+        assertTrue(nothing.conflicts().getFirst().reason().contains("revert that revision instead"));
     }
 
     @Test

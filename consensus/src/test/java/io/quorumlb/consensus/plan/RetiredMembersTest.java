@@ -225,7 +225,7 @@ class RetiredMembersTest {
         assertTrue(moves > 0, "another base moves slots");
         refused(
                 Cause.LIMIT,
-                "moves %d of %d slots, allowed are %d".formatted(moves, SLOTS, moves - 1),
+                "would move %d of %d slots, but the limit is %d".formatted(moves, SLOTS, moves - 1),
                 new Command.CompactPool("web", moves - 1));
         done(new Command.CompactPool("web", moves));
         Movement movement = plan();
@@ -319,7 +319,7 @@ class RetiredMembersTest {
             done(Command.setMemberWeight("web", "be" + i, 1000));
         }
         refused(Cause.INVALID, "10.20.0.6:8080 with weight 1 of 5001", create("be6", "10.20.0.6:8080", 1));
-        refused(Cause.INVALID, "at least 8192 slots would do", create("be6", "10.20.0.6:8080", 1));
+        refused(Cause.INVALID, "use at least 8192 slots", create("be6", "10.20.0.6:8080", 1));
         create("be6", 6, 1000);
         refused(Cause.INVALID, "weight 1 of 5001", Command.setMemberWeight("web", "be6", 1));
         done(Command.setMemberWeight("web", "be6", 0));

@@ -98,14 +98,14 @@ class FailingDiskTest {
                 written++;
                 cluster.commit(TestCluster.segment(written));
             }
-            assertFailed(full, "the log in " + full.settings().directory(), "No space left", "make room on its disk");
+            assertFailed(full, "the Raft log in " + full.settings().directory(), "No space left", "free space on the disk");
             full.close();
             written++;
             cluster.commit(TestCluster.segment(written));
 
             var refused = assertThrows(RaftStartException.class, full::open);
             assertEquals(LogFault.DISK, refused.fault());
-            assertTrue(String.valueOf(refused.getMessage()).contains("leave the log where it is"), refused::toString);
+            assertTrue(String.valueOf(refused.getMessage()).contains("do not move or delete the log"), refused::toString);
             assertEquals(
                     Optional.ofNullable(refused.getMessage()),
                     LogDisk.checkWritable(full.settings().directory()));
@@ -126,7 +126,7 @@ class FailingDiskTest {
             cluster.commit(TestCluster.segment(1));
             disk.makeReadOnly();
             node.await("failed", it -> failure(it).isPresent());
-            assertFailed(node, "ead-only", "'dmesg' says why");
+            assertFailed(node, "ead-only", "'dmesg' shows why");
             node.close();
             cluster.commit(TestCluster.segment(2));
             var refused = assertThrows(RaftStartException.class, node::open);

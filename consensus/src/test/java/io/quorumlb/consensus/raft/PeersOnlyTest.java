@@ -53,6 +53,6 @@ class PeersOnlyTest {
 
     private static void refused(Executable call) {
         String said = String.valueOf(assertThrows(Exception.class, call));
-        assertTrue(said.contains("only Raft peers are served here"), said);
+        assertTrue(said.contains("this port serves only Raft peers"), said);
     }
 }

@@ -49,7 +49,7 @@ class PoisonTest {
     }
 
     private static boolean toldOfTheFailure(TestNode node) {
-        return toldOf(node, "cannot be applied");
+        return toldOf(node, "cannot apply Raft log entry");
     }
 
     private static boolean toldOf(TestNode node, String part) {
@@ -69,7 +69,7 @@ class PoisonTest {
                     "told of the level",
                     node -> toldOf(
                             node,
-                            "the cluster is at feature level %d, this version knows %d; start a version that knows it"
+                            "the cluster is at feature level %d, but this version supports only %d; start a version that supports it"
                                     .formatted(next, FeatureLevel.known())));
         }
     }

@@ -112,7 +112,7 @@ class StartFailureTest {
         int port = TestCluster.settings(N1, peers, directory).port();
         try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             String message = refused(directory, LogFault.OTHER);
-            assertTrue(message.startsWith("Raft cannot listen at 127.0.0.1:" + port), message);
+            assertTrue(message.startsWith("Raft cannot listen on 127.0.0.1:" + port), message);
         }
     }
 
@@ -120,14 +120,14 @@ class StartFailureTest {
     void anAddressOfAnotherMachineIsNamed() throws Exception {
         peers.put(N1, "192.0.2.1:7000");
         String message = refused(directory, LogFault.OTHER);
-        assertTrue(message.startsWith("Raft cannot listen at 192.0.2.1:7000"), message);
+        assertTrue(message.startsWith("Raft cannot listen on 192.0.2.1:7000"), message);
     }
 
     @Test
     void aDirectoryThatCannotBeMadeIsNamed() throws Exception {
         Path file = Files.writeString(directory.resolve("file"), "not a directory");
         String message = refused(file.resolve("raft"), LogFault.DISK);
-        assertTrue(message.startsWith("the log in " + file.resolve("raft") + " cannot be written"), message);
+        assertTrue(message.startsWith("cannot write the Raft log in " + file.resolve("raft")), message);
     }
 
     @Test
@@ -139,7 +139,7 @@ class StartFailureTest {
             assertFalse(used.equals(peers));
             before = keepingTheJvm().collect(Collectors.toSet());
             String message = refused(directory, LogFault.OTHER);
-            assertTrue(message.startsWith("the log in " + directory + " is in use"), message);
+            assertTrue(message.startsWith("the Raft log in " + directory + " is in use"), message);
         }
     }
 
@@ -152,10 +152,10 @@ class StartFailureTest {
         damage(changed);
         String message = refused(log, LogFault.STORED);
         assertTrue(
-                message.startsWith("the log in %s cannot be read: %s is damaged at byte ".formatted(log, changed)),
+                message.startsWith("cannot read the Raft log in %s: %s is damaged at byte ".formatted(log, changed)),
                 message);
-        assertTrue(message.contains("Type 'lbnode reset' here"), message);
-        assertTrue(message.contains("'lbctl node replace n1' on another one"), message);
+        assertTrue(message.contains("Run 'lbnode reset' here"), message);
+        assertTrue(message.contains("'lbctl node replace n1' on another node"), message);
 
         // Ratis would go on without what the node has forgotten.
         log = copy("shorter");
@@ -168,14 +168,14 @@ class StartFailureTest {
             file.truncate(file.size() - 1);
         }
         message = refused(log, LogFault.STORED);
-        assertTrue(message.contains(closed + " has become shorter: its last 1 entries are gone"), message);
+        assertTrue(message.contains(closed + " is truncated: its last 1 entries are missing"), message);
 
         log = copy("snapshot");
         for (Path snapshot : files(log, "snapshot\\.[0-9_]+")) {
             damage(snapshot);
         }
         message = refused(log, LogFault.STORED);
-        assertTrue(message.contains("is damaged: its checksum is not the stored one"), message);
+        assertTrue(message.contains("is damaged: checksum mismatch"), message);
 
         // Ratis would start and never apply an entry again.
         log = copy("none");
@@ -183,7 +183,7 @@ class StartFailureTest {
             Files.delete(snapshot);
         }
         message = refused(log, LogFault.STORED);
-        assertTrue(message.contains(" has no snapshot with what was before entry "), message);
+        assertTrue(message.contains(" has no snapshot of the state before entry "), message);
     }
 
     /** Before its first snapshot a node has all in its log. */
@@ -217,7 +217,7 @@ class StartFailureTest {
         String message = refused(directory.resolve("n1"), LogFault.OTHER);
         assertTrue(
                 message.contains(
-                        "the cluster is at feature level %d, this version knows %d; start a version that knows it"
+                        "the cluster is at feature level %d, but this version supports only %d; start a version that supports it"
                                 .formatted(next, FeatureLevel.known())),
                 message);
     }

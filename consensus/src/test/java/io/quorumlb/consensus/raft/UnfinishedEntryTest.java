@@ -97,13 +97,13 @@ class UnfinishedEntryTest {
 
         Path late = Files.write(log.resolve("log_inprogress_" + (next + 2)), entries);
         assertEquals(
-                "%s has no file with the entries %d to %d".formatted(log, next, next + 1),
+                "%s has no segment with entries %d to %d".formatted(log, next, next + 1),
                 assertThrows(DamagedLogException.class, () -> LogFiles.prepare(node))
                         .getMessage());
 
         Path early = Files.move(late, log.resolve("log_inprogress_1"));
         assertEquals(
-                early + " begins with entry 1, which another file has too",
+                early + " begins with entry 1, which is also in another segment",
                 assertThrows(DamagedLogException.class, () -> LogFiles.prepare(node))
                         .getMessage());
     }

@@ -76,7 +76,7 @@ class EveryCommandTest {
                 String message =
                         String.valueOf(assertThrows(UnreadableEntryException.class, () -> EntryCodec.fromWire(entry))
                                 .getMessage());
-                assertTrue(message.contains("is no change of configured objects"), message);
+                assertTrue(message.contains("is not a configuration edit"), message);
             }
         });
     }

@@ -87,7 +87,7 @@ class FeatureLevelsTest {
     void aLevelThatThisVersionDoesNotKnowIsNotRead() {
         int next = FeatureLevel.known() + 1;
         String sentence =
-                "the cluster is at feature level %d, this version knows %d".formatted(next, FeatureLevel.known());
+                "the cluster is at feature level %d, but this version supports only %d".formatted(next, FeatureLevel.known());
         var entry = LogEntry.newBuilder().setSetFeatureLevel(next).build();
         assertEquals(
                 sentence,
