@@ -113,7 +113,8 @@ class IdempotentWritesTest {
         done(write("b", enable, Duration.ZERO, OptionalLong.of(state.revision())));
         String message = refused(Cause.CHANGED, write("c", drain, Duration.ZERO, OptionalLong.of(revision)))
                 .message();
-        assertTrue(message.contains("at revision " + state.revision() + ", but " + revision + " was expected"), message);
+        assertTrue(
+                message.contains("at revision " + state.revision() + ", but " + revision + " was expected"), message);
         // The write that made the revision is answered all the same.
         done(write("b", enable, Duration.ZERO, OptionalLong.of(state.revision() - 1)));
     }

@@ -251,7 +251,11 @@ class ListenersTest {
                 listener("www", pool, foreign, "tcp 80"));
         done(listener("www", pool, own, "tcp 80"));
         String stranger = four ? "[fd00:20::9]:80" : "10.20.0.9:80";
-        refused(Cause.INVALID, "member.address", "a pool and its listeners must use one address family", member(pool, stranger));
+        refused(
+                Cause.INVALID,
+                "member.address",
+                "a pool and its listeners must use one address family",
+                member(pool, stranger));
         done(member(pool, four ? "10.20.0.9:80" : "[fd00:20::9]:80"));
     }
 

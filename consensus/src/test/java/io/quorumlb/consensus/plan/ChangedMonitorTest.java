@@ -32,9 +32,10 @@ class ChangedMonitorTest {
         web.see(PoolFixture.DOWN, 1, 2, 3, 4);
         var held = assertInstanceOf(Plan.Held.class, web.plan());
         assertEquals(
-                List.of(new Hold(
-                        "mass-failure-held",
-                        "the changed health monitor fails be1, be2, be3, be4 (4 of 4 of the eligible weight): they stay eligible until they pass it, the monitor is changed again or the guard is overridden")),
+                List.of(
+                        new Hold(
+                                "mass-failure-held",
+                                "the changed health monitor fails be1, be2, be3, be4 (4 of 4 of the eligible weight): they stay eligible until they pass it, the monitor is changed again or the guard is overridden")),
                 held.holds());
         assertTrue(held.isPersistentHealthHold());
     }

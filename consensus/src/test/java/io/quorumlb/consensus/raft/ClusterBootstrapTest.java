@@ -86,7 +86,8 @@ class ClusterBootstrapTest {
         var header = new BackupHeader("test", "n1", Instant.EPOCH, 7, 1, FeatureLevel.known() + 1, List.of());
         var newer = BackupFile.of(header, new byte[0]);
         var refusal = assertThrows(IOException.class, () -> ClusterBootstrap.restore(directory.resolve("n1"), newer));
-        assertTrue(String.valueOf(refusal.getMessage()).startsWith("was written by a newer version: it needs feature level"));
+        assertTrue(String.valueOf(refusal.getMessage())
+                .startsWith("was written by a newer version: it needs feature level"));
         assertFalse(StoppedLog.exists(directory.resolve("n1")));
         assertEquals(ClusterBootstrap.INITIAL, ClusterBootstrap.read(directory.resolve("n1")));
     }

@@ -98,14 +98,16 @@ class FailingDiskTest {
                 written++;
                 cluster.commit(TestCluster.segment(written));
             }
-            assertFailed(full, "the Raft log in " + full.settings().directory(), "No space left", "free space on the disk");
+            assertFailed(
+                    full, "the Raft log in " + full.settings().directory(), "No space left", "free space on the disk");
             full.close();
             written++;
             cluster.commit(TestCluster.segment(written));
 
             var refused = assertThrows(RaftStartException.class, full::open);
             assertEquals(LogFault.DISK, refused.fault());
-            assertTrue(String.valueOf(refused.getMessage()).contains("do not move or delete the log"), refused::toString);
+            assertTrue(
+                    String.valueOf(refused.getMessage()).contains("do not move or delete the log"), refused::toString);
             assertEquals(
                     Optional.ofNullable(refused.getMessage()),
                     LogDisk.checkWritable(full.settings().directory()));

@@ -86,8 +86,8 @@ class FeatureLevelsTest {
     @Test
     void aLevelThatThisVersionDoesNotKnowIsNotRead() {
         int next = FeatureLevel.known() + 1;
-        String sentence =
-                "the cluster is at feature level %d, but this version supports only %d".formatted(next, FeatureLevel.known());
+        String sentence = "the cluster is at feature level %d, but this version supports only %d"
+                .formatted(next, FeatureLevel.known());
         var entry = LogEntry.newBuilder().setSetFeatureLevel(next).build();
         assertEquals(
                 sentence,

@@ -68,7 +68,9 @@ public final class ConfigPlanner {
 
     private WritePlan plan(Origin origin, boolean dryRun, Function<PlanContext, WritePlan> handler)
             throws InterruptedException {
-        catchUp(origin.expectedRevision().orElse(0));
+        catchUp(Math.max(
+                origin.expectedRevision().orElse(0),
+                origin.expectedObjectRevision().orElse(0)));
         return threads.compute(() -> handler.apply(new PlanContext(watch.current(), origin, dryRun, clock.get())));
     }
 

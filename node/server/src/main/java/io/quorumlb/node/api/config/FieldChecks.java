@@ -2,6 +2,9 @@ package io.quorumlb.node.api.config;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.FieldMaskUtil;
+import io.quorumlb.consensus.model.MemberFields;
+import io.quorumlb.consensus.model.ObjectField;
+import io.quorumlb.consensus.model.PoolFields;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.node.api.request.RequestDefaults;
 import io.quorumlb.proto.v1.HashAlgorithm;
@@ -14,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Finds all invalid fields of one object. The model's constructors stop at the first error, so the fields are copied into
@@ -50,7 +54,9 @@ final class FieldChecks {
                                                 pool.getMonitor().getIntervalMillis() == 0 ? 0 : INTERVAL_MAX_MILLIS))
                                 .build(),
                         sample -> ModelCodec.fromWire(RequestDefaults.fill((Pool) sample)),
-                        List.of(
+                        withUpdatable(
+                                PoolFields.ALL,
+                                PoolFields.MONITOR,
                                 "name",
                                 "slots",
                                 "monitor.type,monitor.payload,monitor.expect,monitor.silence_up",
@@ -66,11 +72,7 @@ final class FieldChecks {
                                 "monitor.timeout_millis",
                                 "monitor.fast_interval_millis",
                                 "monitor.rise",
-                                "monitor.fall",
-                                "guards",
-                                "min_eligible",
-                                "follow,port",
-                                "labels"));
+                                "monitor.fall"));
             case Member member ->
                 check(
                         member,
@@ -79,7 +81,7 @@ final class FieldChecks {
                                 .setAddress("192.0.2.1:80")
                                 .build(),
                         sample -> ModelCodec.fromWire((Member) sample),
-                        List.of("name", "address", "weight", "static_mac", "labels"));
+                        withUpdatable(MemberFields.ALL, MemberFields.CEILING, "name", "address"));
             case Listener listener ->
                 check(
                         listener,
@@ -100,6 +102,17 @@ final class FieldChecks {
                                 "labels"));
             default -> Map.of();
         };
+    }
+
+    /** Returns the given groups, followed by one group for each updatable field except the excluded one. */
+    private static <T> List<String> withUpdatable(
+            List<ObjectField<T, ?>> fields, ObjectField<T, ?> excluded, String... groups) {
+        return Stream.concat(
+                        Stream.of(groups),
+                        fields.stream()
+                                .filter(field -> !field.equals(excluded))
+                                .map(field -> String.join(",", field.paths())))
+                .toList();
     }
 
     private static Map<String, String> check(

@@ -1,6 +1,8 @@
 package io.quorumlb.node.api.config;
 
+import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.MemberFields;
 import io.quorumlb.consensus.model.Model;
@@ -52,7 +54,9 @@ final class UpdateHandler {
                 pool.name(), Commands.validated("pool", () -> PoolCodec.patch(merged, mask.wholeFields())));
         ConfigChange change = context.simulate(command(context, update, update.split()));
         List<ObjectChange> objects = change.objects();
-        return change.plan(
+        return plan(
+                change,
+                pool,
                 UpdatePoolResponse.newBuilder().addAllChanges(objects).addAllPools(change.pools(objects)));
     }
 
@@ -83,11 +87,19 @@ final class UpdateHandler {
         var update = new Command.UpdateMember(pool.name(), member.name(), patch);
         ConfigChange change = context.simulate(command(context, update, update.split()));
         List<ObjectChange> objects = change.objects();
-        return change.plan(UpdateMemberResponse.newBuilder()
-                .addAllChanges(objects)
-                .addAllPools(change.pools(objects))
-                .addAllWarnings(warnings(pool, member, patch))
-                .addAllWarnings(change.warnings()));
+        return plan(
+                change,
+                member,
+                UpdateMemberResponse.newBuilder()
+                        .addAllChanges(objects)
+                        .addAllPools(change.pools(objects))
+                        .addAllWarnings(warnings(pool, member, patch))
+                        .addAllWarnings(change.warnings()));
+    }
+
+    private static WritePlan plan(ConfigChange change, ConfigObject target, Message.Builder response) {
+        WritePlan plan = change.plan(response);
+        return change.command() instanceof Command.Batch ? plan : plan.validWhileUnchanged(target);
     }
 
     private static List<String> warnings(Pool pool, Member member, Patch<Member> patch) {

@@ -51,7 +51,8 @@ public final class UpdateMask {
             if (!updatable.contains(head(path))) {
                 throw ApiErrors.invalid(FIELD, "update_mask: '%s' cannot be updated: use %s".formatted(path, choices));
             }
-            if (!isMapKey(path) && !FieldMaskUtil.isValid(values.getDescriptorForType(), path)) {
+            boolean isField = !path.endsWith(".") && FieldMaskUtil.isValid(values.getDescriptorForType(), path);
+            if (!isField && !isMapKey(path)) {
                 throw ApiErrors.invalid(FIELD, "update_mask: '%s' is not a field".formatted(path));
             }
         }

@@ -112,7 +112,7 @@ public final class WriteExecutor {
 
     private Command.Requested entry(WritePlan plan, Origin origin, String levelOneDigest) {
         ClusterState cluster = watch.current().cluster();
-        Origin expecting = origin.expectedRevision().isPresent() ? origin : origin.withExpectedRevision(plan.basis());
+        Origin expecting = plan.withPrecondition(origin);
         if (cluster.featureLevel() < REQUESTS_SINCE) {
             // A retry may reach a node of the earlier release, which must compute the same digest.
             return new Command.Requested(

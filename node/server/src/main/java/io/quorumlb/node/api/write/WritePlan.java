@@ -2,6 +2,8 @@ package io.quorumlb.node.api.write;
 
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Origin;
+import io.quorumlb.consensus.model.ConfigObject;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -12,22 +14,40 @@ import java.util.OptionalLong;
  * @param response the response without id and revision; empty if it has no other fields
  * @param basis the revision that the command is valid for; if another write commits first, the request is planned
  *     again. Empty if the command is valid at any revision
+ * @param objectBasis the revision of the command's target object; if present, only writes to that object invalidate the plan
  * @param object the changed objects, for the audit record; empty if the request names them
  */
-public record WritePlan(Command command, Optional<Message> response, OptionalLong basis, String object) {
+public record WritePlan(
+        Command command, Optional<Message> response, OptionalLong basis, OptionalLong objectBasis, String object) {
     public static WritePlan of(Command command) {
-        return new WritePlan(command, Optional.empty(), OptionalLong.empty(), "");
+        return new WritePlan(command, Optional.empty(), OptionalLong.empty(), OptionalLong.empty(), "");
     }
 
     public static WritePlan of(Command command, Message response) {
-        return new WritePlan(command, Optional.of(response), OptionalLong.empty(), "");
+        return new WritePlan(command, Optional.of(response), OptionalLong.empty(), OptionalLong.empty(), "");
     }
 
     public WritePlan validAt(long revision) {
-        return new WritePlan(command, response, OptionalLong.of(revision), object);
+        return new WritePlan(command, response, OptionalLong.of(revision), objectBasis, object);
     }
 
     public WritePlan withObjects(String objects) {
-        return new WritePlan(command, response, basis, objects);
+        return new WritePlan(command, response, basis, objectBasis, objects);
+    }
+
+    /** Narrows the basis to the command's target object, so that writes to other objects do not force a new plan. */
+    public WritePlan validWhileUnchanged(ConfigObject target) {
+        return new WritePlan(
+                command, response, basis, OptionalLong.of(target.meta().revision()), object);
+    }
+
+    /** Returns the origin with this plan's precondition, unless the caller has set one of the same kind. */
+    Origin withPrecondition(Origin origin) {
+        if (objectBasis.isPresent()) {
+            return origin.expectedObjectRevision().isPresent()
+                    ? origin
+                    : origin.withExpectedObjectRevision(objectBasis);
+        }
+        return origin.expectedRevision().isPresent() ? origin : origin.withExpectedRevision(basis);
     }
 }
