@@ -201,7 +201,7 @@ class ApiCredentialsTest {
     @CsvSource({
         "Basic deploy, the authorization header is not 'Bearer TOKEN'",
         "deploy, the authorization header is not 'Bearer TOKEN'",
-        "'Bearer ', 'the token has 0 characters, 1..4096 expected'"
+        "'Bearer ', 'the token has 0 characters, expected 1..4096'"
     })
     void otherHeadersAreNoTokens(String header, String reason) {
         assertEquals(reason, reason(token(header)));
@@ -209,7 +209,7 @@ class ApiCredentialsTest {
 
     @Test
     void aLongTokenIsNotEvenLookedAt() {
-        assertEquals("the token has 5000 characters, 1..4096 expected", reason(token("Bearer " + "a".repeat(5_000))));
+        assertEquals("the token has 5000 characters, expected 1..4096", reason(token("Bearer " + "a".repeat(5_000))));
     }
 
     @Test

@@ -130,7 +130,7 @@ class HttpEndpointTest {
         });
         HttpResponse<String> answer = get("/metrics");
         assertEquals(500, answer.statusCode());
-        assertTrue(answer.body().startsWith("this is a defect"), answer.body());
+        assertTrue(answer.body().startsWith("internal error"), answer.body());
         assertEquals(200, get("/healthz").statusCode());
     }
 

@@ -173,7 +173,7 @@ class LogOverTlsTest {
             assertTrue(first.refused.stream()
                     .filter(LogOverTlsTest::impostor)
                     .allMatch(refused ->
-                            refused.message().equals("it says it is node 'n3', its certificate is that of node 'n2'")));
+                            refused.message().equals("the caller claims to be node 'n3', but its certificate is for node 'n2'")));
             assertEquals(0, impostor.revision());
         }
         commit(2);

@@ -115,7 +115,7 @@ class PeerPortsTest {
     @ValueSource(strings = {"raft", "peer"})
     void strangersAreRefusedCountedAndNamed(String port) throws Exception {
         TlsCaller.plainText(address(port));
-        assertRefused(port, PeerRejectionReason.PLAIN_TEXT, "it speaks plain text, this node takes TLS only");
+        assertRefused(port, PeerRejectionReason.PLAIN_TEXT, "the peer uses plaintext, but this node requires TLS");
         TlsCaller.refused(address(port), ca, Optional.empty());
         assertRefused(port, PeerRejectionReason.CERTIFICATE, "Empty client certificate chain");
         TlsCaller.refused(address(port), other, Optional.of("stranger"));
@@ -143,7 +143,7 @@ class PeerPortsTest {
     void whoEndsTheHandshakeItselfIsNoStranger(String port) throws Exception {
         TlsCaller.distrusting(address(port), ca, "n2");
         TlsCaller.plainText(address(port));
-        assertRefused(port, PeerRejectionReason.PLAIN_TEXT, "it speaks plain text, this node takes TLS only");
+        assertRefused(port, PeerRejectionReason.PLAIN_TEXT, "the peer uses plaintext, but this node requires TLS");
     }
 
     private void assertRefused(String port, PeerRejectionReason reason, String message) {

@@ -48,7 +48,7 @@ class StartupGateTest {
         assertEquals(503, answer.statusCode());
         assertTrue(
                 answer.body()
-                        .startsWith("not ready: waiting for its disk: the log in %s cannot be written ("
+                        .startsWith("not ready: waiting for its disk: cannot write the Raft log in %s ("
                                 .formatted(data.resolve("raft"))),
                 answer.body());
         assertTrue(waiting.isAlive());

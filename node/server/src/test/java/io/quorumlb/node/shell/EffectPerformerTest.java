@@ -203,7 +203,7 @@ class EffectPerformerTest {
             assertInstanceOf(NodeEvent.PeerProbeNotSent.class, next());
             performer.accept(new NodeEffect.ResolveNeighbours(List.of()));
             assertInstanceOf(NodeEvent.NeighbourRequestsNotSent.class, next());
-            assertEquals(List.of("Propose", "ReadBarrier", "LookAtPath", "AskNeighbours"), failed);
+            assertEquals(List.of("Propose", "ReadBarrier", "ProbePeerPath", "ResolveNeighbours"), failed);
             performer.accept(new NodeEffect.ConnectNodes(new TreeMap<>()));
             performer.accept(new NodeEffect.ReadNetwork());
             performer.accept(new NodeEffect.ReadNetwork());

@@ -43,7 +43,7 @@ class NodeLoopTest {
             assertNotNull(effects.poll(30, TimeUnit.SECONDS), "it runs");
             slept.set(Duration.ofHours(8).toNanos());
             String said = said(effects, "node-paused");
-            assertTrue(said.startsWith("node stood still for 288"), said);
+            assertTrue(said.startsWith("process paused for 288"), said);
         } finally {
             loop.interrupt();
             loop.join();
