@@ -45,9 +45,9 @@ final class DevCluster implements AutoCloseable {
                 ids,
                 // In-process messages have a negligible but non-zero delay.
                 (from, to) -> faults.partitioned(from, to) ? Optional.empty() : Optional.of(Duration.ofNanos(50_000)));
-        var site = new DevNode.Shared(ids, ports, logs, faults);
+        var shared = new DevNode.Shared(ids, ports, logs, faults);
         for (NodeId id : ids) {
-            nodes.put(id, new DevNode(id, nodes.size() + 1, site, self -> new DevEndpoint(self, this)));
+            nodes.put(id, new DevNode(id, nodes.size() + 1, shared, self -> new DevEndpoint(self, this)));
         }
     }
 

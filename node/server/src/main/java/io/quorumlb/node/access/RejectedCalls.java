@@ -70,7 +70,7 @@ final class RejectedCalls {
         if (logged) {
             LOG.warn(
                     "call {} status={} caller='{}' address={} method={} object='{}' times={}: {}",
-                    record.getStatus().equals("OK") ? "served" : "refused",
+                    record.getStatus().equals("OK") ? "served" : "rejected",
                     record.getStatus(),
                     record.getCaller(),
                     record.getAddress(),

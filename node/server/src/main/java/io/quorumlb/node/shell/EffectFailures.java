@@ -65,9 +65,9 @@ final class EffectFailures {
                                 target.memberId(),
                                 target.number(),
                                 "internal error in the probe of %s: %s".formatted(target.destination(), error));
-                    case NodeEffect.ProbePeerPath look ->
+                    case NodeEffect.ProbePeerPath probe ->
                         new NodeEvent.PeerProbeNotSent(
-                                "internal error in the probe of node %s: %s".formatted(look.node(), error));
+                                "internal error in the probe of node %s: %s".formatted(probe.node(), error));
                     case NodeEffect.Propose(var command) ->
                         new NodeEvent.ProposalFinished(command, new ProposeOutcome.Unknown("internal error: " + error));
                     case NodeEffect.ReadBarrier _ -> new NodeEvent.BarrierFinished(false);

@@ -172,8 +172,8 @@ class LogOverTlsTest {
             LogNode.await("refused", () -> first.refused.stream().anyMatch(LogOverTlsTest::impostor));
             assertTrue(first.refused.stream()
                     .filter(LogOverTlsTest::impostor)
-                    .allMatch(refused ->
-                            refused.message().equals("the caller claims to be node 'n3', but its certificate is for node 'n2'")));
+                    .allMatch(refused -> refused.message()
+                            .equals("the caller claims to be node 'n3', but its certificate is for node 'n2'")));
             assertEquals(0, impostor.revision());
         }
         commit(2);

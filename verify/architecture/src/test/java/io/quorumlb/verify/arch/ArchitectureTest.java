@@ -62,7 +62,7 @@ class ArchitectureTest {
     /** Classes that META-INF/services or logback.xml load by name. */
     private static final SortedSet<String> PROVIDERS = new TreeSet<>(List.of(
             "io.quorumlb.consensus.raft.RaftMetrics",
-            "io.quorumlb.node.dev.DevModeProvider",
+            "io.quorumlb.node.dev.DevProgram",
             "io.quorumlb.node.runtime.LogQuota"));
 
     private static final Pattern VAGUE_NAMES =

@@ -81,9 +81,9 @@ final class NodeChangesIT {
         n3.run("/opt/site/controller", "stop");
         n3.run("/opt/quorumlb/lbnode/bin/lbnode", "reset", "--node", "n3");
         n3.run("/opt/site/controller", "start");
-        awaitLog(site, "it had a log there, which is gone; run 'lbctl node replace n3'");
-        assertTrue(
-                n3.shell("curl -s http://127.0.0.1:7480/readyz").contains("not ready: waits to be taken into cluster"));
+        awaitLog(site, "this node's Raft log is missing; run 'lbctl node replace n3'");
+        assertTrue(n3.shell("curl -s http://127.0.0.1:7480/readyz")
+                .contains("not ready: waiting to be admitted to cluster"));
         lbctl(site, "node", "replace", "n3");
         awaitVote(site, "n3");
         site.awaitConverged(Site.ALL, LIMIT);

@@ -32,7 +32,7 @@ final class RecoveredClusterIT {
         var alone = Waiting.start();
         last.run("/opt/site/controller", "stop");
         String said = last.run("lbnode", "recover", "--cluster", "quorumlb-site", "--lost", String.join(",", lost));
-        assertTrue(said.contains("Node n1 is a cluster of its own"), said);
+        assertTrue(said.contains("Node n1 will start as a single-node cluster"), said);
         last.run("/opt/site/controller", "start");
         awaitWords(last, "CONVERGED 1/1", "lbctl", "cluster", "status");
         alone.until("every client is served", LIMIT, () -> {
@@ -50,7 +50,7 @@ final class RecoveredClusterIT {
             last.run("lbctl", "node", "add", node, "--address", site.api(node).address());
             back.run("/opt/site/controller", "stop");
             String reset = back.run("lbnode", "reset", "--node", node);
-            assertTrue(reset.contains("begins anew at its next start"), reset);
+            assertTrue(reset.contains("will start empty"), reset);
             back.run("/opt/site/controller", "start");
             var since = Waiting.start();
             since.until(node + " votes", LIMIT, () -> votes(site, node));
