@@ -16,7 +16,11 @@ import org.junit.jupiter.api.Test;
 
 /** Generates docs/reference/node-yaml.md from the {@link ConfigurationField} table. */
 class ConfigurationReferenceTest {
-    private static final String HEAD = """
+    private static String head() {
+        String sections = ConfigurationValidator.REQUIRED_SECTIONS.stream()
+                .map("`%s`"::formatted)
+                .collect(Collectors.joining(", "));
+        return """
             # node.yaml reference
 
             <!-- Generated from ConfigurationField by ConfigurationReferenceTest. Run 'make docs' to update it. -->
@@ -42,16 +46,14 @@ class ConfigurationReferenceTest {
 
             | Field | Type | Default | Limits | Meaning |
             |---|---|---|---|---|
-            """;
+            """.formatted(sections, ValueType.NAME.limits());
+    }
 
     @Test
     void referenceIsCurrent() {
-        String sections = ConfigurationValidator.REQUIRED_SECTIONS.stream()
-                .map("`%s`"::formatted)
-                .collect(Collectors.joining(", "));
         GeneratedFile.assertCurrent(
                 "docs/reference/node-yaml.md",
-                HEAD.formatted(sections, ValueType.NAME.limits())
+                head()
                         + ConfigurationField.all().stream()
                                 .map(ConfigurationReferenceTest::row)
                                 .collect(Collectors.joining())
