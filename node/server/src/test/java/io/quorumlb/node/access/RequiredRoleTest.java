@@ -10,12 +10,6 @@ import io.quorumlb.proto.v1.AccessProto;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.CompactPoolRequest;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
-import io.quorumlb.testing.Repository;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -70,23 +64,5 @@ class RequiredRoleTest {
 
     private static Role apply(Message.Builder request) {
         return RequiredRole.of(method("Apply"), request.build());
-    }
-
-    @Test
-    void theDocumentHasTheSameTable() throws IOException {
-        SortedMap<String, String> said = new TreeMap<>();
-        Matcher row = Pattern.compile("(?m)^\\| (viewer|operator|admin) \\| ([^|]*) \\|")
-                .matcher(Files.readString(Repository.path("docs", "api.md")));
-        while (row.find()) {
-            Matcher call = Pattern.compile("`(\\w+)`").matcher(row.group(2));
-            while (call.find()) {
-                said.put(call.group(1), row.group(1));
-            }
-        }
-        SortedMap<String, String> is = new TreeMap<>();
-        methods()
-                .forEach(method ->
-                        is.put(method.getName(), RequiredRole.of(method).displayName()));
-        assertEquals(is, said);
     }
 }

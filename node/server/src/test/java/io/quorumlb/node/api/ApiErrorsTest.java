@@ -55,7 +55,7 @@ class ApiErrorsTest {
         var refused = assertThrows(StatusRuntimeException.class, () -> api.getPoolSlots(request));
         assertEquals(Status.Code.NOT_FOUND, refused.getStatus().getCode(), refused::getMessage);
         String message = String.valueOf(refused.getStatus().getDescription());
-        assertTrue(message.endsWith("' does not exist: there is none"), message);
+        assertTrue(message.endsWith("' does not exist: there are none"), message);
     }
 
     @Test
@@ -144,8 +144,8 @@ class ApiErrorsTest {
         assertEquals(
                 "FEATURE_LEVEL", detail(tooNew, ErrorInfo.class).orElseThrow().getReason());
         assertEquals(
-                "needs feature level 2, the cluster is at 1: node n1 runs a version that has 0; upgrade what is"
-                        + " behind, then ask again",
+                "needs feature level 2, the cluster is at 1: node n1 supports only level 0; upgrade the"
+                        + " older nodes, then retry",
                 tooNew.getStatus().getDescription());
     }
 

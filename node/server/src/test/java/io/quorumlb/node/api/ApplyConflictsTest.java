@@ -43,7 +43,7 @@ class ApplyConflictsTest {
                 .setSite(changed(wanted -> wanted.getMembersBuilder(0).setWeight(50)));
         refused(
                 Code.ABORTED,
-                "the configuration is at revision 1, 7 was expected",
+                "the configuration is at revision 1, but 7 was expected",
                 () -> site.api().apply(request.setOptions(expecting(7)).build()));
         refused(
                 Code.INVALID_ARGUMENT,
@@ -62,7 +62,7 @@ class ApplyConflictsTest {
         assertEquals(2, site.apply(weighing(first, 50)).getRevision());
         refused(
                 Code.ABORTED,
-                "the configuration is at revision 2, 1 was expected",
+                "the configuration is at revision 2, but 1 was expected",
                 () -> site.apply(weighing(second, 70)));
         assertEquals(50, site.exported().getMembers(0).getWeight());
         assertEquals(List.of(), said(site.apply(weighing(first, 50))), "what is so already is no change");
@@ -105,7 +105,7 @@ class ApplyConflictsTest {
                         .getWeight());
         refused(
                 Code.INVALID_ARGUMENT,
-                "'site-1' was used for another write",
+                "'site-1' was already used for a different write",
                 () -> site.api().apply(request.toBuilder().setPrune(true).build()));
     }
 
@@ -146,7 +146,7 @@ class ApplyConflictsTest {
         var _ = site.apply(SITE);
         site.node.log.answer(_ -> new ProposeOutcome.Committed(new Outcome.Rejected(
                 Outcome.Cause.CHANGED, "expected_revision", "the configuration is at revision 9")));
-        refused(Code.UNAVAILABLE, "has applied revision 1 only", () -> site.apply(SITE));
+        refused(Code.UNAVAILABLE, "has applied only revision 1", () -> site.apply(SITE));
     }
 
     @Test
@@ -161,7 +161,7 @@ class ApplyConflictsTest {
         });
         refused(
                 Code.ABORTED,
-                "read it again and decide anew",
+                "read it again and retry",
                 () -> site.apply(changed(wanted -> wanted.getMembersBuilder(0).setWeight(50))));
         assertEquals(205, weight.get());
         assertEquals(100, site.exported().getMembers(0).getWeight());

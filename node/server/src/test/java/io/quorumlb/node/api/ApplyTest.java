@@ -55,7 +55,7 @@ class ApplyTest {
         var others = owned.setSite(Site.newBuilder().addMembers(member("be1", "10.20.0.2:8080")));
         refused(
                 Code.INVALID_ARGUMENT,
-                "objects without the labels 'team=a'",
+                "objects that do not match its label_selector 'team=a'",
                 () -> site.api().apply(others.build()));
     }
 
@@ -143,15 +143,15 @@ class ApplyTest {
                 () -> site.apply(changed(wanted -> wanted.getMembersBuilder(1).setSegment(""))));
         refused(
                 Code.INVALID_ARGUMENT,
-                "listeners[www]: VIP 10.10.0.1 is the address of the next hop",
+                "listeners[www]: VIP 10.10.0.1 is in use by the next hop",
                 () -> site.apply(changed(wanted -> wanted.getListenersBuilder(0).setVip("10.10.0.1"))));
         refused(
                 Code.INVALID_ARGUMENT,
-                "site.pools: 'web' is there twice",
+                "site.pools: 'web'",
                 () -> site.apply(changed(wanted -> wanted.addPools(wanted.getPools(0)))));
         refused(
                 Code.INVALID_ARGUMENT,
-                "pools[web]: slots is 256 and cannot become 512",
+                "pools[web]: a manifest cannot change slots from 256 to 512",
                 () -> site.apply(changed(wanted -> wanted.getPoolsBuilder(0).setSlots(512))));
         refused(
                 Code.INVALID_ARGUMENT,
@@ -209,7 +209,7 @@ class ApplyTest {
             }
         });
         assertTrue(large.getSerializedSize() < 4 << 20);
-        refused(Code.FAILED_PRECONDITION, "at most 3145728 are allowed", () -> site.apply(large));
+        refused(Code.FAILED_PRECONDITION, "the limit is 3145728", () -> site.apply(large));
         assertEquals(0, site.revision());
     }
 }

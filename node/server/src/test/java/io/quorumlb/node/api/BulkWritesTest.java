@@ -48,7 +48,7 @@ class BulkWritesTest {
               listeners { name: 'http' load_balancer: 'shop' port: 80 pool: 'web' }
               listeners { name: 'https' load_balancer: 'shop' port: 443 pool: 'tls' }
               listeners {
-                name: 'smtp' vip: '10.99.0.21' port: 25 member_port: 2525 pool: 'mail'
+                name: 'smtp' vip: '10.99.0.21' port: 25 pool: 'mail'
                 when_empty: EMPTY_POLICY_FALLBACK_POOL fallback_pool: 'web'
               }
             }

@@ -156,7 +156,9 @@ class CallerIsolationTest {
         CompletableFuture<?>[] first = waits.toArray(CompletableFuture[]::new);
         var refused = (Status) CompletableFuture.anyOf(first).get(20, TimeUnit.SECONDS);
         assertEquals(Code.RESOURCE_EXHAUSTED, refused.getCode(), refused::toString);
-        assertTrue(String.valueOf(refused.getDescription()).contains("'vera' has as many calls"), refused::toString);
+        assertTrue(
+                String.valueOf(refused.getDescription()).contains("too many concurrent calls from 'vera'"),
+                refused::toString);
         var _ = node.api(as("viewer")).listSegments(ListSegmentsRequest.getDefaultInstance());
         var admin = node.api(as("admin"));
         assertEquals(
@@ -199,8 +201,8 @@ class CallerIsolationTest {
             assertEquals(Code.UNAUTHENTICATED, ended.getCode(), ended::toString);
             assertTrue(
                     String.valueOf(ended.getDescription())
-                            .startsWith("this call was allowed when it began and is no more: "
-                                    + "the token is not known to this node; say who you are"),
+                            .startsWith("the call's credentials are no longer valid: "
+                                    + "the token is not known to this node; authenticate with"),
                     ended::toString);
         }
     }

@@ -74,7 +74,7 @@ class ErrorHintsTest {
         var refusal =
                 Status.NOT_FOUND.withDescription("pool 'web' does not exist").asRuntimeException();
         assertEquals(
-                "pool 'web' does not exist: by now it does, ask again",
+                "pool 'web' does not exist: it has been created since, retry",
                 ErrorHints.addTo(refusal, node.watch.current().cluster().model())
                         .getStatus()
                         .getDescription());

@@ -132,7 +132,7 @@ class GenerationHistoryTest {
         assertEquals(0, same.getMoved());
         refused(
                 Code.NOT_FOUND,
-                "generation 99 of pool 'web' is not kept: 1 to ",
+                "generation 99 of pool 'web' is not retained: the available generations are 1 to ",
                 () -> api.diffGenerations(DiffGenerationsRequest.newBuilder()
                         .setPool("web")
                         .setFrom(99)
@@ -185,7 +185,7 @@ class GenerationHistoryTest {
                 .getRevision());
         refused(
                 Code.FAILED_PRECONDITION,
-                "were deleted since: 10.20.0.2:8080; choose a later generation",
+                "have been deleted since: 10.20.0.2:8080; choose a later generation",
                 () -> api.rollbackPool(back(good).build()));
         var _ = refused(Code.NOT_FOUND, () -> api.rollbackPool(back(99).build()));
         var _ = refused(Code.INVALID_ARGUMENT, () -> api.rollbackPool(back(0).build()));
@@ -211,6 +211,6 @@ class GenerationHistoryTest {
         assertEquals(0, proof.getProvenByCount());
         assertEquals(1, proof.getMissingCount());
         String reason = proof.getMissing(0).getReason();
-        assertTrue(reason.contains("; held by ") && reason.contains("'lbctl pool override web' lets it pass"), reason);
+        assertTrue(reason.contains("; held by ") && reason.contains("'lbctl pool override web' allows it"), reason);
     }
 }

@@ -155,7 +155,7 @@ class ListingTest {
     void aTokenThatIsNoneIsRefused(String token) {
         refused(
                 Code.INVALID_ARGUMENT,
-                "next_page_token of an answer to the same list",
+                "next_page_token from the same list",
                 () -> page(ListMembersRequest.newBuilder().setPageToken(token)));
     }
 
@@ -176,7 +176,7 @@ class ListingTest {
                                 .build()));
         refused(
                 Code.INVALID_ARGUMENT,
-                "page_size 5001 is outside 0..5000; 0 is 1000",
+                "page_size 5001 is outside 0..5000; 0 means 1000",
                 () -> page(ListMembersRequest.newBuilder().setPageSize(5001)));
     }
 

@@ -57,7 +57,7 @@ class MemberOperationsTest {
     void aMemberThatServesIsExplained() {
         ExplainMemberResponse answer = site.explained();
         assertEquals(Ruling.RULING_MAJORITY_UP, answer.getRuling());
-        assertEquals("a majority of all nodes sees it up: it takes traffic", answer.getRulingDetail());
+        assertEquals("a majority of all nodes sees it up: takes traffic", answer.getRulingDetail());
         assertEquals(100, answer.getEffectiveWeight());
         assertEquals(1, answer.getVotesUp());
         assertEquals(0, answer.getVotesStale());
@@ -182,7 +182,7 @@ class MemberOperationsTest {
         request.clearOptions();
         refused(
                 Code.INVALID_ARGUMENT,
-                "only a rise is ramped",
+                "only an increase can be ramped",
                 () -> api.setMemberWeight(request.setWeight(50).build()));
         var _ = refused(
                 Code.INVALID_ARGUMENT,

@@ -94,7 +94,7 @@ class MembershipHandlerTest {
         assertTrue(node.watch.await(
                 state -> joined.equals(state.cluster().nodes().members().get(joined.id())), Duration.ofSeconds(20)));
         assertEquals(
-                "there is a node n4 already, at 192.0.2.14",
+                "node n4 already exists, at 192.0.2.14",
                 refused(
                         Code.ALREADY_EXISTS,
                         () -> add("n4", "192.0.2.14", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_JOINING)));
@@ -178,7 +178,7 @@ class MembershipHandlerTest {
         assertEquals(node.api().removeNode(removal), node.api().removeNode(removal));
         assertEquals(List.of("n1 192.0.2.11 VOTING_ROLE_VOTER"), listed());
         assertEquals(
-                "request id 'third' was used for another write: an id of its own expected for each write",
+                "request ID 'third' was already used for a different write: use a new ID for each write",
                 refused(
                         Code.INVALID_ARGUMENT,
                         () -> node.api()
@@ -191,7 +191,7 @@ class MembershipHandlerTest {
     void onlyWhoVotesAndServesIsGivenTheLead() {
         add("n4", "192.0.2.14", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_NON_VOTER);
         assertEquals(
-                "node 'n4' does not vote and cannot lead: one of [n1] expected",
+                "node 'n4' is not a voter and cannot become leader: choose one of [n1]",
                 refused(Code.INVALID_ARGUMENT, () -> transfer("n4")));
         assertEquals(N1.value(), transfer("N1"), "it leads already");
     }

@@ -84,7 +84,7 @@ class ObjectWritesTest {
         assertEquals(1, member("be1").getLabelsCount(), "all it has");
         refused(
                 Code.ABORTED,
-                "members[web/be1] was last changed by revision 2, 1 was expected",
+                "members[web/be1] was last changed by revision 2, but 1 was expected",
                 () -> node.api().setLabels(set.putLabels("rack", "8").build()));
         refused(
                 Code.INVALID_ARGUMENT,
@@ -98,7 +98,7 @@ class ObjectWritesTest {
                         .setLabels(SetLabelsRequest.newBuilder().setName("x").build()));
         refused(
                 Code.INVALID_ARGUMENT,
-                "only a write of one object can have it",
+                "applies only to a write of one object",
                 () -> node.api()
                         .apply(ApplyRequest.newBuilder()
                                 .setOptions(WriteOptions.newBuilder().setExpectedObjectRevision(1))
@@ -165,7 +165,7 @@ class ObjectWritesTest {
                         .getMonitor());
         refused(
                 Code.ABORTED,
-                "pools[web] was last changed by revision 2, 1 was expected",
+                "pools[web] was last changed by revision 2, but 1 was expected",
                 () -> node.api()
                         .setHealthMonitor(
                                 set.setMonitor(SampleRequests.POOL.getPool().getMonitor())
@@ -177,7 +177,7 @@ class ObjectWritesTest {
                 "what is so already changes nothing");
         refused(
                 Code.INVALID_ARGUMENT,
-                "monitor is not set",
+                "monitor is required",
                 () -> node.api().setHealthMonitor(set.clearMonitor().build()));
         refused(
                 Code.INVALID_ARGUMENT,
@@ -278,7 +278,7 @@ class ObjectWritesTest {
         site.getLoadBalancersBuilder(0).setVip("10.99.0.22");
         refused(
                 Code.INVALID_ARGUMENT,
-                "load_balancers[shop]: its VIPs are 10.99.0.20 and cannot become 10.99.0.22",
+                "load_balancers[shop]: the VIPs cannot change from 10.99.0.20 to 10.99.0.22",
                 () -> api.apply(ApplyRequest.newBuilder().setSite(site).build()));
     }
 }

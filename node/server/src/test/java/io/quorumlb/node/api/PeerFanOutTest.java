@@ -63,7 +63,7 @@ class PeerFanOutTest {
                 response.getNodesList().stream().map(NodeCounters::getNode).toList());
         assertTrue(response.getNodes(0).getAnswered());
         assertEquals(ScriptedPeer.COUNTERS.getDropsList(), response.getNodes(1).getDropsList());
-        assertEquals("there is no way to it", response.getNodes(2).getReason());
+        assertEquals("no link to the node", response.getNodes(2).getReason());
         assertEquals(ScriptedPeer.COUNTERS.getDropsList(), response.getSum().getDropsList());
     }
 
@@ -80,7 +80,7 @@ class PeerFanOutTest {
                     assertThrows(StatusRuntimeException.class, () -> node.api().getCounters(request));
             assertEquals(Code.NOT_FOUND, refused.getStatus().getCode(), refused::getMessage);
             String message = String.valueOf(refused.getStatus().getDescription());
-            assertTrue(message.contains("'nil' does not exist: there is none"), message);
+            assertTrue(message.contains("'nil' does not exist: there are none"), message);
         }
     }
 
@@ -95,9 +95,9 @@ class PeerFanOutTest {
         assertEquals(
                 List.of("n1", "n2", "n3"),
                 response.getTracesList().stream().map(NodeTrace::getNode).toList());
-        assertEquals("the switch is not read yet", response.getTraces(0).getTrouble());
+        assertEquals("the switch has not been read yet", response.getTraces(0).getTrouble());
         assertEquals(ScriptedPeer.TRACE.getFound(), response.getTraces(1).getFound());
-        assertEquals("there is no way to it", response.getTraces(2).getTrouble());
+        assertEquals("no link to the node", response.getTraces(2).getTrouble());
     }
 
     @Test
@@ -112,7 +112,7 @@ class PeerFanOutTest {
         assertEquals(
                 List.of(SilentNode.newBuilder()
                         .setNode("n3")
-                        .setReason("there is no way to it")
+                        .setReason("no link to the node")
                         .build()),
                 response.getSilentList());
     }
@@ -141,7 +141,7 @@ class PeerFanOutTest {
         assertEquals(
                 List.of(UnexaminedNode.newBuilder()
                         .setNode("n3")
-                        .setReason("there is no way to it")
+                        .setReason("no link to the node")
                         .build()),
                 response.getUnexaminedList());
     }
@@ -187,8 +187,7 @@ class PeerFanOutTest {
         assertEquals(
                 ScriptedPeer.PROBES.toBuilder().setNode("n2").setAnswered(true).build(),
                 response.getObservers(1).getProbes());
-        assertEquals(
-                "there is no way to it", response.getObservers(2).getProbes().getReason());
+        assertEquals("no link to the node", response.getObservers(2).getProbes().getReason());
         assertEquals(2, response.getMajority());
     }
 

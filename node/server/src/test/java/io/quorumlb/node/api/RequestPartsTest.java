@@ -98,6 +98,6 @@ class RequestPartsTest {
     void whatIsNoMessageIsSaidToBeNone() {
         byte[] garbage = {0x0a, 0x7f, 1};
         String message = refused(assertThrows(StatusRuntimeException.class, () -> apply(garbage)));
-        assertTrue(message.startsWith("the request of Apply cannot be read: "), message);
+        assertTrue(message.startsWith("cannot parse the Apply request: "), message);
     }
 }

@@ -111,7 +111,7 @@ class TraceHandlerTest {
         TracePacketResponse response = node.api().tracePacket(REQUEST);
         assertEquals(1, response.getDisagreementsCount(), response::toString);
         String sentence = response.getDisagreements(0);
-        assertTrue(sentence.startsWith("n1: by its switch listener 1, pool 1, slot "), sentence);
+        assertTrue(sentence.startsWith("n1: the switch gives listener 1, pool 1, slot "), sentence);
         assertTrue(sentence.contains("member 99"), sentence);
         assertEquals("", response.getTraces(0).getMember(), "nobody has that number");
     }
@@ -140,7 +140,7 @@ class TraceHandlerTest {
         NodeTrace trace = response.getTraces(0);
         assertFalse(trace.getFound().hasListenerId());
         assertEquals(SlotSource.SLOT_SOURCE_UNSPECIFIED, trace.getFound().getSource());
-        assertEquals("no listener takes it", trace.getFound().getDrop());
+        assertEquals("no listener matches the packet", trace.getFound().getDrop());
         assertEquals(0, trace.getGeneration());
         assertEquals("", trace.getListener());
     }
@@ -162,7 +162,7 @@ class TraceHandlerTest {
         List<ListenableFuture<TracePacketResponse>> first = List.of(api.tracePacket(REQUEST), api.tracePacket(REQUEST));
         assertTrue(asked.await(20, TimeUnit.SECONDS));
         NodeTrace busy = node.api().tracePacket(REQUEST).getTraces(0);
-        assertEquals("2 traces are under way, the most this node makes at once", busy.getTrouble());
+        assertEquals("2 traces are in progress, which is this node's limit", busy.getTrouble());
         assertFalse(busy.hasFound());
         answer.countDown();
         for (var trace : first) {
@@ -181,9 +181,9 @@ class TraceHandlerTest {
                 "6   | 10.40.0.9   | 1     | ''         | 80 | packet.destination_address: ",
                 "6   | 10.40.0.9   | 65536 | 10.99.0.10 | 80 | packet.source_port 65536 is outside 0..65535",
                 "17  | 10.40.0.9   | 1     | 10.99.0.10 | -1 | packet.destination_port 4294967295 is outside 0..65535",
-                "47  | 10.40.0.9   | 0     | 10.99.0.10 | 80 | packet.destination_port must be 0, is 80: protocol 47"
+                "47  | 10.40.0.9   | 0     | 10.99.0.10 | 80 | packet.destination_port must be 0, got 80: protocol 47"
                         + " has",
-                "6   | fd00:40::10 | 1     | 10.99.0.10 | 80 | source fd00:40::10 and destination 10.99.0.10 must be of"
+                "6   | fd00:40::10 | 1     | 10.99.0.10 | 80 | source fd00:40::10 and destination 10.99.0.10 must have"
             })
     void aPacketThatIsNoneIsRefused(
             int protocol, String source, int sourcePort, String destination, int destinationPort, String part) {
@@ -244,9 +244,10 @@ class TraceHandlerTest {
         NodeTrace strayed =
                 trace("n2", 3, 5).setFound(trace("n2", 3, 7).getFound()).build();
         assertEquals(
-                List.of("n2: by its switch listener 1, pool 2, slot 17, member 3, out of port 7 to 02:00:00:00:00:07;"
-                        + " by its table of generation 5 listener 1, pool 2, slot 17, member 3, out of port 5 to"
-                        + " 02:00:00:00:00:05"),
+                List.of(
+                        "n2: the switch gives listener 1, pool 2, slot 17, member 3, output on port 7 to 02:00:00:00:00:07;"
+                                + " the table of generation 5 gives listener 1, pool 2, slot 17, member 3, output on port 5 to"
+                                + " 02:00:00:00:00:05"),
                 TraceHandler.disagreements(List.of(trace("n1", 3, 5).build(), strayed)));
     }
 

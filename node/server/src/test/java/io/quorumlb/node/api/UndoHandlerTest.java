@@ -120,7 +120,7 @@ class UndoHandlerTest {
     void whatWasChangedSinceIsNamedAndNothingIsWritten() {
         long slip = weight(1);
         long later = weight(2);
-        String reason = "weight of member web/be1 was changed since, by revision " + later;
+        String reason = "weight of member web/be1 has changed since, by revision " + later;
         assertTrue(refused(Code.FAILED_PRECONDITION, () -> api.undo(undo(slip).build()))
                 .contains(reason));
         UndoResponse plan = api.undo(undo(slip).setDryRun(true).build());

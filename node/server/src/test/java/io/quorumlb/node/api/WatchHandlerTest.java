@@ -153,7 +153,7 @@ class WatchHandlerTest {
         var refused = assertThrows(StatusRuntimeException.class, answers::next);
         assertEquals(Code.OUT_OF_RANGE, refused.getStatus().getCode());
         String message = String.valueOf(refused.getStatus().getDescription());
-        assertTrue(message.contains("after index 3 are no longer kept here, those after 500 are"), message);
+        assertTrue(message.contains("after index 3 are no longer retained, only those after 500"), message);
     }
 
     /** One that takes nothing is cut off with the index to go on from; another hears everything meanwhile. */
@@ -213,7 +213,7 @@ class WatchHandlerTest {
             Status status = end.get(30, TimeUnit.SECONDS);
             assertEquals(Code.RESOURCE_EXHAUSTED, status.getCode(), status::toString);
             String message = String.valueOf(status.getDescription());
-            assertTrue(message.contains("no answer was taken for 4000 ms: go on after the index"), message);
+            assertTrue(message.contains("the watcher read no response for 4000 ms: resume after the index"), message);
         } finally {
             channel.shutdownNow();
             server.shutdownNow();

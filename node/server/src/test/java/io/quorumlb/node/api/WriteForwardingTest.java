@@ -80,7 +80,7 @@ class WriteForwardingTest {
                 new Outcome.Rejected(Outcome.Cause.NOT_FOUND, "pool", "pool 'web' does not exist")));
         StatusRuntimeException refused = failed(Code.NOT_FOUND);
         assertEquals(
-                "pool 'web' does not exist: there is none", refused.getStatus().getDescription());
+                "pool 'web' does not exist: there are none", refused.getStatus().getDescription());
         assertEquals(1, leaderLog.proposed().size());
     }
 
@@ -89,7 +89,7 @@ class WriteForwardingTest {
         leaderLog.answer(_ -> new ProposeOutcome.TooNew(2, 1));
         StatusRuntimeException refused = failed(Code.FAILED_PRECONDITION);
         assertEquals(
-                "needs feature level 2, the leader has applied 1 only: ask again",
+                "needs feature level 2, but the leader has only applied level 1: retry",
                 refused.getStatus().getDescription());
     }
 
@@ -123,7 +123,7 @@ class WriteForwardingTest {
         StatusRuntimeException unknown = failed(Code.UNKNOWN, request);
         String message = String.valueOf(unknown.getStatus().getDescription());
         assertTrue(message.contains("may still be committed (leader lost its quorum)"), message);
-        assertTrue(message.contains("repeat it with request id 'deploy-7'"), message);
+        assertTrue(message.contains("retry with request id 'deploy-7'"), message);
         assertEquals(List.of(new RequestId("deploy-7")), List.copyOf(requests()));
     }
 
@@ -203,7 +203,7 @@ class WriteForwardingTest {
                 StatusRuntimeException.class, () -> node.api().listSegments(ListSegmentsRequest.getDefaultInstance()));
         assertEquals(Code.UNAVAILABLE, late.getStatus().getCode(), late::getMessage);
         String message = String.valueOf(late.getStatus().getDescription());
-        assertTrue(message.startsWith("this node has applied revision 0 only, and 1 was written through it"), message);
+        assertTrue(message.startsWith("this node has applied only revision 0 but acknowledged revision 1"), message);
         assertEquals(
                 "n1",
                 node.api()

@@ -183,7 +183,7 @@ class WriteRetryTest {
         write("ReplaceNode", "id: 'n4'");
         refused(
                 Code.INVALID_ARGUMENT,
-                "was used for another write",
+                "was already used for a different write",
                 () -> call(site.node.channel, "RemoveNode", writes.getLast().request()));
     }
 

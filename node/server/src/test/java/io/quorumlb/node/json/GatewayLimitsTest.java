@@ -106,7 +106,7 @@ class GatewayLimitsTest {
                 "Transfer-Encoding: chunked\r\n\r\nfffffffffffffff\r\n{}")) {
             String answer = gateway.raw((cut + body).getBytes(StandardCharsets.ISO_8859_1));
             assertTrue(answer.startsWith("HTTP/1.1 400"), body + ": " + answer);
-            assertTrue(answer.contains("the body did not come whole"), answer);
+            assertTrue(answer.contains("the body is incomplete"), answer);
         }
         assertEquals(List.of(), gateway.segments);
     }
@@ -117,7 +117,7 @@ class GatewayLimitsTest {
         assertEquals(200, gateway.post("ListPools", longest).statusCode());
         HttpResponse<String> longer = gateway.post("ListPools", longest + " ");
         assertEquals(413, longer.statusCode());
-        assertTrue(longer.body().contains("longer than 4194304 bytes"), longer.body());
+        assertTrue(longer.body().contains("exceeds the limit of 4194304 bytes"), longer.body());
         assertTrue(longer.body().contains("\"limit\": \"4194304\""), longer.body());
     }
 

@@ -62,6 +62,6 @@ class HostNamesTest {
     @Test
     void theRefusalSaysWhatToDo() throws IOException {
         String answer = call("lb.example", "");
-        assertEquals(true, answer.contains("list the name under hostNames"), answer);
+        assertEquals(true, answer.contains("add the name to hostNames"), answer);
     }
 }

@@ -182,7 +182,7 @@ class JsonGatewayTest {
                 .header("Content-Type", "text/plain")
                 .POST(BodyPublishers.ofString("{\"segment\": {}}")));
         assertEquals(415, response.statusCode());
-        assertTrue(response.body().contains("'text/plain' is none of 'application/json'"), response.body());
+        assertTrue(response.body().contains("'text/plain' is not supported: use 'application/json'"), response.body());
         assertEquals(List.of(), gateway.segments);
         HttpResponse<String> charset = gateway.send(gateway.to(GatewayFixture.SERVICE + "CreateSegment")
                 .header("Content-Type", "Application/JSON; charset=utf-8")

@@ -203,13 +203,13 @@ class GossipCodecTest {
                 "delta of n1 from 0 to 8",
                 message -> message.getDeltasBuilder(0).setVersion(8));
         refused(
-                "delta of n1 goes from 0 to 9 of 8",
+                "delta of n1 has inconsistent versions: base 0, version 9, final 8",
                 message -> message.getDeltasBuilder(0).setWhole(8));
         refused(
                 "delta of n1 from 0 to 9: version 9",
                 message -> message.getDeltasBuilder(0).addEntries(member(UP)));
         refused(
-                "entry EntryKey[kind=3, id=5] version 0",
+                "entry EntryKey[kind=3, id=5] has version 0",
                 message -> entry(message).setVersion(0));
         refused("entry.kind", message -> entry(message).setKind(-1));
         refused("entry.id", message -> entry(message).setId(1 << 24));
