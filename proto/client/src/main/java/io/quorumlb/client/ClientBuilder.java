@@ -135,8 +135,8 @@ public final class ClientBuilder {
                 ? Optional.of(new TlsDialer(ca, identity, serverName))
                 : Optional.empty();
         // The endpoints after a unix socket are rarely used, so TLS is set up on demand for them.
-        if (resolved.getFirst().scheme() != Endpoint.Scheme.UNIX) {
-            tls.ifPresent(TlsDialer::load);
+        if (tls.isPresent() && resolved.getFirst().scheme() != Endpoint.Scheme.UNIX) {
+            tls.get().load();
         }
         List<NodeClient> nodes =
                 resolved.stream().map(endpoint -> new NodeClient(endpoint, tls)).toList();
