@@ -108,7 +108,7 @@ class ManifestReaderTest {
             })
     void errorNamesLineAndField(String text, String message) {
         var failure = assertThrows(ManifestException.class, () -> ManifestReader.read("f", text.replace('~', '\n')));
-        assertTrue(failure.getMessage().startsWith(message), failure.getMessage());
+        assertTrue(failure.errors().getFirst().startsWith(message), failure.getMessage());
     }
 
     @ParameterizedTest
@@ -116,7 +116,7 @@ class ManifestReaderTest {
             strings = {"pools: [", "a: b: c", "\tpools: []", "pools: 'x", "%YAML 3.0\n---\n", "\u0000", "pools: []\n}"})
     void invalidYamlIsRejectedWithALine(String text) {
         var failure = assertThrows(ManifestException.class, () -> ManifestReader.read("f", text));
-        assertTrue(failure.getMessage().matches("(?s)f:[0-9]+: .+"), failure.getMessage());
+        assertTrue(failure.errors().getFirst().matches("(?s)f:[0-9]+: .+"), failure.getMessage());
     }
 
     @Test
