@@ -8,12 +8,14 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.proto.v1.AddNodeRequest;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ChangeMembersRequest;
 import io.quorumlb.proto.v1.CompactPoolRequest;
 import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreateLoadBalancerRequest;
 import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
+import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import io.quorumlb.proto.v1.DeleteLoadBalancerRequest;
 import io.quorumlb.proto.v1.DeleteMemberRequest;
@@ -21,18 +23,23 @@ import io.quorumlb.proto.v1.DeletePoolRequest;
 import io.quorumlb.proto.v1.DeleteSegmentRequest;
 import io.quorumlb.proto.v1.DrainAction;
 import io.quorumlb.proto.v1.DrainMemberRequest;
+import io.quorumlb.proto.v1.DrainSpec;
 import io.quorumlb.proto.v1.EmptyPolicy;
 import io.quorumlb.proto.v1.EnableMemberRequest;
+import io.quorumlb.proto.v1.EnableSpec;
 import io.quorumlb.proto.v1.Guard;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.proto.v1.HoldMemberRequest;
+import io.quorumlb.proto.v1.HoldSpec;
 import io.quorumlb.proto.v1.LoadBalancerState;
 import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.MemberSelector;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.OfferJoinRequest;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
 import io.quorumlb.proto.v1.ReleaseMemberRequest;
+import io.quorumlb.proto.v1.ReleaseSpec;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
 import io.quorumlb.proto.v1.ReplaceNodeRequest;
 import io.quorumlb.proto.v1.RollbackPoolRequest;
@@ -244,6 +251,22 @@ final class WriteRequests {
                                     default -> ownPool;
                                 });
             }
+            case "ChangeMembers" -> changeMembers(pool);
+            case "DeleteCascade" ->
+                switch (dice.below(3)) {
+                    case 0 ->
+                        DeleteCascadeRequest.newBuilder()
+                                .setKind(ObjectKind.OBJECT_KIND_SEGMENT)
+                                .setName(segment);
+                    case 1 ->
+                        DeleteCascadeRequest.newBuilder()
+                                .setKind(ObjectKind.OBJECT_KIND_POOL)
+                                .setName(ownPool);
+                    default ->
+                        DeleteCascadeRequest.newBuilder()
+                                .setKind(ObjectKind.OBJECT_KIND_LOAD_BALANCER)
+                                .setName(loadBalancer);
+                };
             case "Apply" -> apply();
             case "Undo" ->
                 UndoRequest.newBuilder().setRevision(Math.max(setUpRevision + 1, state().revision() - dice.below(4)));
@@ -267,6 +290,25 @@ final class WriteRequests {
             default ->
                 throw new IllegalStateException(
                         "the simulation does not draw %s: add it to WriteRequests".formatted(rpc));
+        };
+    }
+
+    /** Returns a change of the members at one host, in the given pool or in all pools. */
+    private ChangeMembersRequest.Builder changeMembers(String pool) {
+        String host = dice.pick(List.copyOf(model().members().values()))
+                .key()
+                .address()
+                .toString();
+        var request = ChangeMembersRequest.newBuilder()
+                .setSelector(MemberSelector.newBuilder().addHosts(host).setPool(dice.percent(30) ? pool : ""));
+        return switch (dice.below(4)) {
+            case 0 -> request.setDrain(DrainSpec.getDefaultInstance());
+            case 1 -> request.setEnable(EnableSpec.newBuilder().setRampMillis(dice.percent(30) ? millis() : 0));
+            case 2 ->
+                request.setHold(HoldSpec.newBuilder()
+                        .setHeldAs(objects.any(HeldAs.values()))
+                        .setDurationMillis(millis()));
+            default -> request.setRelease(ReleaseSpec.getDefaultInstance());
         };
     }
 
